@@ -228,13 +228,16 @@
                   <includes>
                     <include>dev/gramme/version/**</include>
                     <include>dev/gramme/ring/**</include>
+                    <include>dev/gramme/access/**</include>
                     <include>dev/gramme/wire/**</include>
+                    <include>dev/gramme/document/**</include>
                     <include>dev/gramme/coordinator/**</include>
                     <include>dev/gramme/replica/**</include>
                     <include>dev/gramme/core/**</include>
                     <include>dev/gramme/hints/**</include>
                     <include>dev/gramme/transfer/**</include>
                     <include>dev/gramme/tombstone/**</include>
+                    <include>dev/gramme/deletion/**</include>
                     <include>dev/gramme/antientropy/**</include>
                     <include>dev/gramme/membership/**</include>
                     <include>dev/gramme/node/**</include>
