@@ -6,6 +6,7 @@ import dev.gramme.version.Content;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /** The operations that a client asks for on one document. All of them take effect together. */
@@ -31,10 +32,15 @@ public final class Change {
     /**
      * Returns the change of a client that has read a document and writes all of it back.
      *
-     * @throws RefusedChangeException if the text is not JSON
+     * @throws RefusedChangeException if the text is not JSON, or too large
      */
     public static Change put(Bytes json) {
-        return put(JsonReader.leaves(json));
+        return put(JsonReader.leaves(json)).withinLimits();
+    }
+
+    private Change withinLimits() {
+        DocumentLimits.check(operations);
+        return this;
     }
 
     static Change put(List<Leaf> leaves) {
@@ -54,7 +60,7 @@ public final class Change {
      * @throws RefusedChangeException if the text is something else
      */
     public static Change patch(Bytes json) {
-        return new Change(JsonReader.read(json, Change::operations));
+        return new Change(JsonReader.read(json, Change::operations)).withinLimits();
     }
 
     private static List<Operation> operations(JsonReader json) throws IOException {
@@ -83,15 +89,35 @@ public final class Change {
         if (operations.isEmpty()) {
             throw new RefusedChangeException("the change has no operations: write them " + EXAMPLE);
         }
+        refuseOverlaps(operations);
         return operations;
+    }
+
+    /** The fields of a JSON object have no order, so two operations on one field would have no clear result. */
+    private static void refuseOverlaps(List<Operation> operations) {
+        List<Operation> sorted = operations.stream()
+                .sorted(Comparator.comparing(Operation::path))
+                .toList();
+        for (int i = 1; i < sorted.size(); i++) {
+            Operation outer = sorted.get(i - 1);
+            Operation inner = sorted.get(i);
+            boolean isOneSet = isOfSet(outer) && isOfSet(inner) && outer.path().equals(inner.path());
+            if (!isOneSet && Leaf.isWithin(inner.path(), outer.path())) {
+                throw new RefusedChangeException("two operations change " + Leaf.describe(inner.path())
+                        + ": only add and discard can share a field");
+            }
+        }
+    }
+
+    private static boolean isOfSet(Operation operation) {
+        return operation instanceof Operation.Add || operation instanceof Operation.Discard;
     }
 
     private static BigDecimal amount(JsonReader json, String path) throws IOException {
         String text = json.compact();
         if (!Numbers.isCountable(text)) {
-            throw new RefusedChangeException(
-                    Leaf.pointer(path) + " can't be incremented by " + text + ": write a number" + " with at most "
-                            + Numbers.MAX_DIGITS + " digits before and after the point");
+            throw new RefusedChangeException(Leaf.describe(path) + " can't be incremented by " + text
+                    + ": write a number with at most " + Numbers.MAX_DIGITS + " digits before and after the point");
         }
         return Numbers.parse(text);
     }
@@ -103,20 +129,20 @@ public final class Change {
      */
     public static Change mergePatch(Bytes json) {
         return new Change(JsonReader.read(json, patch -> {
-            List<Operation> operations = new ArrayList<>();
-            addMerged("", patch, operations);
-            return operations;
-        }));
+                    List<Operation> operations = new ArrayList<>();
+                    addMerged("", patch, operations);
+                    return operations;
+                }))
+                .withinLimits();
     }
 
     private static void addMerged(String path, JsonReader patch, List<Operation> operations) throws IOException {
-        switch (patch.token()) {
-            case START_OBJECT -> {
-                operations.add(new Operation.MakeObject(path));
-                patch.forEachField(name -> addMerged(path + Leaf.SEPARATOR + name, patch, operations));
-            }
-            case VALUE_NULL -> operations.add(new Operation.Write(path, List.of(), false));
-            default -> operations.add(new Operation.Write(path, patch.leaves(path), false));
+        if (patch.token() == JsonToken.START_OBJECT) {
+            operations.add(new Operation.MakeObject(path));
+            patch.forEachField(name -> addMerged(patch.pathOf(path, name), patch, operations));
+        } else {
+            boolean isRemoval = patch.token() == JsonToken.VALUE_NULL && !path.isEmpty();
+            operations.add(new Operation.Write(path, isRemoval ? List.of() : patch.leaves(path), false));
         }
     }
 
@@ -130,6 +156,17 @@ public final class Change {
 
     boolean isRenewal() {
         return operations.isEmpty();
+    }
+
+    /** Whether the change writes no value. */
+    boolean onlyRemoves() {
+        return operations.stream().allMatch(operation -> switch (operation) {
+            case Operation.Write write -> write.leaves().isEmpty();
+            case Operation.MakeObject object -> object.path().isEmpty();
+            case Operation.Discard ignored -> true;
+            case Operation.Increment ignored -> false;
+            case Operation.Add ignored -> false;
+        });
     }
 
     /** Whether the client has read all of the document, and replaces or deletes it. */

@@ -8,8 +8,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * A JSON document that can be merged with other versions of itself. Immutable.
@@ -23,11 +21,6 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
 
     private static final Comparator<Part> BY_PATH =
             Comparator.comparing(part -> part.leaf().path());
-
-    /** The most values and set elements. */
-    static final int MAX_LEAVES = 4_096;
-    /** The most characters of all values together. */
-    static final int MAX_CHARACTERS = 1 << 20;
 
     /** Why a client can't write back a document that it has read. */
     static final String OUTDATED = "the document has changed too often since the client read it: read it again, or"
@@ -45,29 +38,6 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
     /** Whether there is nothing to read: the document was deleted, or never written. */
     boolean isAbsent() {
         return parts.stream().noneMatch(Part::isLive) && tallies.stream().noneMatch(Tally::isLive);
-    }
-
-    /** @throws RefusedChangeException if the document is larger than its limits */
-    void checkSize() {
-        int leaves = 0;
-        long characters = 0;
-        for (Part part : parts) {
-            leaves += part.isLive() ? 1 : 0;
-            characters += part.isLive() ? part.leaf().text().length() : 0;
-        }
-        if (leaves + tallies.size() > MAX_LEAVES || characters > MAX_CHARACTERS) {
-            // Several changes may have added the same element.
-            Set<Leaf> distinct =
-                    parts.stream().filter(Part::isLive).map(Part::leaf).collect(Collectors.toSet());
-            leaves = distinct.size();
-            characters =
-                    distinct.stream().mapToLong(leaf -> leaf.text().length()).sum();
-        }
-        if (leaves + tallies.size() > MAX_LEAVES || characters > MAX_CHARACTERS) {
-            throw new RefusedChangeException("the document would have " + (leaves + tallies.size()) + " values and "
-                    + characters + " characters; the limits are " + MAX_LEAVES + " and " + MAX_CHARACTERS
-                    + ": spread it over several keys");
-        }
     }
 
     /** Returns what readers see. */
@@ -239,8 +209,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
             throw new RefusedChangeException(OUTDATED);
         }
         boolean isInformed = knows(read);
-        DocumentEditor editor = new DocumentEditor(
-                this, isWhole ? readBy(read) : new ReadDocument(this, read, read, Map.of(), tallies));
+        DocumentEditor editor = new DocumentEditor(this, isWhole ? readBy(read) : asItIs());
         changed.forEach(one -> editor.apply(isInformed ? one : UninformedWrite.of(one)));
         Dot last = changed.getLast().stamp().dot();
         RecentChanges recent =
@@ -260,9 +229,19 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         return context.covers(more) ? this : new Document(context.join(more), parts, tallies, changes);
     }
 
+    /** Returns the document with only so many of its latest groups of changes. */
+    Document remembering(int groups) {
+        RecentChanges recent = changes.latest(groups);
+        return new DocumentEditor(this, asItIs()).done(context.join(recent.forgotten()), recent);
+    }
+
+    private ReadDocument asItIs() {
+        return new ReadDocument(this, context, context, Map.of(), tallies);
+    }
+
     /** Returns the document after everything in it was removed, because it has expired. */
     Document cleared(Stamp stamp) {
-        DocumentEditor editor = new DocumentEditor(this, new ReadDocument(this, context, context, Map.of(), tallies));
+        DocumentEditor editor = new DocumentEditor(this, asItIs());
         editor.apply(new Stamped(Change.DELETE, stamp));
         return editor.done(context, changes);
     }

@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -63,7 +65,7 @@ final class DocumentEditor {
             case Operation.MakeObject object -> makeObject(object.path());
             case Operation.Increment increment -> increment(increment.path(), increment.amount());
             case Operation.Add add -> add(add.path(), add.elements());
-            case Operation.Discard discard -> discard(discard.path(), discard.elements());
+            case Operation.Discard discard -> discard(discard.path(), new HashSet<>(discard.elements()));
         }
     }
 
@@ -78,7 +80,9 @@ final class DocumentEditor {
     }
 
     private void write(Operation.Write write) {
-        if (!write.isWrittenBack() && !write.leaves().isEmpty()) {
+        if (write.leaves().isEmpty()) {
+            checkParents(write.path());
+        } else {
             enter(write.path());
         }
         Unchanged unchanged = write.isWrittenBack() ? Unchanged.of(write.leaves(), read) : Unchanged.NONE;
@@ -106,6 +110,22 @@ final class DocumentEditor {
             }
         }
         order(write.leaves());
+        if (write.leaves().isEmpty()) {
+            keepParent(write.path());
+        }
+    }
+
+    /** An object stays when its last field is removed. */
+    private void keepParent(String path) {
+        String parent = path.substring(0, Math.max(0, path.lastIndexOf(Leaf.SEPARATOR)));
+        if (!parent.isEmpty()
+                && before.hasFieldsWithin(parent)
+                && parts.stream()
+                        .noneMatch(part ->
+                                part.isLive() && Leaf.isWithin(part.leaf().path(), parent))
+                && tallies.stream().noneMatch(tally -> tally.isLive() && Leaf.isWithin(tally.path(), parent))) {
+            parts.add(new Part(Leaf.value(parent, Leaf.EMPTY_OBJECT), stamp));
+        }
     }
 
     /**
@@ -165,7 +185,7 @@ final class DocumentEditor {
         }
         BigDecimal shown = field == null ? BigDecimal.ZERO : Numbers.parse(field.text());
         if (!Numbers.fits(shown.add(amount))) {
-            throw new RefusedChangeException(Leaf.pointer(path) + " would have more than " + Numbers.MAX_DIGITS
+            throw new RefusedChangeException(Leaf.describe(path) + " would have more than " + Numbers.MAX_DIGITS
                     + " digits before or after the point");
         }
         increments
@@ -194,21 +214,36 @@ final class DocumentEditor {
     private void add(String path, List<String> elements) {
         enter(path);
         makeSet(path);
-        for (String element : elements) {
-            Leaf leaf = Leaf.element(path, element);
-            List<Part> same = parts.stream()
-                    .filter(part -> part.isLive() && part.leaf().equals(leaf))
-                    .sorted(Comparator.comparing(Part::written))
-                    .toList();
-            int place = same.isEmpty() ? parts.size() : parts.indexOf(same.getFirst());
-            for (Part part : same.subList(0, Math.max(0, same.size() - MAX_SAME + 1))) {
-                parts.set(parts.indexOf(part), part.removedBy(stamp));
+        Map<String, List<Part>> same = new LinkedHashMap<>();
+        elements.forEach(element -> same.put(element, new ArrayList<>(0)));
+        List<Integer> places = new ArrayList<>(0);
+        for (int i = 0; i < parts.size(); i++) {
+            Leaf leaf = parts.get(i).leaf();
+            List<Part> equal = leaf.isElement() ? same.get(leaf.text()) : null;
+            if (equal != null && parts.get(i).isLive() && leaf.path().equals(path)) {
+                equal.add(parts.get(i));
+                places.add(i);
             }
-            parts.add(place, new Part(leaf, stamp));
         }
+        same.values().forEach(equal -> equal.sort(Comparator.comparing(Part::written)));
+        // An element that is added again keeps its place in the set.
+        for (int place : places.reversed()) {
+            Part part = parts.get(place);
+            List<Part> equal = Objects.requireNonNull(same.get(part.leaf().text()));
+            int rank = equal.indexOf(part);
+            parts.set(place, rank <= equal.size() - MAX_SAME ? part.removedBy(stamp) : part);
+            if (rank == 0) {
+                parts.add(place, new Part(part.leaf(), stamp));
+            }
+        }
+        same.forEach((element, equal) -> {
+            if (equal.isEmpty()) {
+                parts.add(new Part(Leaf.element(path, element), stamp));
+            }
+        });
     }
 
-    private void discard(String path, List<String> elements) {
+    private void discard(String path, Set<String> elements) {
         if (before.at(path) == null && !before.hasFieldsWithin(path)) {
             return;
         }
@@ -231,7 +266,8 @@ final class DocumentEditor {
     /** Turns an array that was written as one value into a set. Its elements keep the dot of the array. */
     private void makeSet(String path) {
         FieldView field = before.at(path);
-        if (before.hasFieldsWithin(path) || field != null && field.text().charAt(0) != '[') {
+        if (before.hasFieldsWithin(path)
+                || field != null && !field.isSet() && field.text().charAt(0) != '[') {
             throw refused(path, "it has no elements");
         }
         if (field == null || field.isSet() || field.text().equals(Leaf.EMPTY_ARRAY) || !sets.add(path)) {
@@ -240,25 +276,31 @@ final class DocumentEditor {
         Stamp written = field.written();
         parts.replaceAll(
                 part -> part.leaf().path().equals(path) && !part.leaf().isElement() ? part.removedBy(stamp) : part);
-        JsonReader.elements(field.text()).stream()
-                .distinct()
-                .forEach(element -> parts.add(new Part(Leaf.element(path, element), written)));
+        List<String> elements =
+                JsonReader.elements(field.text()).stream().distinct().toList();
+        DocumentLimits.checkValues(elements.size());
+        elements.forEach(element -> parts.add(new Part(Leaf.element(path, element), written)));
+    }
+
+    /** Prepares to write a field: a missing document becomes an object. */
+    private void enter(String path) {
+        checkParents(path);
+        if (before.at("") == null && !path.isEmpty() && objects.add("")) {
+            parts.add(new Part(Leaf.ROOT, stamp));
+        }
     }
 
     /** Checks that the fields on the way to {@code path} are objects, or missing. */
-    private void enter(String path) {
+    private void checkParents(String path) {
         for (int end = path.lastIndexOf(Leaf.SEPARATOR); end >= 0; end = path.lastIndexOf(Leaf.SEPARATOR, end - 1)) {
             String parent = path.substring(0, end);
             if (before.at(parent) != null && !before.isObject(parent) && !objects.contains(parent)) {
                 throw refused(parent, "it has no fields");
             }
         }
-        if (before.at("") == null && !path.isEmpty() && objects.add("")) {
-            parts.add(new Part(Leaf.value("", Leaf.EMPTY_OBJECT), stamp));
-        }
     }
 
     private RefusedChangeException refused(String path, String reason) {
-        return new RefusedChangeException(Leaf.pointer(path) + " is " + before.kindOf(path) + ": " + reason);
+        return new RefusedChangeException(Leaf.describe(path) + " is " + before.kindOf(path) + ": " + reason);
     }
 }

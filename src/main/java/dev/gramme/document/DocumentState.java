@@ -25,18 +25,25 @@ public final class DocumentState {
     private final SortedMap<String, String> metadata;
     private final long expiresMillis;
     private final @Nullable Version plain;
+    private final @Nullable Bytes encoded;
 
     /**
      * @param metadata of the latest version of the document
      * @param expiresMillis the last expiry of all values; 0 for never
      * @param plain the latest value that is no JSON; null if there is none
+     * @param encoded the document's bytes; null unless a change has just made it
      */
     private DocumentState(
-            Document document, SortedMap<String, String> metadata, long expiresMillis, @Nullable Version plain) {
+            Document document,
+            SortedMap<String, String> metadata,
+            long expiresMillis,
+            @Nullable Version plain,
+            @Nullable Bytes encoded) {
         this.document = document;
         this.metadata = metadata;
         this.expiresMillis = expiresMillis;
         this.plain = plain;
+        this.encoded = encoded;
     }
 
     public static DocumentState of(VersionSet state) {
@@ -59,13 +66,14 @@ public final class DocumentState {
                                 ? Collections.emptySortedMap()
                                 : latest.content().metadata(),
                         Math.max(0, expiresMillis),
-                        plain)
+                        plain,
+                        null)
                 .knowing(state.context());
     }
 
     /** Returns the same document of a key that also knows the changes of {@code context}. */
     public DocumentState knowing(CausalContext context) {
-        return new DocumentState(document.knowing(context), metadata, expiresMillis, plain);
+        return new DocumentState(document.knowing(context), metadata, expiresMillis, plain, null);
     }
 
     /** @param one -1 for none, 0 for never */
@@ -148,15 +156,18 @@ public final class DocumentState {
         Change change = changes.getFirst().change();
         if (before.isAbsent() && !isExpired && plain != null && !change.isWhole()) {
             throw new RefusedChangeException(
-                    "the value is no JSON, so no part of it can be changed: replace it with PUT");
+                    "the value is no JSON document, so no part of it can be changed: replace it with PUT");
         }
-        Document after = before.with(changes, seen, group(asked, time), wallMillis);
-        after.checkSize();
+        DocumentLimits.Encoded after =
+                DocumentLimits.withShortHistory(before.with(changes, seen, group(asked, time), wallMillis));
+        if (!changes.stream().allMatch(one -> one.change().onlyRemoves())) {
+            DocumentLimits.check(after);
+        }
         if (before.isAbsent() || change.isWhole()) {
-            return new DocumentState(after, first.metadata(), first.expiresMillis(), null);
+            return new DocumentState(after.document(), first.metadata(), first.expiresMillis(), null, after.bytes());
         }
         long expires = change.isRenewal() ? later(expiresMillis, first.expiresMillis()) : expiresMillis;
-        return new DocumentState(after, metadata, expires, null);
+        return new DocumentState(after.document(), metadata, expires, null, after.bytes());
     }
 
     private static RecentChanges.Group group(List<Version> asked, long time) {
@@ -178,10 +189,10 @@ public final class DocumentState {
 
     /** Returns the document as the content of the version that replaces all siblings. */
     public Content content() {
-        Bytes encoded = DocumentEncoder.encode(document);
+        Bytes bytes = encoded != null ? encoded : DocumentEncoder.encode(document);
         return document.isAbsent()
-                ? new Content(true, encoded, Content.DOCUMENT, Collections.emptySortedMap(), Bytes.EMPTY)
-                : new Content(false, encoded, Content.DOCUMENT, metadata, Bytes.EMPTY, expiresMillis);
+                ? new Content(true, bytes, Content.DOCUMENT, Collections.emptySortedMap(), Bytes.EMPTY)
+                : new Content(false, bytes, Content.DOCUMENT, metadata, Bytes.EMPTY, expiresMillis);
     }
 
     /**

@@ -108,8 +108,34 @@ final class DocumentView {
 
     static void writeText(String text, StringBuilder json) {
         json.append('"');
+        int start = json.length();
         JsonStringEncoder.getInstance().quoteAsString(text, json);
+        if (hasSurrogates(text)) {
+            escapeLoneSurrogates(json, start);
+        }
         json.append('"');
+    }
+
+    private static boolean hasSurrogates(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** JSON can hold half of a surrogate pair, as JavaScript writes it for a text that was cut. UTF-8 can't. */
+    private static void escapeLoneSurrogates(StringBuilder json, int start) {
+        String text = json.substring(start);
+        json.setLength(start);
+        text.codePoints().forEach(point -> {
+            if (Character.getType(point) == Character.SURROGATE) {
+                json.append("\\u").append(Integer.toHexString(point));
+            } else {
+                json.appendCodePoint(point);
+            }
+        });
     }
 
     /** Returns the values that are not shown, because a concurrent change has written a later one. */

@@ -1,6 +1,7 @@
 package dev.gramme.document;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
@@ -24,6 +25,8 @@ final class JsonReader {
             .build();
 
     private final JsonParser parser;
+    /** Of all paths so far. Each repeats the names of its parents, so they can be much longer than the JSON. */
+    private long pathCharacters;
 
     private JsonReader(JsonParser parser) {
         this.parser = parser;
@@ -46,11 +49,15 @@ final class JsonReader {
             }
             return read;
         } catch (JsonProcessingException e) {
-            throw new RefusedChangeException("the text is not JSON: " + e.getOriginalMessage() + " at line "
-                    + e.getLocation().getLineNr() + ", column "
-                    + e.getLocation().getColumnNr());
+            JsonLocation at = e.getLocation();
+            // The parser's own limits on depth and length name no place.
+            throw at == null
+                    ? RefusedChangeException.tooLarge("the JSON is nested too deeply, or has too long a number or name")
+                    : new RefusedChangeException("the text is not JSON: " + e.getOriginalMessage() + " at line "
+                            + at.getLineNr() + ", column " + at.getColumnNr());
         } catch (IOException e) {
-            throw new IllegalStateException("bytes in memory can't fail", e);
+            // The parser takes some binary values for UTF-32, and then fails to decode them.
+            throw new RefusedChangeException("the text is not JSON: it is not in UTF-8");
         }
     }
 
@@ -75,6 +82,17 @@ final class JsonReader {
             parser.nextToken();
             reading.read(name);
         }
+    }
+
+    /** Returns the path of a field of an object. */
+    String pathOf(String object, String name) {
+        String path = DocumentLimits.checkPath(object + Leaf.SEPARATOR + name);
+        pathCharacters += path.length();
+        if (pathCharacters > DocumentLimits.MAX_STORED_BYTES) {
+            throw RefusedChangeException.tooLarge(
+                    "the paths of all fields have more than " + DocumentLimits.MAX_STORED_BYTES + " bytes together");
+        }
+        return path;
     }
 
     /** Reads the value of a field. */
@@ -127,7 +145,7 @@ final class JsonReader {
         switch (parser.currentToken()) {
             case START_OBJECT -> {
                 int before = leaves.size();
-                forEachField(name -> addLeaves(path + Leaf.SEPARATOR + name, leaves));
+                forEachField(name -> addLeaves(pathOf(path, name), leaves));
                 if (path.isEmpty() || leaves.size() == before) {
                     leaves.add(Leaf.value(path, Leaf.EMPTY_OBJECT));
                 }

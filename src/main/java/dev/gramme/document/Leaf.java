@@ -2,6 +2,7 @@ package dev.gramme.document;
 
 import dev.gramme.version.Bytes;
 import dev.gramme.version.ReplacedWrite;
+import java.util.regex.Pattern;
 
 /**
  * A piece of JSON at its place in a document, without its history.
@@ -18,6 +19,11 @@ record Leaf(String path, Kind kind, String text) {
 
     static final String EMPTY_OBJECT = "{}";
     static final String EMPTY_ARRAY = "[]";
+
+    /** Marks a document as an object, so that it stays one without fields. */
+    static final Leaf ROOT = value("", EMPTY_OBJECT);
+
+    private static final Pattern UNKNOWN_ESCAPE = Pattern.compile("~(?![01])");
 
     enum Kind {
         /** The whole value of its field. Of several, the latest is shown. */
@@ -56,13 +62,23 @@ record Leaf(String path, Kind kind, String text) {
         return path.replace("~", "~0").replace("/", "~1").replace(SEPARATOR, '/');
     }
 
-    /** @throws RefusedChangeException if the text is not a JSON Pointer */
+    /** Names a field in a message. */
+    static String describe(String path) {
+        return path.isEmpty() ? "the document" : pointer(path);
+    }
+
+    /** @throws RefusedChangeException if the text is not a JSON Pointer, or too long */
     static String path(String pointer) {
         if (!pointer.isEmpty() && pointer.charAt(0) != '/') {
             throw new RefusedChangeException(
                     "'" + pointer + "' is not the path of a field: it must begin with a slash, as in /" + pointer);
         }
-        return checkName(pointer).replace('/', SEPARATOR).replace("~1", "/").replace("~0", "~");
+        if (pointer.indexOf('~') >= 0 && UNKNOWN_ESCAPE.matcher(pointer).find()) {
+            throw new RefusedChangeException(
+                    "'" + pointer + "' is not the path of a field: write ~0 for a tilde in a name, and ~1 for a slash");
+        }
+        return DocumentLimits.checkPath(
+                checkName(pointer).replace('/', SEPARATOR).replace("~1", "/").replace("~0", "~"));
     }
 
     /** @throws RefusedChangeException if the name of a field contains {@link #SEPARATOR} */

@@ -12,7 +12,15 @@ final class Numbers {
     /** Whether this JSON is a number that can be incremented. */
     static boolean isCountable(String json) {
         char first = json.isEmpty() ? ' ' : json.charAt(0);
-        return (first == '-' || (first >= '0' && first <= '9')) && json.length() <= 3 * MAX_DIGITS && fits(parse(json));
+        if ((first != '-' && (first < '0' || first > '9')) || json.length() > 3 * MAX_DIGITS) {
+            return false;
+        }
+        try {
+            return fits(parse(json));
+        } catch (NumberFormatException | ArithmeticException e) {
+            // JSON allows any exponent, and BigDecimal only those of 32 bits.
+            return false;
+        }
     }
 
     static boolean fits(BigDecimal number) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A document keeps the changes of the last hour, but at most {@value #MAX_CHANGES}, and the {@value #MIN_CHANGES}
  * latest ones for a day. So the list is short, unless a document changes all the time. Then changes share versions, and
- * with them the list.
+ * with them the list. It is shorter if the changes take much room ({@link DocumentLimits#MAX_HISTORY_BYTES}).
  *
  * @param groups in the order of their times
  * @param forgotten the changes that were dropped from the list, with all earlier ones of the same actors
@@ -194,10 +194,17 @@ record RecentChanges(List<Group> groups, CausalContext forgotten) {
     RecentChanges trimmed(long wallMillis) {
         int left = groups.stream().mapToInt(Group::size).sum();
         int dropped = 0;
-        CausalContext gone = forgotten;
         while (dropped < groups.size() && !isKept(groups.get(dropped), left, wallMillis)) {
-            Group group = groups.get(dropped++);
-            left -= group.size();
+            left -= groups.get(dropped++).size();
+        }
+        return latest(groups.size() - dropped);
+    }
+
+    /** Returns only so many of the latest groups. */
+    RecentChanges latest(int kept) {
+        int dropped = Math.max(0, groups.size() - kept);
+        CausalContext gone = forgotten;
+        for (Group group : groups.subList(0, dropped)) {
             gone = gone.join(group.read.vector()).withUpTo(group.dot(group.size() - 1));
         }
         return dropped == 0 ? this : new RecentChanges(groups.subList(dropped, groups.size()), gone);

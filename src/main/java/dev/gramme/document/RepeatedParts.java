@@ -15,8 +15,6 @@ import java.util.stream.Collectors;
  * Each node has written parts of its own. They share their removals, and only one of them stays.
  */
 final class RepeatedParts {
-    private static final Leaf ROOT = Leaf.value("", Leaf.EMPTY_OBJECT);
-
     /** The first dot of each repeated change, by all its dots. */
     private final Map<Dot, Dot> first = new HashMap<>();
 
@@ -81,7 +79,7 @@ final class RepeatedParts {
      */
     private Part onlyCopy(Part part, List<Part> equal) {
         return equal.stream()
-                .filter(other -> part.leaf().equals(ROOT)
+                .filter(other -> part.leaf().equals(Leaf.ROOT)
                         ? !other.equals(part)
                         : part.leaf().isElement()
                                 && informed.contains(name(part.written()))

@@ -87,10 +87,11 @@ public class DocumentWrites {
         try {
             return reading.apply(json);
         } catch (RefusedChangeException e) {
-            throw Problem.of(ProblemKind.BAD_BODY, String.valueOf(e.getMessage()))
-                    .withHint(hint)
-                    .withOutcome(Problem.FAILED)
-                    .toException();
+            String detail = String.valueOf(e.getMessage());
+            Problem problem = e.isTooLarge()
+                    ? Problem.of(ProblemKind.VALUE_TOO_LARGE, detail).withHint("Spread the document over several keys.")
+                    : Problem.of(ProblemKind.BAD_BODY, detail).withHint(hint);
+            throw problem.withOutcome(Problem.FAILED).toException();
         }
     }
 

@@ -120,6 +120,12 @@ class DocumentResourceTest {
     }
 
     @Test
+    void a_change_that_is_too_large_for_any_document_is_refused() {
+        isRefused(patch("{\"add\":{\"/items\":[" + "1,".repeat(4_096) + "1]}}"), 413, "4097 values", "several keys");
+        isRefused(json("[".repeat(2_000)).put(ANN).then(), 413, "nested too deeply", "several keys");
+    }
+
+    @Test
     void a_patch_of_another_type_is_refused() {
         ValidatableResponse refused = given().contentType("application/json-patch+json")
                 .body("[]")
