@@ -22,7 +22,7 @@ export const cartOf = (node, user) => {
     remove: (product) => change({ discard: { "/items": product } }),
     async items() {
       const answer = await checked(fetch(url), 404);
-      return answer.ok ? (await answer.json()).items : [];
+      return (answer.ok && (await answer.json()).items) || [];
     },
   };
 };
