@@ -1,16 +1,21 @@
 package dev.gramme.sim.mutants;
 
+import dev.gramme.node.Effect;
 import dev.gramme.node.Event;
 import dev.gramme.replica.ReplicaStore;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
 import dev.gramme.sim.Tampering;
 import dev.gramme.sim.history.Bucket;
+import dev.gramme.version.Bytes;
 import dev.gramme.version.CausalContext;
 import dev.gramme.version.Content;
 import dev.gramme.version.Version;
 import dev.gramme.version.VersionSet;
+import dev.gramme.wire.GetOutcome;
 import dev.gramme.wire.PutCommand;
+import io.vertx.core.json.JsonObject;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -70,6 +75,57 @@ final class DocumentMutants {
             return version.content().tombstone()
                     ? new Version(version.dot(), version.time(), Content.delete(), version.contiguous())
                     : version;
+        }
+    }
+
+    /** A change goes without what the read before it has found. So it misses what its coordinator lacks. */
+    static final class DropsWhatWasRead implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            return event instanceof Event.Put(long request, PutCommand put) && Bucket.hasDocuments(put.key())
+                    ? new Event.Put(
+                            request,
+                            new PutCommand(put.key(), put.seen(), put.seenTime(), put.content(), put.options()))
+                    : event;
+        }
+    }
+
+    /** One node shows the elements of sets in an order of its own. */
+    static final class OrdersElementsByNode implements Tampering {
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            return effects.stream()
+                    .map(effect -> self.name().equals("n1")
+                                    && effect instanceof Effect.GetDone(long request, GetOutcome.Read read)
+                            ? new Effect.GetDone(request, reordered(read))
+                            : effect)
+                    .toList();
+        }
+
+        private static GetOutcome.Read reordered(GetOutcome.Read read) {
+            VersionSet state = read.versions();
+            List<Version> shown = state.siblings().stream()
+                    .map(OrdersElementsByNode::reordered)
+                    .toList();
+            return new GetOutcome.Read(
+                    new VersionSet(state.context(), shown, state.replaced()),
+                    read.atMillis(),
+                    read.fastest(),
+                    read.replies(),
+                    read.replicaState(),
+                    read.fence());
+        }
+
+        private static Version reordered(Version version) {
+            Content content = version.content();
+            if (!content.value().text().contains("\"items\":")) {
+                return version;
+            }
+            JsonObject json = new JsonObject(content.value().text());
+            Collections.reverse(json.getJsonArray("items").getList());
+            Content other = Content.value(Bytes.utf8(json.encode()), content.contentType());
+            return new Version(
+                    version.dot(), version.time(), other.withExpiry(content.expiresMillis()), version.contiguous());
         }
     }
 

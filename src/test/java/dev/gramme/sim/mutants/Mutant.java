@@ -17,6 +17,7 @@ import dev.gramme.sim.history.CancelledDeletesStayCancelled;
 import dev.gramme.sim.history.ChangesStay;
 import dev.gramme.sim.history.CountersAreExact;
 import dev.gramme.sim.history.DeletedValuesStayDeleted;
+import dev.gramme.sim.history.DocumentsConverge;
 import dev.gramme.sim.history.DotsAreUnique;
 import dev.gramme.sim.history.FailedWritesNeverAppear;
 import dev.gramme.sim.history.LaterWritesWin;
@@ -187,6 +188,9 @@ enum Mutant {
             "documents beside isolated nodes",
             RemovedElementsStayAway.class,
             DocumentMutants.ForgetsWhatDeletesHaveSeen::new),
+    DROPS_WHAT_WAS_READ(
+            "documents beside isolated nodes", RemovedElementsStayAway.class, DocumentMutants.DropsWhatWasRead::new),
+    ORDERS_ELEMENTS_BY_NODE("documents", DocumentsConverge.class, DocumentMutants.OrdersElementsByNode::new),
     DELIVERS_HINTS_WITHOUT_ADMISSION(
             "crashes", BackgroundWorkIsAdmitted.class, () -> new BackgroundMutants.AlwaysAdmits(BackgroundWork.HINTS));
 

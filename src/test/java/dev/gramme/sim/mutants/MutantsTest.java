@@ -30,6 +30,7 @@ class MutantsTest {
             Map.entry(Mutant.FORGETS_REPLACED_WRITES, 32L),
             Map.entry(Mutant.USES_NO_FALLBACKS, 9L),
             Map.entry(Mutant.NEVER_COMPLETE_AGAIN, 2L),
+            Map.entry(Mutant.DROPS_WHAT_WAS_READ, 10L),
             Map.entry(Mutant.RESTORES_AS_NEW_WRITES, 6L));
 
     /** The reason why a mutant was not noticed; empty if it was. */
