@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.core.Mutation;
+import dev.gramme.document.Change;
 import dev.gramme.ring.ClusterView;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
@@ -27,6 +28,7 @@ import dev.gramme.wire.PutCommand;
 import dev.gramme.wire.RequestOptions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -89,6 +91,27 @@ class ListingTest {
             assertEquals(List.of(), listed(STRICT));
             cluster.pass(1_100);
         }
+    }
+
+    @Test
+    void a_document_is_listed_with_its_json_until_it_is_deleted() {
+        cluster.bucket("b", ConflictPolicy.MERGE);
+        Content increment =
+                Change.patch(Bytes.utf8("{\"increment\":{\"/visits\":1}}")).in(Content.delete());
+        cluster.put(
+                asked,
+                new PutCommand(KEY, CausalContext.EMPTY, 0, increment.withIdempotencyKey(Bytes.utf8("i")), SLOPPY));
+
+        ListOutcome.Keys page = (ListOutcome.Keys) cluster.list(asked, command(partition, 100, true, STRICT));
+        VersionSet shown =
+                Objects.requireNonNull(page.entries().getFirst().value()).visible();
+        assertEquals(
+                "{\"visits\":1}", shown.values().getFirst().content().value().text());
+
+        cluster.put(
+                asked,
+                new PutCommand(KEY, shown.context(), 0, Content.delete().withIdempotencyKey(Bytes.utf8("d")), SLOPPY));
+        assertEquals(List.of(), listed(STRICT));
     }
 
     @Test

@@ -454,7 +454,8 @@ public class MemoryNode
         List<ListOutcome.Entry> entries = page.keys().stream()
                 .map(key -> {
                     VersionSet state = stored(new Key(command.range().bucket(), key.name()));
-                    GetOutcome.Read read = new GetOutcome.Read(state, readAt(), id(), 2);
+                    ConflictPolicy policy = properties(command.range().bucket()).policy();
+                    GetOutcome.Read read = new GetOutcome.Read(DocumentState.resolve(state, policy), readAt(), id(), 2);
                     return new ListOutcome.Entry(key.name(), command.values() ? read : null);
                 })
                 .toList();

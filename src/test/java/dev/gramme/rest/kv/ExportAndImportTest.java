@@ -154,6 +154,24 @@ class ExportAndImportTest {
     }
 
     @Test
+    void imported_documents_can_be_changed_and_importing_them_again_changes_nothing() {
+        for (String bucket : List.of("carts", "copy")) {
+            gramme("bucket", "set", bucket, "--conflict-policy", "merge");
+        }
+        gramme("update", "carts", "ann", "--add", "/items=tea", "--increment", "/visits=2", "--ttl", "100");
+        String file = directory.resolve("carts.jsonl").toString();
+        gramme("export", "carts", file);
+
+        assertThat(gramme("import", file, "--bucket", "copy").out()).isEqualTo("1 record is in bucket copy\n");
+        assertThat(gramme("import", file, "--bucket", "copy").err()).contains("already up to date");
+
+        gramme("update", "copy", "ann", "--add", "/items=milk", "--increment", "/visits");
+        assertThat(gramme("get", "copy", "ann").out()).startsWith("{\"items\":[\"tea\",\"milk\"],\"visits\":3}");
+        assertThat(values("copy", Bytes.utf8("ann")).getFirst().expiresMillis())
+                .isEqualTo(values("carts", Bytes.utf8("ann")).getFirst().expiresMillis());
+    }
+
+    @Test
     void the_lines_of_an_export_are_a_batch() {
         Run run = gramme("export", "b");
 
