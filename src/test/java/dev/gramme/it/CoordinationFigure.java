@@ -63,7 +63,9 @@ final class CoordinationFigure {
                         | Gramme, any node | %s
                         | Gramme, directly | %s
 
-                        Measured: %d nodes, %.0f customers per second; both kinds come in turns of %d seconds.""", row(any), row(direct), NODES, PER_SECOND, TURN.toSeconds()),
+                        Measured: %d nodes, %.0f customers per second; both kinds come in turns of %d seconds.
+                        A read counts from when its customer came, so it includes the time in which the load generator wakes up. A write
+                        follows at once, and counts from when it was sent.""", row(any), row(direct), NODES, PER_SECOND, TURN.toSeconds()),
                 Map.of());
     }
 

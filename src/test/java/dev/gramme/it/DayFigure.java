@@ -66,7 +66,8 @@ final class DayFigure {
                         so little is left to gain, and the default loses nothing in a power failure.
 
                         Measured: two clusters of three nodes, each of which serves every hour in turn. An hour takes %d seconds,
-                        with %.0f to %.0f customers per second who each read a cart and write it.""",
+                        with %.0f to %.0f customers per second who each read a cart and write it. So the p99.9 of an hour is
+                        nearly its slowest request, and shows the pauses of a shared machine more than the load.""",
                         median(forced, LoadPeriod::getMean),
                         median(forced, LoadPeriod::getP999),
                         median(forced, LoadPeriod::putMean),

@@ -41,7 +41,8 @@ final class VersionsFigure {
                             Locale.ROOT,
                             """
                             Customers who change the same cart at the same time leave siblings, and the next reader merges them.
-                            As in the paper, they come from concurrent writers and hardly from failures.
+                            As in the paper, they come from concurrent writers and hardly from failures. Their share depends on the clients: the
+                            programs in this load alone give up to one read in 500 a second version.
 
                             | reads with | 1 version | 2 | 3 | 4 or more |
                             |---|---|---|---|---|

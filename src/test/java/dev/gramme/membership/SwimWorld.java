@@ -149,7 +149,7 @@ final class SwimWorld {
             send(to, exchange(everything ? swim.fullGossip() : swim.introduction(to), 2));
         }
 
-        private static Message.Exchange exchange(Gossip gossip, int answers) {
+        static Message.Exchange exchange(Gossip gossip, int answers) {
             return new Message.Exchange("figures", 256, 3, 0, answers, gossip, null, null, null);
         }
 
@@ -200,7 +200,7 @@ final class SwimWorld {
     }
 
     /** As long as a real record, with addresses, a zone and a version. */
-    private static MemberRecord record(int number) {
+    static MemberRecord record(int number) {
         return new MemberRecord(
                 id(number),
                 0x9E3779B97F4A7C15L * (number + 1),

@@ -86,7 +86,7 @@ interface Placement {
 
             @Override
             public long tableBytes() {
-                return encodedBytes(ring);
+                return encoded(ring).size();
             }
         };
     }
@@ -99,11 +99,10 @@ interface Placement {
     }
 
     /** Returns the size of the ring as nodes send and store it. */
-    static long encodedBytes(Ring ring) {
+    static Bytes encoded(Ring ring) {
         ByteWriter out = new ByteWriter(1 << 16);
         RingSnapshotCodec.write(out, new RingSnapshot(ring, null, List.of()));
-        Bytes encoded = out.toBytes();
-        return encoded.size();
+        return out.toBytes();
     }
 
     /** Returns the place of a token on the ring, from 0 to 1. */

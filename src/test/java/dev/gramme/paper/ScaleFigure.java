@@ -1,30 +1,47 @@
 package dev.gramme.paper;
 
 import dev.gramme.figures.Medians;
+import dev.gramme.membership.GossipCost;
 import dev.gramme.ring.Ring;
 import dev.gramme.ring.RingDiff;
 import dev.gramme.ring.RingMember;
 import dev.gramme.ring.claim.Claim;
+import dev.gramme.version.Bytes;
+import dev.gramme.wire.ByteReader;
+import dev.gramme.wire.RingSnapshotCodec;
+import java.lang.management.ManagementFactory;
+import java.lang.ref.Reference;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** Beyond the paper: what the ring costs in clusters of 10 to 1,000 nodes. */
+/** Beyond the paper: what the ring and gossip cost in clusters of 10 to 1,000 nodes. */
 final class ScaleFigure {
     private static final int RUNS = 3;
 
+    /** Memory is measured with copies that have so many members in all. */
+    private static final int MEMBERS_IN_MEMORY = 50_000;
+
     Figure draw() {
         StringBuilder table = new StringBuilder("""
-                A join moves as little as possible in clusters of any size, and the ring that all nodes keep and send stays
-                small. The time to plan a change grows fastest, so it is the first limit that a larger cluster would meet.
+                A join moves as little as possible in clusters of any size. Gossip costs each node the same while nothing
+                changes, and the ring and the list of members stay small. The time to plan a change grows fastest, so it is the
+                first limit that a larger cluster would meet.
 
-                | nodes | partitions | size of the ring | time to plan a join | partitions that move | least possible |
-                |---|---|---|---|---|---|
+                | nodes | partitions | ring | list of members | memory for both | gossip per node | time to plan a join \
+                | partition copies that move | least possible | share of the data |
+                |---|---|---|---|---|---|---|---|---|---|
                 """);
         for (int nodes : new int[] {10, 30, 100, 300, 999}) {
             table.append(row(nodes, partitions(nodes)));
         }
-        return new Figure("From 10 to 1,000 nodes", table.toString().stripTrailing(), Map.of());
+        table.append("""
+
+                Simulated: the sizes are those of the messages, and the memory is the heap of one node. The time is that of one
+                processor. A ring has at most 1,000 members, so the last row is the last possible join.""");
+        return new Figure("From 10 to 1,000 nodes", table.toString(), Map.of());
     }
 
     /** Some dozens for each node, as the documentation advises. */
@@ -38,19 +55,53 @@ final class ScaleFigure {
         double[] millis = new double[RUNS];
         Ring after = before;
         for (int i = 0; i < RUNS; i++) {
-            long began = System.nanoTime();
+            long began = processorNanos();
             after = Claim.change(before, more);
-            millis[i] = (System.nanoTime() - began) / 1e6;
+            millis[i] = (processorNanos() - began) / 1e6;
         }
         RingDiff moves = RingDiff.between(before, after);
+        Bytes ring = Placement.encoded(before);
+        GossipCost gossip = new GossipCost(nodes);
+        int copies = MEMBERS_IN_MEMORY / nodes;
+        double heapBytes = heapBytes(() -> RingSnapshotCodec.read(new ByteReader(ring)), copies)
+                + heapBytes(gossip.state(), copies);
         return String.format(
                 Locale.ROOT,
-                "| %,d | %,d | %,d bytes | %,.0f ms | %,d | %,d |%n",
+                "| %,d | %,d | %.1f KB | %.1f KB | %,.0f KB | %,.0f bytes/s | %,.0f ms | %,d | %,d | %.2f%% |%n",
                 nodes,
                 partitions,
-                Placement.encodedBytes(before),
+                ring.size() / 1e3,
+                gossip.memberListBytes() / 1e3,
+                heapBytes / 1e3,
+                gossip.bytesPerSecond(),
                 Medians.of(millis),
                 moves.gained().size(),
-                moves.leastPossible());
+                moves.leastPossible(),
+                100.0 * moves.gained().size() / (partitions * Placement.REPLICAS));
+    }
+
+    private static long processorNanos() {
+        return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+    }
+
+    /** Returns the memory that one such object keeps. */
+    private static double heapBytes(Supplier<Object> object, int copies) {
+        long before = usedHeapBytes();
+        List<Object> kept = Stream.generate(object).limit(copies).toList();
+        long after = usedHeapBytes();
+        Reference.reachabilityFence(kept);
+        return (double) (after - before) / copies;
+    }
+
+    /** The serial collector leaves some garbage in place, but for every fourth full collection. */
+    private static long usedHeapBytes() {
+        long least = Long.MAX_VALUE;
+        for (int i = 0; i < 4; i++) {
+            System.gc();
+            least = Math.min(
+                    least,
+                    ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+        }
+        return least;
     }
 }
