@@ -4,6 +4,9 @@ export const ROOT = new URL('../', import.meta.url);
 const SECRET = 'gramme-key';
 /** A link in an answer begins with a slash, and perhaps with the path of a proxy. */
 const BEFORE_API = /^\/.*?(?=v1\/(kv|deletes)\/)/;
+/** While a request waits, the page asks this often whether the node is still there. */
+const DOUBT_MILLIS = 3000;
+const SILENCE_MILLIS = 7000;
 
 /** An answer that says no. Its text is for people. */
 export class Refusal extends Error {
@@ -21,6 +24,34 @@ export const isSignedIn = () => sessionStorage.getItem(SECRET) !== null;
 export const signIn = (secret) => sessionStorage.setItem(SECRET, secret);
 export const signOut = () => sessionStorage.removeItem(SECRET);
 
+/** Whether the node answers at all within this time. */
+export const answers = (millis) =>
+  fetch(new URL('q/health/live', ROOT), {
+    cache: 'no-store',
+    credentials: 'omit',
+    signal: AbortSignal.timeout(millis),
+  }).then(
+    () => true,
+    () => false,
+  );
+
+/**
+ * Returns a signal that aborts when the node has fallen silent. A machine that is switched off or cut off closes no
+ * connection, so a request would wait for minutes. A deadline would not do, because an upload may take long.
+ *
+ * @param isWaiting tells whether the request still waits
+ */
+function silence(isWaiting) {
+  const silent = new AbortController();
+  const look = async () => {
+    if (!isWaiting()) return;
+    if (await answers(SILENCE_MILLIS)) setTimeout(look, DOUBT_MILLIS);
+    else silent.abort();
+  };
+  setTimeout(look, DOUBT_MILLIS);
+  return silent.signal;
+}
+
 /**
  * Sends a request, and returns the JSON of the answer; undefined if it has none.
  *
@@ -37,19 +68,23 @@ export async function request(path, { method = 'GET', json, signal } = {}) {
   };
   let answer;
   let text;
+  let isWaiting = true;
+  const silent = silence(() => isWaiting);
   try {
     answer = await fetch(new URL(path.replace(BEFORE_API, ''), ROOT), {
       method,
       headers,
-      signal,
+      signal: signal ? AbortSignal.any([signal, silent]) : silent,
       body: json === undefined ? undefined : JSON.stringify(json),
       cache: 'no-store',
       credentials: 'omit',
     });
     text = await answer.text();
   } catch (error) {
-    if (error.name === 'AbortError') throw error;
+    if (signal?.aborted) throw error;
     throw new NodeGone('The node does not answer.');
+  } finally {
+    isWaiting = false;
   }
   const isJson = (answer.headers.get('Content-Type') ?? '').includes('json');
   const data = isJson && text ? JSON.parse(text) : undefined;

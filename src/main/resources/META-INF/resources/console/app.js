@@ -1,7 +1,7 @@
 // Shows one view at a time. The part of the address behind # names the view and what it shows, so that it can be
 // reloaded, shared, and found again with the browser's back button.
 
-import { isSignedIn, NodeGone, Refusal, signIn, signOut } from './api.js';
+import { answers, isSignedIn, NodeGone, Refusal, signIn, signOut } from './api.js';
 import { html, nothing, render } from './lib.js';
 import { note } from './notes.js';
 import { follow, lost } from './other-nodes.js';
@@ -23,6 +23,8 @@ let current;
 let here;
 /** Whether the form for a key is open. */
 let isAsking = false;
+/** Whether the node was gone when a view was to be loaded. */
+let isReloadNeeded = false;
 
 /**
  * An open view. It ends when another one opens.
@@ -104,7 +106,7 @@ async function wait(millis, signal) {
 function failed(error, source) {
   if (error.name === 'AbortError') return;
   if (error instanceof NodeGone) {
-    lost(open);
+    lost(resume);
   } else if (error instanceof Refusal && error.status === 401) {
     askForKey(isSignedIn() ? 'The cluster does not know this key, or it has ended.' : undefined);
   } else {
@@ -112,6 +114,8 @@ function failed(error, source) {
     note(source, html`${error.message}${error.hint ? html`<br /><span class="quiet">${error.hint}</span>` : nothing}`);
   }
 }
+
+const resume = () => (isReloadNeeded ? location.reload() : open());
 
 function askForKey(problem) {
   closing.abort();
@@ -154,13 +158,24 @@ async function open() {
   drawHead();
   note('view');
   try {
-    const { show } = await import(`./views/${current.name}.js`);
+    const { show } = await load(current);
     if (!signal.aborted) await show(pageOf(new URLSearchParams(query), signal));
   } catch (error) {
     if (signal.aborted) return;
     failed(error, 'view');
     // The node is starting, or too few others can be reached.
     if (error.status === 503) setTimeout(() => signal.aborted || open(), RETRY_MILLIS);
+  }
+}
+
+async function load(view) {
+  try {
+    return await import(`./views/${view.name}.js`);
+  } catch (error) {
+    if (await answers(RETRY_MILLIS)) throw error;
+    // A browser remembers that a module has failed, until the page is loaded anew.
+    isReloadNeeded = true;
+    throw new NodeGone('The node does not answer.');
   }
 }
 
@@ -201,7 +216,7 @@ function start() {
   follow((told) => {
     here = told;
     drawHead();
-  }, open);
+  }, resume);
 }
 
 window.addEventListener('hashchange', () => {

@@ -1,6 +1,6 @@
 // Waits for the node if it goes, and goes on at another one.
 
-import { get, NodeGone, ROOT } from './api.js';
+import { answers, get, NodeGone, ROOT } from './api.js';
 import { html, nothing } from './lib.js';
 import { note } from './notes.js';
 
@@ -58,7 +58,7 @@ export async function lost(whenBack) {
   };
   const tell = () => note('node', message(stays ? undefined : Math.ceil((leaves - Date.now()) / 1000), stay));
   // Nobody waits for a page that nobody sees.
-  while (document.hidden || !(await answers())) {
+  while (document.hidden || !(await answers(RETRY_MILLIS))) {
     if (!document.hidden && !stays && Date.now() >= leaves) {
       location.assign(addressAt(others[0]));
       return;
@@ -71,12 +71,6 @@ export async function lost(whenBack) {
   note('node');
   whenBack();
 }
-
-const answers = () =>
-  fetch(new URL('q/health/live', ROOT), { cache: 'no-store', credentials: 'omit' }).then(
-    () => true,
-    () => false,
-  );
 
 const message = (seconds, stay) =>
   html`<strong>${seenBy} does not answer.</strong> The cluster goes on without it. This page tries again every two

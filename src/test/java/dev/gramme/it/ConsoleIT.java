@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -80,6 +81,42 @@ class ConsoleIT {
                     .as("%s is in the picture of the ring", member.id())
                     .isEqualTo(true);
         }
+    }
+
+    @Test
+    void all_views_together_take_at_most_150_KB_over_the_wire() {
+        tab.leave();
+        tab.forgetFiles();
+        tab.open(consoleOf(node), "cluster");
+        tab.see("#member-n1", "n1");
+        long first = bytesOfFiles();
+        Map<String, String> parts = Map.of(
+                "live",
+                "#loads",
+                "key",
+                "main form",
+                "buckets",
+                "#find-bucket",
+                "change",
+                "main form",
+                "access",
+                "#rights");
+        parts.forEach((view, part) -> {
+            tab.click("#view-" + view);
+            tab.see("#view-" + view + "[aria-current]", "");
+            tab.see(part, "");
+        });
+
+        long all = bytesOfFiles();
+        Figures.show("console-weight", "first view: " + first + " bytes; all views: " + all + " bytes\n");
+        assertThat(all).isBetween(first + 1, 150_000L);
+    }
+
+    /** Counts the page and its files with their headers, but not the answers of the API. */
+    private static long bytesOfFiles() {
+        return ((Number) tab.run("return performance.getEntries().filter(e => !e.name.includes('/v1/'))"
+                        + ".reduce((sum, e) => sum + (e.transferSize ?? 0), 0)"))
+                .longValue();
     }
 
     @Test
@@ -248,6 +285,25 @@ class ConsoleIT {
         JsonNode status = Operator.status(joining);
         assertThat(status.path("ring").path("version").asLong()).isEqualTo(ring + 1);
         assertThat(Members.owned(joining)).isNotEmpty();
+    }
+
+    @Test
+    void the_page_says_that_its_node_is_silent_until_it_answers_again() {
+        tab.open(consoleOf(node), "cluster");
+        tab.see("#member-n1", "n1");
+
+        // Like a machine without power, a paused node closes no connection.
+        node.pause();
+        try {
+            tab.see("#note-node", "n1 does not answer");
+            tab.click("#stay");
+        } finally {
+            node.resume();
+        }
+
+        tab.seeNo("body.stale");
+        Members.awaitAllUp(cluster);
+        tab.see("#health", "All is well");
     }
 
     @Test

@@ -85,6 +85,12 @@ final class ConsoleTab implements AutoCloseable {
         driver.get("about:blank");
     }
 
+    /** Empties the browser's cache, and makes room to record the files of a page beside its many requests. */
+    void forgetFiles() {
+        driver.executeCdpCommand("Network.clearBrowserCache", Map.of());
+        runInEachPage("performance.setResourceTimingBufferSize(10000)");
+    }
+
     void reload() {
         driver.navigate().refresh();
     }

@@ -20,7 +20,7 @@ class LargeConsoleIT {
 
     private static final String LAST_MEMBER = "tr:nth-child(" + LargeCluster.MEMBERS + ")";
 
-    /** What the views show last. */
+    /** Finds the element that each view shows last. */
     private static final String USABLE = String.join(
             ",",
             "#members " + LAST_MEMBER,

@@ -23,7 +23,7 @@ const CHARTS = [
   { line: 'hints', title: 'Hints', format: number, about: 'Writes that the node keeps for others that missed them.' },
   {
     line: 'background',
-    title: 'Background work',
+    title: 'Background work per second',
     format: bytes,
     about: 'What transfers, repairs and checkpoints read and write in a second.',
   },
