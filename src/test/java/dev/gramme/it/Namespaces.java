@@ -2,13 +2,17 @@ package dev.gramme.it;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assumptions;
 
 /**
@@ -30,7 +34,8 @@ final class Namespaces implements AutoCloseable, Place.Chooser {
     private final List<AutoCloseable> relays = new ArrayList<>();
     private final Thread cleanup = new Thread(this::deleteAll);
     private final Set<Loss> losses = new LinkedHashSet<>();
-    private int hosts;
+    private final Set<Integer> throttled = new LinkedHashSet<>();
+    private final Map<String, Integer> hosts = new HashMap<>();
 
     private record Loss(int from, int to) {}
 
@@ -92,13 +97,19 @@ final class Namespaces implements AutoCloseable, Place.Chooser {
     @Override
     public Place placeOf(String id) {
         try {
-            return host(++hosts);
+            hosts.put(id, hosts.size() + 1);
+            return host(hostOf(id));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Returns the number of a node's host, from 1. */
+    int hostOf(String id) {
+        return Objects.requireNonNull(hosts.get(id), id);
     }
 
     private Place host(int number) throws IOException, InterruptedException {
@@ -136,7 +147,7 @@ final class Namespaces implements AutoCloseable, Place.Chooser {
         if (inside.getInputStream().read() < 0) {
             throw new IOException("the relay did not start in " + enter);
         }
-        Relay outside = Relay.outside(socket);
+        Relay outside = Relay.outside(TestCluster.freePorts(1).getFirst(), socket);
         relays.add(outside);
         return outside.port();
     }
@@ -146,13 +157,45 @@ final class Namespaces implements AutoCloseable, Place.Chooser {
         ip("-n", switches, "link", "set", "l2r", "down");
     }
 
-    /** Ends the cut and all losses. */
+    /** Ends the cut, all losses and all throttles. */
     void heal() throws IOException, InterruptedException {
         ip("-n", switches, "link", "set", "l2r", "up");
         for (Loss loss : losses) {
             ip("-n", namespaceOf(loss.from), "neigh", "del", addressOf(loss.to), "dev", "eth0");
         }
         losses.clear();
+        for (int host : throttled) {
+            Shell.run("tc", "-n", switches, "qdisc", "del", "dev", "p" + host, "root");
+        }
+        throttled.clear();
+    }
+
+    /** Returns whether the kernel can {@link #throttle}. */
+    boolean canThrottle() throws InterruptedException {
+        try {
+            throttle(1, 1_000_000, 1 << 20);
+            heal();
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Makes the link to a host slow. Packets wait in a queue, and are lost while it is full. So a long queue delays
+     * them, and a short one loses some. Not all kernels have netem, which could do that at random.
+     */
+    void throttle(int host, int kilobitsPerSecond, int queueBytes) throws IOException, InterruptedException {
+        String bucket = "tbf rate " + kilobitsPerSecond + "kbit burst 2k limit " + queueBytes;
+        Shell.run(("tc -n " + switches + " qdisc replace dev p" + host + " root " + bucket).split(" "));
+        throttled.add(host);
+    }
+
+    /** Returns how many packets the throttle of a host has {@code dropped}, or how often it was {@code overlimits}. */
+    long countOfThrottle(int host, String counter) throws IOException, InterruptedException {
+        Matcher count = Pattern.compile(counter + " ([0-9]+)")
+                .matcher(Shell.run("tc", "-n", switches, "-s", "qdisc", "show", "dev", "p" + host));
+        return count.find() ? Long.parseLong(count.group(1)) : 0;
     }
 
     /**
@@ -173,11 +216,7 @@ final class Namespaces implements AutoCloseable, Place.Chooser {
     private static void ip(String... words) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("ip"));
         command.addAll(List.of(words));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IOException(String.join(" ", command) + ": " + output);
-        }
+        Shell.run(command.toArray(String[]::new));
     }
 
     @Override

@@ -96,6 +96,25 @@ final class Operator {
                 });
     }
 
+    /** Waits until a node that has left says that it can be stopped. */
+    static void awaitNothingStored(TestNode left) {
+        Awaitility.await(left.id() + " can be stopped")
+                .atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(status(left).toString()).contains("it can be stopped"));
+    }
+
+    /** Lets a node check its whole disk, and waits until it has. */
+    static void scrub(TestNode node) {
+        HttpResponse<String> begun = node.post("/v1/cluster/scrub", "");
+        assertThat(begun.statusCode()).as(begun.body()).isBetween(200, 202);
+        Awaitility.await("the scrub of " + node.id() + " has ended")
+                .atMost(TIMEOUT)
+                .until(() -> Values.json(node.get("/v1/cluster/scrub").body())
+                                .path("left")
+                                .asInt(-1)
+                        == 0);
+    }
+
     /** Returns the version and the hash of the settled ring that {@code node} knows. */
     static String ring(TestNode node) {
         JsonNode ring = status(node).path("ring");

@@ -1,79 +1,114 @@
 package dev.gramme.it;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Pattern;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.DoubleStream;
+import java.util.stream.Stream;
 
-/** Watches the metrics of all nodes, to tell which rare paths a test has reached. */
+/** Tells which rare paths a campaign has reached: by the metrics of all nodes, and by what its faults report. */
 final class Probes implements AutoCloseable {
-    private static final Duration GAP = Duration.ofMillis(500);
+    private static final Duration GAP = Duration.ofSeconds(3);
 
-    /** By the name of a metric that is above zero once the path was taken. */
-    private static final Map<String, String> PATHS = new TreeMap<>(Map.of(
-            "gramme_hints_bytes", "hints are kept for an owner that is down",
-            "gramme_repair_keys_here_total", "owners repair keys that differ",
-            "gramme_transfer_partitions_received_total", "partitions move to another owner",
-            "gramme_partitions_lacking", "partitions are rebuilt after a loss",
-            "gramme_damage", "damage on a disk is found",
-            "gramme_disk_full", "a full disk refuses writes",
-            "gramme_checkpoints_total", "the log is written to the partitions' files"));
+    enum Probe {
+        HINTS("hints are kept for an owner that is down", "gramme_hints_bytes"),
+        REPAIR("owners repair keys that differ", "gramme_repair_keys_here_total"),
+        NEW_RING("a change of the ring is completed", "gramme_ring_settled_total"),
+        REBUILD("partitions are rebuilt after a loss", "gramme_partitions_lacking"),
+        DAMAGE("damage on a disk is found", "gramme_damage"),
+        DISK_FULL("a full disk refuses writes", "gramme_disk_full"),
+        CHECKPOINT("the log is written to the partitions' files", "gramme_checkpoints_total"),
+        PURGE("tombstones are purged", "gramme_collection_keys_total"),
+        KILLED_IN_RECOVERY("a node is killed while it recovers", ""),
+        KILLED_IN_CHECKPOINT("a node is killed while it writes a checkpoint", ""),
+        KILLED_IN_COMPACTION("a node is killed while it compacts a file", ""),
+        KILLED_IN_TRANSFER("a node is killed while partitions move", ""),
+        KILLED_IN_BACKUP("a node is killed while a backup runs", ""),
+        KILLED_IN_RESTORE("a node is killed while a restore runs", ""),
+        RESTORED("a backup is restored into the running cluster", ""),
+        PACKETS_DELAYED("packets wait for a slow link", ""),
+        PACKETS_LOST("a slow link drops packets", "");
 
-    private final List<TestNode> nodes;
-    private final Set<String> reached = new ConcurrentSkipListSet<>();
-    private final AtomicBoolean isOver = new AtomicBoolean();
-    private final Thread thread = Thread.ofVirtual().unstarted(this::watch);
+        private final String path;
 
-    private Probes(List<TestNode> nodes) {
-        this.nodes = nodes;
-    }
+        /** Is above zero once the path was taken; empty if a fault reports it. */
+        private final String metric;
 
-    static Probes watch(TestCluster cluster) {
-        Probes probes = new Probes(cluster.nodes());
-        probes.thread.start();
-        return probes;
-    }
-
-    private void watch() {
-        while (!isOver.get()) {
-            nodes.forEach(this::look);
-            LockSupport.parkNanos(GAP.toNanos());
+        Probe(String path, String metric) {
+            this.path = path;
+            this.metric = metric;
         }
+    }
+
+    private final Set<Probe> reached = ConcurrentHashMap.newKeySet();
+    private final List<String> impossible = new ArrayList<>();
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+
+    /** Reads the nodes' metrics from now on. The partitions of a new cluster must be complete by then. */
+    void watch(TestCluster cluster) {
+        timer.scheduleWithFixedDelay(() -> cluster.nodes().forEach(this::look), 0, GAP.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void look(TestNode node) {
         try {
-            String metrics = node.send("/q/metrics", request -> request.timeout(Duration.ofSeconds(2)))
-                    .body();
-            for (String name : PATHS.keySet()) {
-                if (Pattern.compile("^" + name + "(\\{.*})? (?!0\\.0$)[0-9]", Pattern.MULTILINE)
-                        .matcher(metrics)
-                        .find()) {
-                    reached.add(name);
-                }
+            String metrics =
+                    node.send("/q/metrics", request -> request.timeout(GAP)).body();
+            for (Probe probe : Probe.values()) {
+                record(
+                        probe,
+                        !probe.metric.isEmpty() && values(metrics, probe.metric).sum() > 0);
             }
         } catch (UncheckedIOException e) {
             // It is down now.
         }
     }
 
-    /** Returns what the test has not reached. */
+    private static DoubleStream values(String metrics, String name) {
+        return metrics.lines()
+                .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)));
+    }
+
+    /** Checks that no probe waits for a metric that the program does not have. */
+    static void assertMetricsExist(TestNode node) {
+        String metrics = node.get("/q/metrics").body();
+        assertThat(Stream.of(Probe.values()).map(probe -> probe.metric))
+                .allMatch(name -> name.isEmpty() || values(metrics, name).count() > 0);
+    }
+
+    void record(Probe probe, boolean isReached) {
+        if (isReached) {
+            reached.add(probe);
+        }
+    }
+
+    /** Records a fault that this machine can't have. */
+    void recordImpossible(String fault) {
+        impossible.add(fault);
+    }
+
+    List<String> impossible() {
+        return impossible;
+    }
+
+    /** Returns the paths that the campaign has not reached. */
     List<String> missing() {
-        return PATHS.entrySet().stream()
-                .filter(path -> !reached.contains(path.getKey()))
-                .map(Map.Entry::getValue)
+        return Stream.of(Probe.values())
+                .filter(probe -> !reached.contains(probe))
+                .map(probe -> probe.path)
                 .toList();
     }
 
     @Override
-    public void close() throws InterruptedException {
-        isOver.set(true);
-        thread.join();
+    public void close() {
+        timer.close();
     }
 }

@@ -26,9 +26,9 @@ final class Relay implements AutoCloseable {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
 
     /** Forwards connections from a loopback port to a socket in the file system. */
-    static Relay outside(Path socket) throws IOException {
+    static Relay outside(int port, Path socket) throws IOException {
         ServerSocketChannel listening =
-                ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+                ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         return new Relay(listening, UnixDomainSocketAddress.of(socket));
     }
 

@@ -25,6 +25,12 @@ final class SmallDisk {
         return new SmallDisk(directory);
     }
 
+    /** Mounts the file system in an image through a loop device. */
+    static SmallDisk mountImage(String image, Path directory) throws IOException, InterruptedException {
+        Shell.run("mount", "-o", "loop", image, directory.toString());
+        return new SmallDisk(directory);
+    }
+
     Path directory() {
         return directory;
     }
@@ -36,11 +42,11 @@ final class SmallDisk {
         }
     }
 
-    /** Unmounts the file system. A process that was just killed may keep it busy for a moment. */
+    /** Unmounts the file system. The kernel frees it once no process or loop device uses it any more. */
     void unmount() {
         Awaitility.await("unmounting " + directory)
                 .atMost(Duration.ofSeconds(20))
-                .until(() -> run("umount", directory.toString()) == 0);
+                .until(() -> run("umount", "--lazy", directory.toString()) == 0);
     }
 
     private static int run(String... command) throws IOException, InterruptedException {

@@ -29,7 +29,7 @@ final class TestCluster implements AutoCloseable {
     private final Path directory;
     private final List<String> flags;
     private final Place.Chooser places;
-    private final Program.Build build;
+    private Program.Build build;
 
     /** Starts the nodes n1, n2, … with their data below {@code directory}, and waits until all are ready. */
     static TestCluster start(Path directory, int size, String... flags) {
@@ -97,6 +97,11 @@ final class TestCluster implements AutoCloseable {
         return node.start();
     }
 
+    /** Sets the build of the nodes that are added from now on. */
+    void startNewNodesAs(Program.Build newer) {
+        build = newer;
+    }
+
     /** Stops clients from using a node. Its process keeps running. */
     void forget(TestNode node) {
         nodes.remove(node);
@@ -153,6 +158,11 @@ final class TestCluster implements AutoCloseable {
 
     TestNode node(String id) {
         return nodes.stream().filter(node -> node.id().equals(id)).findFirst().orElseThrow();
+    }
+
+    /** Returns all nodes that were ever started. */
+    List<TestNode> everStarted() {
+        return started;
     }
 
     /** Returns a live list of the nodes that clients know. */

@@ -1,116 +1,180 @@
 package dev.gramme.it;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
+import dev.gramme.it.history.Circumstances;
+import dev.gramme.it.history.Violation;
 import dev.gramme.released.Release;
+import dev.gramme.sim.history.Bucket;
+import dev.gramme.version.Bytes;
+import dev.gramme.wire.ContextToken;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Random;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tries to lose data. Clients write and read at five nodes while nodes, disks, clocks and the network fail at random. At
- * the end each acknowledged write must be there, once, at every node, and nothing that was deleted or has expired.
+ * Tries to lose data. Clients record what they do at five nodes while nodes, disks, clocks and the network fail at
+ * random, and the simulator's checkers judge that history: see {@code docs/torture.md}.
  *
- * <p>{@code ./gramme torture --minutes M --seed N} runs it for longer. From five minutes on, the nodes begin as the last
- * release and are upgraded one by one. The same seed draws the same faults, but processes differ in their timing.
+ * <p>{@code ./gramme torture --minutes M --seed N} runs it for longer. From five minutes on, the nodes begin as the
+ * last release and are upgraded one by one. The same seed draws the same faults, but processes differ in their timing.
  */
 class TortureIT {
     private static final double MINUTES = Double.parseDouble(System.getProperty("gramme.torture.minutes", "1.5"));
-    private static final double MINUTES_WITH_UPGRADE = 5;
+    private static final boolean IS_UPGRADED = MINUTES >= 5;
     private static final long SEED = Long.getLong("gramme.torture.seed", 1);
+
+    /** Only even seeds purge deletes, because a cluster that has done so refuses most restores. */
+    private static final String COLLECT_AFTER = SEED % 2 == 0 ? "90s" : "1d";
+
     private static final int NODES = 5;
-    private static final int DISK_MEBIBYTES = 256;
-    private static final int PARTITIONS = 64;
-    private static final int REQUESTS_BETWEEN = 60;
+    private static final String CLUSTER_KEY = "the cluster key of the campaign";
+    private static final List<String> BUCKETS = List.of(Bucket.SIBLINGS, Bucket.LAST_WRITE_WINS);
+    private static final int MAX_SHOWN = 5;
 
     @TempDir
     private Path directory;
 
-    private final List<String> faults = new ArrayList<>();
-    private final List<SmallDisk> disks = new ArrayList<>();
+    private final Circumstances circumstances = new Circumstances();
+    private final Service service = new Service();
 
     @Test
     void clients_lose_nothing_while_nodes_disks_clocks_and_the_network_fail() throws Exception {
-        try (Namespaces network = Namespaces.make(directory, NODES / 2 + 1)) {
-            for (int i = 1; i <= NODES; i++) {
-                disks.add(SmallDisk.mount(directory.resolve("n" + i), DISK_MEBIBYTES));
+        try (Namespaces network = Namespaces.make(directory, NODES);
+                Disks disks = new Disks(directory);
+                TestCluster cluster = start(network, disks);
+                Probes probes = new Probes();
+                Clients clients = new Clients(cluster, circumstances, service)) {
+            Stage stage = new Stage(directory, cluster, network, disks, probes, circumstances, new Random(SEED));
+            RandomFaults faults = new RandomFaults(stage, clients, service);
+            List<String> violations = new ArrayList<>();
+            try {
+                run(stage, clients, faults, violations);
+            } catch (Exception | AssertionError e) {
+                fail(failure(cluster, faults, violations), e);
+            } finally {
+                show(clients, faults, probes, violations);
             }
-            run(network);
-        } finally {
-            disks.forEach(SmallDisk::unmount);
+            if (!violations.isEmpty()) {
+                fail(failure(cluster, faults, violations));
+            }
         }
     }
 
-    private void run(Namespaces network) throws Exception {
-        boolean isUpgraded = MINUTES >= MINUTES_WITH_UPGRADE;
-        Program.Build first = isUpgraded
-                ? ReleasedProgram.unpack(Release.values()[Release.values().length - 1], directory.resolve("released"))
+    private TestCluster start(Namespaces network, Disks disks) throws IOException, InterruptedException {
+        for (int i = 1; i <= NODES; i++) {
+            disks.mount("n" + i);
+        }
+        Files.writeString(keyFile(), CLUSTER_KEY);
+        Program.Build first = IS_UPGRADED
+                ? ReleasedProgram.unpack(List.of(Release.values()).getLast(), directory.resolve("released"))
                 : Program.own();
-        long end = System.nanoTime() + (long) (MINUTES * Duration.ofMinutes(1).toNanos());
-        try (TestCluster cluster = TestCluster.start(
-                        first, directory, network, NODES, "--partitions", Integer.toString(PARTITIONS));
-                Probes probes = Probes.watch(cluster);
-                Load load = Load.start(cluster, "?quorum=strict", 10, 50, "before");
-                BatchLoad batches = BatchLoad.start(cluster, 3, Duration.ofMillis(500))) {
-            load.awaitRequests(REQUESTS_BETWEEN);
-            if (isUpgraded) {
-                upgrade(cluster, load);
-            }
-            try (DocumentLoad documents = DocumentLoad.start(cluster, 5, Duration.ofMillis(200))) {
-                RandomFaults random = new RandomFaults(cluster, network, directory, PARTITIONS, SEED);
-                while (System.nanoTime() < end
-                        && load.wrong().isEmpty()
-                        && batches.wrong().isEmpty()
-                        && documents.wrong().isEmpty()) {
-                    fail(random, load, batches);
+        String[] flags = {
+            "--partitions", Integer.toString(Stage.PARTITIONS),
+            "--cluster-key-file", keyFile().toString(),
+            "--collect-after", COLLECT_AFTER
+        };
+        return TestCluster.start(first, directory, network, NODES, flags);
+    }
+
+    private Path keyFile() {
+        return directory.resolve("cluster.key");
+    }
+
+    private void run(Stage stage, Clients clients, RandomFaults faults, List<String> violations) throws Exception {
+        KeyRequests requests = new KeyRequests(clients, new ContextToken(Bytes.utf8(CLUSTER_KEY)));
+        stage.awaitWhole();
+        stage.probes().watch(stage.cluster());
+        Workloads workloads = new Workloads(SEED);
+        try {
+            try (workloads) {
+                long endNanos = circumstances.nowNanos() + (long) (MINUTES * 60e9);
+                startWorkloads(workloads, stage, clients, requests, faults);
+                while (circumstances.nowNanos() < endNanos && !workloads.hasFailed()) {
+                    faults.happen(faults.draw());
                 }
-                documents.close();
-                batches.close();
-                List<AcknowledgedKey> acknowledged = load.stop();
-                show(load, random, probes);
-                String drawn = "with seed " + SEED + " and the faults " + faults;
-                assertThat(load.wrong()).as(drawn).isEmpty();
-                assertThat(batches.wrong()).as(drawn).isEmpty();
-                assertThat(documents.wrong()).as(drawn).isEmpty();
-                Members.awaitNoHints(cluster);
-                ReadBack.everywhere(cluster.nodes(), acknowledged, "?quorum=strict");
-                cluster.nodes().forEach(documents::assertEachChangeOnce);
-                cluster.nodes().forEach(batches::awaitExactlyTheKeysLeft);
+            }
+            converge(stage);
+            workloads.finish();
+        } finally {
+            violations.addAll(workloads.violations());
+        }
+        try (TestNode copy = new Backups(stage)
+                .restoreElsewhere("--cluster-key-file", keyFile().toString())) {
+            for (String bucket : List.of(Bucket.SIBLINGS, Bucket.LAST_WRITE_WINS, Bucket.DOCUMENTS)) {
+                clients.journal().keys(bucket).forEach(key -> requests.getFinally(key, copy));
             }
         }
-    }
-
-    private static void upgrade(TestCluster cluster, Load load) throws InterruptedException {
-        load.period("rolling upgrade");
-        for (TestNode node : cluster.nodes()) {
-            node.stop();
-            node.upgradeTo(Program.own()).start().awaitReady();
-            Members.awaitAllUp(cluster);
+        // After an answer that no fault explains, the journal lacks an operation.
+        if (!workloads.hasFailed()) {
+            clients.journal().violations(circumstances).stream()
+                    .map(Violation::toString)
+                    .forEach(violations::add);
         }
     }
 
-    private void fail(RandomFaults random, Load load, BatchLoad batches) throws IOException, InterruptedException {
-        RandomFaults.Kind fault = random.draw();
-        faults.add(fault.name());
-        System.out.println("seed " + SEED + ": " + faults.size() + " " + fault);
-        load.period(fault.name().toLowerCase().replace('_', ' '));
-        batches.pauseDeletes(fault == RandomFaults.Kind.WRONG_CLOCK);
-        random.happen(fault);
-        load.awaitRequests(REQUESTS_BETWEEN);
+    /** Starts the workloads that the last release knows, upgrades it, and starts the others. */
+    private void startWorkloads(
+            Workloads workloads, Stage stage, Clients clients, KeyRequests requests, RandomFaults faults)
+            throws Exception {
+        workloads.start(new ValueWorkload(clients, requests, Bucket.SIBLINGS, "siblings"));
+        workloads.start(new ValueWorkload(clients, requests, Bucket.LAST_WRITE_WINS, "last-write-wins"));
+        faults.happen(new Fault("none", stage::last));
+        if (IS_UPGRADED) {
+            faults.happen(new Fault("rolling upgrade", () -> {
+                stage.cluster().startNewNodesAs(Program.own());
+                new ProcessFaults(stage, clients).restartAll(Program.own());
+            }));
+            circumstances.recordUpgraded();
+        }
+        Probes.assertMetricsExist(stage.cluster().node(1));
+        workloads.start(new DocumentWorkload(clients, requests));
+        workloads.start(new BatchWorkload(clients, requests, BUCKETS));
+        workloads.start(new ListingWorkload(clients, requests, BUCKETS));
+        workloads.start(new BackgroundDeleteWorkload(clients, requests, BUCKETS));
     }
 
-    private static void show(Load load, RandomFaults random, Probes probes) {
-        Set<RandomFaults.Kind> missing = EnumSet.allOf(RandomFaults.Kind.class);
-        missing.removeAll(random.done().keySet());
+    /** Waits until all values have expired that ever will, and lets the owners compare what they hold. */
+    private void converge(Stage stage) {
+        long expiredNanos = circumstances.nowNanos()
+                + Duration.ofSeconds(ValueWorkload.MAX_TTL_SECONDS + 1L).toNanos();
+        stage.awaitWhole();
+        stage.cluster().nodes().forEach(node -> node.post("/v1/cluster/repair", ""));
+        long untilNanos = expiredNanos + circumstances.clockErrorNanos();
+        while (circumstances.nowNanos() < untilNanos) {
+            LockSupport.parkNanos(untilNanos - circumstances.nowNanos());
+        }
+    }
+
+    private void show(Clients clients, RandomFaults faults, Probes probes, List<String> violations) {
         Figures.show(
                 "torture-" + SEED,
-                load.table() + "faults: " + random.done() + "\nfaults that did not happen: " + missing
-                        + "\nrare paths that were not reached: " + probes.missing() + "\n");
+                service.report() + "\nchecked: " + clients.journal().operations() + " operations on "
+                        + clients.journal().keys() + " keys\nviolations: " + violations.size()
+                        + "\nfaults that did not happen: " + listed(faults.missing())
+                        + "\nfaults that this machine can't have: " + listed(probes.impossible())
+                        + "\nrare paths that were not reached: " + listed(probes.missing()) + "\n");
+    }
+
+    private static String listed(List<String> items) {
+        return items.isEmpty() ? "none" : String.join("; ", items);
+    }
+
+    /** Keeps the nodes' logs, and returns the report of a failure. */
+    private String failure(TestCluster cluster, RandomFaults faults, List<String> violations) throws IOException {
+        for (TestNode node : cluster.everStarted()) {
+            Figures.keep(directory.resolve(node.id() + ".log"), "torture-" + SEED + "-" + node.id() + ".log");
+        }
+        return "The campaign has failed. To draw the same faults: ./gramme torture --minutes " + MINUTES + " --seed "
+                + SEED + "\nThe nodes' logs are in target/figures. The faults, in seconds since "
+                + circumstances.beginning() + ":\n  " + String.join("\n  ", faults.log()) + "\n\n"
+                + String.join("\n\n", violations.subList(0, Math.min(MAX_SHOWN, violations.size())));
     }
 }

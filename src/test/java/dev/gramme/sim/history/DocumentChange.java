@@ -29,7 +29,12 @@ public record DocumentChange(Write write, Kind kind, String element, SortedSet<S
     private static final int MAX_AMOUNT = 7;
 
     public int amount() {
-        return kind == Kind.ADD || kind == Kind.DISCARD ? 1 + write.number() % MAX_AMOUNT : 0;
+        return kind == Kind.ADD || kind == Kind.DISCARD ? amountOf(write.number()) : 0;
+    }
+
+    /** Returns by how much the patch with this number increments {@code count}. */
+    public static int amountOf(int number) {
+        return 1 + number % MAX_AMOUNT;
     }
 
     /** Returns the elements that the change adds, unless its writer had seen them in the set. */

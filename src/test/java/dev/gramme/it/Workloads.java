@@ -1,0 +1,63 @@
+package dev.gramme.it;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Runs the steps of workloads at their rates, each in a thread of its own. */
+final class Workloads implements AutoCloseable {
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final ExecutorService steps = Executors.newVirtualThreadPerTaskExecutor();
+    private final List<Workload> started = new ArrayList<>();
+    private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
+    private final Random seeds;
+
+    Workloads(long seed) {
+        this.seeds = new Random(seed);
+    }
+
+    void start(Workload workload) {
+        workload.prepare();
+        started.add(workload);
+        timer.scheduleWithFixedDelay(
+                () -> steps.execute(() -> step(workload)), 0, workload.gap().toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void step(Workload workload) {
+        try {
+            workload.step(new Random(seeds.nextLong()));
+        } catch (RuntimeException | AssertionError e) {
+            wrong.add(workload.getClass().getSimpleName() + ": " + e);
+        }
+    }
+
+    /** Returns whether a step has met an answer that no client should get. */
+    boolean hasFailed() {
+        return !wrong.isEmpty();
+    }
+
+    /** Lets each workload read what is left. To be called after {@link #close}. */
+    void finish() {
+        started.forEach(Workload::settle);
+        started.forEach(Workload::finish);
+    }
+
+    List<String> violations() {
+        List<String> all = new ArrayList<>(wrong);
+        started.forEach(workload -> all.addAll(workload.violations()));
+        return all;
+    }
+
+    /** Begins no more steps, and waits for those under way. */
+    @Override
+    public void close() {
+        timer.close();
+        steps.close();
+    }
+}
