@@ -285,6 +285,8 @@ class ConsoleIT {
         JsonNode status = Operator.status(joining);
         assertThat(status.path("ring").path("version").asLong()).isEqualTo(ring + 1);
         assertThat(Members.owned(joining)).isNotEmpty();
+        // The page may ask for the plan once more just after the commit.
+        assertThat(tab.problems()).allMatch(problem -> problem.matches(".*/v1/cluster/plan.*409.*"));
     }
 
     @Test
