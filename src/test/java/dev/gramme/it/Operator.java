@@ -8,7 +8,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.awaitility.Awaitility;
 
 /** Changes the ring over REST, as people and orchestrators do. */
@@ -43,6 +45,17 @@ final class Operator {
         HttpResponse<String> answer =
                 at.post("/v1/cluster/commit", "{\"plan\":\"" + plan.path("plan").asText() + "\"}");
         assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+    }
+
+    /** Stages a change and commits it. Tries again while that is refused, as when a busy member seems to be down. */
+    static void insist(TestNode at, Function<TestNode, JsonNode> change) {
+        AtomicBoolean isStaged = new AtomicBoolean();
+        Awaitility.await("the change is committed").atMost(TIMEOUT).untilAsserted(() -> {
+            JsonNode plan =
+                    isStaged.get() ? Values.json(at.get("/v1/cluster/plan").body()) : change.apply(at);
+            isStaged.set(true);
+            commit(at, plan);
+        });
     }
 
     /**

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 record ProcessFaults(Stage stage, Clients clients) {
     private static final int MOST_WRONG_SECONDS = 15;
 
-    /** A node compacts its files ten seconds after clients have become quiet. */
-    private static final Duration WATCH_TIME = Duration.ofSeconds(20);
+    /** Enough for a slow start, and the ten quiet seconds after which a node compacts its files. */
+    private static final Duration WATCH_TIME = Duration.ofSeconds(45);
 
     private static final int BALLAST_KEYS = 8;
     private static final int BALLAST_BYTES = 400_000;

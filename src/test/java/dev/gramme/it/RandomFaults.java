@@ -21,6 +21,7 @@ final class RandomFaults {
     RandomFaults(Stage stage, Clients clients, Service service) throws InterruptedException {
         this.stage = stage;
         this.service = service;
+        kinds.add(new Fault("none", stage::last));
         kinds.addAll(new ProcessFaults(stage, clients).all());
         kinds.addAll(new NetworkFaults(stage).all());
         kinds.addAll(new DiskFaults(stage).all());

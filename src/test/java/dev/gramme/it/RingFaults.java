@@ -24,7 +24,7 @@ record RingFaults(Stage stage) {
         long next = nextRing();
         // No two changes set the same weight, so each one changes the ring.
         int weight = 50 + 25 * stage.random().nextInt(6) + (int) (next % 25);
-        Operator.commit(nodes.get(0), Operator.weight(nodes.get(0), nodes.get(1).id(), weight));
+        Operator.insist(nodes.get(0), at -> Operator.weight(at, nodes.get(1).id(), weight));
         stage.pauseSometimes(nodes.get(2));
         Operator.awaitSettled(stage.cluster().nodes(), next);
     }
@@ -81,7 +81,7 @@ record RingFaults(Stage stage) {
                 .atMost(TIMEOUT)
                 .until(() -> "down".equals(Members.liveness(at).get(dead.id()))
                         && Members.liveness(at).containsKey(successor.id()));
-        Operator.commit(at, Operator.replace(at, dead.id(), successor.id()));
+        Operator.insist(at, asked -> Operator.replace(asked, dead.id(), successor.id()));
         admit(successor, next);
     }
 
@@ -103,7 +103,7 @@ record RingFaults(Stage stage) {
     private void dismiss(TestNode at, TestNode leaving) throws InterruptedException {
         long next = nextRing();
         Members.awaitAllUp(stage.cluster());
-        Operator.commit(at, Operator.leave(at, leaving.id()));
+        Operator.insist(at, asked -> Operator.leave(asked, leaving.id()));
         Operator.awaitSettled(stage.cluster().nodes(), next);
         stage.cluster().forget(leaving);
         Operator.awaitNothingStored(leaving);

@@ -126,7 +126,7 @@ class TortureIT {
             throws Exception {
         workloads.start(new ValueWorkload(clients, requests, Bucket.SIBLINGS, "siblings"));
         workloads.start(new ValueWorkload(clients, requests, Bucket.LAST_WRITE_WINS, "last-write-wins"));
-        faults.happen(new Fault("none", stage::last));
+        faults.happen(new Fault("none, new nodes", stage::last));
         if (IS_UPGRADED) {
             faults.happen(new Fault("rolling upgrade", () -> {
                 stage.cluster().startNewNodesAs(Program.own());
