@@ -206,9 +206,6 @@ public final class Checkpointer implements Runnable {
 
     /** Compacts all files that are so many times as large as they need be. For tests, which can't wait for it. */
     synchronized void compactAll(double times) throws IOException {
-        boolean isMore = true;
-        while (isMore) {
-            isMore = compaction.compact(times);
-        }
+        compaction.compactAll(times);
     }
 }
