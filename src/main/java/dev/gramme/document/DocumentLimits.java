@@ -18,7 +18,7 @@ final class DocumentLimits {
     static final int MAX_JSON_BYTES = 1 << 20;
     /** The path of one value. This also limits the depth of a document. */
     static final int MAX_PATH_BYTES = 1_000;
-    /** What a document remembers of earlier changes: their keys, their increments and the parts that they removed. */
+    /** The limit for the memory of earlier changes: their keys, their increments and the parts that they removed. */
     static final int MAX_HISTORY_BYTES = 1 << 20;
     /** The encoded document. The versions of three coordinators fit into one frame of the transport together. */
     static final int MAX_STORED_BYTES = 4 << 20;

@@ -20,8 +20,8 @@ final class ReadDocument {
      * @param direct the client's context
      * @param seen the same, with what the clients of {@linkplain UninformedWrite uninformed writes} had seen whose
      *     results this one has read
-     * @param unsettled the uninformed writes that the client has read as they were at first, with all that their clients
-     *     had read: it has seen what they had written anew
+     * @param unsettled the uninformed writes that the client has read as they were at first, with all that their
+     *     clients had read: it has seen what they had written anew
      * @param tallies of the document, as the client has read them
      */
     ReadDocument(

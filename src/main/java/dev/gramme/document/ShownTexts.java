@@ -3,8 +3,8 @@ package dev.gramme.document;
 import java.util.Arrays;
 
 /**
- * The places in a document's JSON at which the texts of its parts begin. So the encoded document needs to have them only
- * once. The parts are in nearly the same order as in the JSON, and a text that is out of order is not found.
+ * The places in a document's JSON at which the texts of its parts begin. So the encoded document needs to have them
+ * only once. The parts are in nearly the same order as in the JSON, and a text that is out of order is not found.
  */
 final class ShownTexts {
     private static final int NOT_FOUND = -1;

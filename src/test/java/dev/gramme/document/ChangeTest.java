@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What one change does to a document that nobody else changes. */
+/** Single changes of a document that nobody else changes. */
 class ChangeTest {
     private final TestReplica replica = new TestReplica(1, new TestReplica.Time());
 

@@ -147,7 +147,10 @@ class DocumentModelTest {
         CausalContext seen = CausalContext.EMPTY;
 
         Model read = new Model();
-        /** What the client has read. Only a replica that did not know all of a write may show something else than the model. */
+        /**
+         * The client's last read. Only a replica that did not know all of a write may show something else than the
+         * model.
+         */
         Shown shown = new Shown(Set.of(), "none");
         /** Before a client's document is replaced, the node reads it from R replicas. One of them has what it read. */
         int readAt;

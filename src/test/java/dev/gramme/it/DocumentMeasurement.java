@@ -47,8 +47,8 @@ class DocumentMeasurement {
     private static final int CONCURRENCY = 48;
     private static final int ELEMENTS = 1_000;
     /**
-     * So many documents and values take turns, unless a measurement is about one key. A document remembers the changes of
-     * the last hour, so few of them would soon be larger than the values.
+     * So many documents and values take turns, unless a measurement is about one key. A document remembers the changes
+     * of the last hour, so few of them would soon be larger than the values.
      */
     private static final int KEYS = 1_000;
 
