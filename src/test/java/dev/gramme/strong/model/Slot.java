@@ -1,26 +1,22 @@
 package dev.gramme.strong.model;
 
-import org.jspecify.annotations.Nullable;
+/** An owner's state of the key: the version that it has accepted last, and the highest ballot it has promised. */
+record Slot(Ballot accepted, Version version, Ballot promised) {
+    static final Slot EMPTY = new Slot(Ballot.NONE, Version.NONE, Ballot.NONE);
 
-/**
- * What an owner has on its disk for a key.
- *
- * @param accepted the ballot at which it accepted the version; 0 if never
- * @param promised it accepts nothing lower
- */
-record Slot(long accepted, long promised, @Nullable Version version) {
-    static final Slot NONE = new Slot(0, 0, null);
-
-    Slot promise(long ballot) {
-        return new Slot(accepted, Math.max(promised, ballot), version);
+    Slot promise(Ballot ballot) {
+        return ballot.isAbove(promised) ? new Slot(accepted, version, ballot) : this;
     }
 
-    /** Takes over the copy of another owner if it is newer. That is no vote, so the promise stays. */
-    Slot merge(Slot copy) {
-        return copy.accepted > accepted ? new Slot(copy.accepted, promised, copy.version) : this;
+    Slot accept(Ballot ballot, Version next) {
+        return new Slot(ballot, next, promised);
     }
 
-    boolean isDeleted() {
-        return version == null || version.isDelete();
+    boolean hasVersion() {
+        return accepted.isAbove(Ballot.NONE);
+    }
+
+    boolean hasOpenPromise() {
+        return promised.isAbove(accepted);
     }
 }

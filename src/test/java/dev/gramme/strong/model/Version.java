@@ -3,44 +3,36 @@ package dev.gramme.strong.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value of a key, or its delete.
+ * A state of the key, with all operations that led to it. A refused operation makes a version too.
  *
- * @param operation the client's operation, which keeps its number when it is retried
- * @param replaced what the key had before; null if it had nothing
  * @param place in the key's history, from 1
  */
-record Version(int operation, boolean isDelete, @Nullable Version replaced, int place) {
-    static Version after(@Nullable Version replaced, int operation, boolean isDelete) {
-        return new Version(operation, isDelete, replaced, placeOf(replaced) + 1);
+record Version(
+        int place,
+        int operation,
+        boolean isRefusal,
+        boolean hasValue,
+        @Nullable Version replaced) {
+    static final Version NONE = new Version(0, 0, false, false, null);
+
+    Version after(Operation next) {
+        boolean isRefused = next.kind() == Operation.Kind.CREATE && hasValue;
+        return new Version(place + 1, next.number(), isRefused, next.kind() != Operation.Kind.DELETE, this);
     }
 
-    static int placeOf(@Nullable Version version) {
-        return version == null ? 0 : version.place;
+    /** Whether this is {@code other}, or was built on it. */
+    boolean includes(Version other) {
+        return place > other.place && replaced != null ? replaced.includes(other) : equals(other);
     }
 
-    /** Whether the operation has made this version or an earlier one. */
-    static boolean contains(@Nullable Version latest, int operation) {
-        for (Version version = latest; version != null; version = version.replaced) {
-            if (version.operation == operation) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** Two attempts of one operation may have made different versions. */
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return this == other;
-    }
-
-    @Override
-    public int hashCode() {
-        return System.identityHashCode(this);
+    /** Returns the latest version, up to this one, that the operation has made; null if there is none. */
+    @Nullable
+    Version madeBy(int number) {
+        return operation == number ? this : replaced == null ? null : replaced.madeBy(number);
     }
 
     @Override
     public String toString() {
-        return (isDelete ? "delete " : "write ") + operation + " at place " + place;
+        return replaced == null ? "nothing" : replaced + (isRefusal ? ", refused " : ", done ") + operation;
     }
 }
