@@ -231,6 +231,7 @@
                     <include>dev/gramme/access/**</include>
                     <include>dev/gramme/wire/**</include>
                     <include>dev/gramme/document/**</include>
+                    <include>dev/gramme/strong/**</include>
                     <include>dev/gramme/coordinator/**</include>
                     <include>dev/gramme/replica/**</include>
                     <include>dev/gramme/core/**</include>

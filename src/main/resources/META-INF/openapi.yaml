@@ -28,9 +28,10 @@ info:
     means that nothing was written, and `indeterminate` that the write may appear later. Repeat it with the `Idempotency-Key` of the answer: it
     can't be written twice.
 
-    **Conditions** (`If-Match`, `If-None-Match`) on writes are best effort: the node that takes the request checks them and then writes. If the check
-    misses a concurrent write, that write becomes a sibling. `If-Unmodified-Since` is refused, because a date can't distinguish writes within one
-    second.
+    **Conditions** (`If-Match`, `If-None-Match`) on writes hold in a bucket with the `consistency` `strong`. There an outdated `Gramme-Context` is a
+    failed condition too, and a key needs more than half of its owners. In other buckets conditions are best effort: the node that takes the request
+    checks them and then writes. If the check misses a concurrent write, that write becomes a sibling. `If-Unmodified-Since` is refused, because a
+    date can't distinguish writes within one second.
 
     **Access keys.** Once a cluster has access keys, every request needs one, but for the probes. Send its secret as `Authorization: Bearer SECRET`,
     or show the certificate for which the key was made.
@@ -184,9 +185,9 @@ paths:
       operationId: patch
       summary: Change parts of a document, or renew a value's expiry
       description: |
-        **With a body**, the request changes parts of a JSON document, and creates it if there is none. The bucket's `conflictPolicy` must be `merge`.
-        All operations take effect together. The expiry stays as it is; `Gramme-Ttl` counts only if the request creates the document. The answer has
-        no `Gramme-Context`, because the client has not seen the document. With `Prefer: return=representation` it shows the new document.
+        **With a body**, the request changes parts of a JSON document, and creates it if there is none. The bucket's `conflictPolicy` must be `merge`
+        or `strong`. All operations take effect together. The expiry stays as it is; `Gramme-Ttl` counts only if the request creates the document. Unless the bucket is strong,
+        the answer has no `Gramme-Context`, because the client has not seen the document. With `Prefer: return=representation` it shows the new document.
 
         **Without a body**, the request renews the expiry of a value, in any bucket. From now on the value lives for `Gramme-Ttl` seconds, or for the
         bucket's `ttlSeconds`. Nothing else changes: except for documents, the value keeps its ETag and its context. A renewal never makes a value
@@ -217,8 +218,8 @@ paths:
         "204":
           description: The change, or the new expiry, is on the disks of W replicas.
           headers:
-            Gramme-Context: {description: "The key's causal context. Only after a renewal.", schema: {type: string}}
-            ETag: {description: "The ETag of the value. Only after a renewal.", schema: {type: string}}
+            Gramme-Context: {description: "The key's causal context. Only after a renewal, or in a strong bucket.", schema: {type: string}}
+            ETag: {description: "The ETag of the value. Only after a renewal, or in a strong bucket.", schema: {type: string}}
             Gramme-Siblings: *if-several
             Gramme-Expires: {$ref: "#/components/headers/expires"}
         "400": {$ref: "#/components/responses/bad"}
@@ -501,14 +502,14 @@ paths:
           content: &bucket
             application/json:
               schema: {$ref: "#/components/schemas/Bucket"}
-              example: {bucket: photos, conflictPolicy: siblings, resolve: siblings, n: 3, r: 2, w: 2, ttlSeconds: 0}
+              example: {bucket: photos, conflictPolicy: siblings, resolve: siblings, n: 3, r: 2, w: 2, ttlSeconds: 0, consistency: eventual}
         "400": {$ref: "#/components/responses/bad"}
         "503": {$ref: "#/components/responses/unavailable"}
     put:
       tags: [buckets]
       operationId: putBucket
       summary: Set a bucket's properties
-      description: Properties that the body leaves out stay as they are. The other nodes learn of the change soon after.
+      description: Properties that the body leaves out stay as they are. The other nodes learn of the change soon after. A bucket can become strong only while it is empty and all members are up.
       requestBody:
         required: true
         content:
@@ -518,6 +519,7 @@ paths:
       responses:
         "200": {description: The new properties., content: *bucket}
         "400": {$ref: "#/components/responses/bad"}
+        "409": {$ref: "#/components/responses/refused"}
         "413": {$ref: "#/components/responses/tooLarge"}
         "415": {$ref: "#/components/responses/bad"}
         "503": {$ref: "#/components/responses/unavailable"}
@@ -1032,8 +1034,8 @@ components:
     context: {name: Gramme-Context, in: header, schema: {type: string}, description: "The context from your last read or write of this key. The write replaces what it covers. You can send several contexts, separated by commas or in repeated headers."}
     idempotencyKey: {name: Idempotency-Key, in: header, schema: {type: string, maxLength: 255}, description: "A name for this write. If you repeat the write with the same name, it counts only once and gets its first answer. Another value under the same name is refused."}
     ttl: {name: Gramme-Ttl, in: header, schema: {type: string, pattern: "^([1-9][0-9]{0,8}|never)$"}, description: "The seconds until the value expires, 1 to 315360000, or never. The default is the bucket's ttlSeconds; without that, the value never expires. A read does not find an expired value.", example: "3600"}
-    ifMatch: {name: If-Match, in: header, schema: {type: string}, description: "Writes only if the key has this ETag (best effort). The write replaces what the check found. With * and a Gramme-Context, it replaces what the context covers.", example: '"1f3a9c-2b"'}
-    ifNoneMatch: {name: If-None-Match, in: header, schema: {type: string}, description: "With *, writes only if the key has no value (best effort).", example: "*"}
+    ifMatch: {name: If-Match, in: header, schema: {type: string}, description: "Writes only if the key has this ETag (best effort, unless the bucket is strong). The write replaces what the check found. With * and a Gramme-Context, it replaces what the context covers.", example: '"1f3a9c-2b"'}
+    ifNoneMatch: {name: If-None-Match, in: header, schema: {type: string}, description: "With *, writes only if the key has no value (best effort, unless the bucket is strong).", example: "*"}
   headers:
     context: {description: "The key's causal context. Send it unchanged with the next write of this key.", required: true, schema: {type: string}}
     etag: {description: "Identifies the version, or the set of siblings.", required: true, schema: {type: string}}
@@ -1091,6 +1093,22 @@ components:
       description: "Operations on the fields of a document, which are named by JSON Pointers (RFC 6901)."
       additionalProperties: false
       properties:
+        if:
+          type: object
+          description: "Conditions on fields, in a strong bucket. All tests must pass, or the answer is 412."
+          additionalProperties:
+            type: object
+            additionalProperties: false
+            properties:
+              equals: {description: "The field is this JSON."}
+              notEquals: {description: "The field is missing, or is other JSON."}
+              exists: {type: boolean}
+              lessThan: &ordered {description: "A number or a text to compare the field with."}
+              atMost: *ordered
+              greaterThan: *ordered
+              atLeast: *ordered
+              contains: {description: "The field is an array with this element."}
+              lacks: {description: "The field is no array with this element."}
         set: {type: object, additionalProperties: true, description: "The new values of fields."}
         remove: {type: array, items: {type: string}, description: "The fields to remove."}
         increment: {type: object, additionalProperties: {type: number}, description: "What to add to numbers. It can be negative, or a fraction."}

@@ -51,11 +51,12 @@ final class ArchitectureRules {
         PURE_MAY_USE.put("access", List.of("version"));
         PURE_MAY_USE.put("wire", List.of("version", "ring", "access"));
         PURE_MAY_USE.put("document", List.of("version", "wire"));
+        PURE_MAY_USE.put("strong", List.of("version", "ring", "wire", "document"));
         PURE_MAY_USE.put("core", List.of("version", "ring", "wire"));
         for (String stateMachine : STATE_MACHINES) {
             PURE_MAY_USE.put(stateMachine, List.of("version", "ring", "wire", "core"));
         }
-        PURE_MAY_USE.put("coordinator", List.of("version", "ring", "wire", "core", "document"));
+        PURE_MAY_USE.put("coordinator", List.of("version", "ring", "wire", "core", "document", "strong"));
         PURE_MAY_USE.put("replica", List.of("version", "ring", "wire", "core", "document"));
         PURE_MAY_USE.put("transfer", List.of("version", "ring", "wire", "core", "hints"));
         PURE_MAY_USE.put("node", purePackages());

@@ -117,7 +117,7 @@ public final class ExchangeInitiator {
     private void rebuild(EventContext event) {
         for (int i = 0; i < limits.atOnce() && active.size() < limits.atOnce(); i++) {
             PartitionPeer next =
-                    partitionRebuild.next(event.cluster().view(), this::isBeingCompared, event.nanos(), event.out());
+                    partitionRebuild.next(event.cluster(), this::isBeingCompared, event.nanos(), event.out());
             if (next == null) {
                 return;
             }

@@ -1,5 +1,6 @@
 package dev.gramme.antientropy;
 
+import dev.gramme.core.ClusterState;
 import dev.gramme.core.EventContext;
 import dev.gramme.core.ExchangeStatus;
 import dev.gramme.core.IncompletePartitions;
@@ -108,14 +109,14 @@ final class PartitionRebuild {
      * @param isBeingCompared whether an exchange of the partition is running
      */
     @Nullable
-    PartitionPeer next(ClusterView view, IntPredicate isBeingCompared, long nowNanos, Outbox out) {
-        Topology topology = view.topology();
+    PartitionPeer next(ClusterState cluster, IntPredicate isBeingCompared, long nowNanos, Outbox out) {
+        Topology topology = cluster.view().topology();
         int partitions = topology.settled().partitions();
         for (int looked = 0; looked < PARTITIONS_PER_CALL && looked * loops + loop < partitions; looked++) {
             int partition = next < partitions ? next : loop;
             if (incompletePartitions.isIncomplete(partition)
                     && topology.settled().owns(self, partition)) {
-                PartitionPeer due = check(partition, view, nowNanos, out);
+                PartitionPeer due = check(partition, cluster, nowNanos, out);
                 if (due != null && !isBeingCompared.test(partition)) {
                     return due;
                 }
@@ -127,7 +128,8 @@ final class PartitionRebuild {
         return null;
     }
 
-    private @Nullable PartitionPeer check(int partition, ClusterView view, long nowNanos, Outbox out) {
+    private @Nullable PartitionPeer check(int partition, ClusterState cluster, long nowNanos, Outbox out) {
+        ClusterView view = cluster.view();
         Rebuild rebuild = rebuild(partition, view.topology());
         boolean complete = true;
         for (NodeId peer : view.topology().settled().owners(partition)) {
@@ -140,6 +142,7 @@ final class PartitionRebuild {
         }
         if (complete
                 && !isOnlyOwnerInTransition(partition, view.topology())
+                && !cluster.mustStayIncomplete(partition)
                 && rebuild.barrierToken == 0
                 && ownedStates.isWritable()) {
             // The log is ordered: when this write is durable, so are all earlier ones.

@@ -11,9 +11,10 @@ public record Bucket(
         @JsonProperty(required = true) String bucket,
 
         @Schema(
-                enumeration = {"siblings", "last-write-wins", "merge"},
-                description = "What happens to concurrent writes: the store keeps all of them as siblings, or"
-                        + " only the last one, or merges them, because the values are JSON documents.")
+                enumeration = {"siblings", "last-write-wins", "merge", "strong"},
+                description =
+                        "What happens to concurrent writes: the store keeps all of them as siblings, or"
+                                + " only the last one, or merges them, because the values are JSON documents. A strong bucket has none.")
         String conflictPolicy,
 
         @Schema(
@@ -35,10 +36,19 @@ public record Bucket(
                 maximum = "315360000",
                 description = "The time to live of values that are written without Gramme-Ttl, in seconds. With 0"
                         + " they never expire.")
-        int ttlSeconds) {
+        int ttlSeconds,
+
+        @Schema(
+                enumeration = {"eventual", "strong"},
+                description = "Whether the bucket takes every write, or keeps the conditions of writes. Only an"
+                        + " empty bucket can become strong, and it stays so.")
+        String consistency) {
+    public static final String EVENTUAL = "eventual";
+    public static final String STRONG = "strong";
 
     public Bucket {
-        // Nodes and backups of the first release have no such field.
+        // Nodes and backups of released programs lack these fields.
         resolve = resolve == null ? "siblings" : resolve;
+        consistency = consistency == null ? EVENTUAL : consistency;
     }
 }

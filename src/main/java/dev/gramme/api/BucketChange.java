@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public record BucketChange(
         @Nullable String bucket,
 
-        @Schema(enumeration = {"siblings", "last-write-wins", "merge"}) @Nullable
+        @Schema(enumeration = {"siblings", "last-write-wins", "merge", "strong"}) @Nullable
         String conflictPolicy,
 
         @Schema(enumeration = {"siblings", "latest"}) @Nullable
@@ -25,4 +25,7 @@ public record BucketChange(
         @Schema(minimum = "1") @Nullable Integer w,
 
         @Schema(minimum = "0", maximum = "315360000") @Nullable
-        Integer ttlSeconds) {}
+        Integer ttlSeconds,
+
+        @Schema(enumeration = {"eventual", "strong"}) @Nullable
+        String consistency) {}

@@ -4,6 +4,9 @@ package dev.gramme.cli;
 public final class ExitStatus {
     public static final int OK = 0;
     public static final int NOT_FOUND = 1;
+    /** Like {@link #NOT_FOUND}, this is an answer of the cluster and no failure. */
+    public static final int CONDITION_FAILED = 1;
+
     public static final int USAGE = 2;
     public static final int SIBLINGS = 3;
     public static final int FAILED = 4;

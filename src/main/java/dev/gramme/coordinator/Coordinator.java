@@ -4,6 +4,7 @@ import dev.gramme.core.EventContext;
 import dev.gramme.core.LocalReplica;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
+import dev.gramme.version.ConflictPolicy;
 import dev.gramme.wire.Failure;
 import dev.gramme.wire.GetCommand;
 import dev.gramme.wire.ListCommand;
@@ -12,13 +13,15 @@ import dev.gramme.wire.MessageCodec;
 import dev.gramme.wire.PutCommand;
 import dev.gramme.wire.PutOutcome;
 import dev.gramme.wire.Renewal;
+import java.util.HashMap;
 import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the requests of one loop, and hands each event to the operation that waits for it: {@link PutOperation},
- * {@link ForwardedPut}, {@link GetOperation}, {@link ListOperation} or {@link DotsOperation}. Not thread-safe.
+ * {@link ForwardedPut}, {@link GetOperation}, {@link ListOperation}, {@link DotsOperation}, or in strong buckets {@link
+ * StrongRead} and {@link Round}. Not thread-safe.
  */
 public final class Coordinator {
     private final CoordinatorContext context;
@@ -35,7 +38,8 @@ public final class Coordinator {
                 new HedgeBudget(),
                 new IncompleteReplicas(),
                 operations,
-                new SharedVersions());
+                new SharedVersions(),
+                new HashMap<>());
         this.forwardedPuts = new ForwardedPutFilter(limits.self());
     }
 
@@ -58,27 +62,41 @@ public final class Coordinator {
      */
     public void put(long client, PutCommand command, EventContext event) {
         PutCommand dated = context.local().withRequestTime(command, event);
-        PutRequest request = PutRequest.of(new ReplyTarget.Client(client), dated, event);
-        PutOutcome.Failed refusal =
-                operations.isFull() ? Admission.overloaded(event) : Admission.refusal(request, event.cluster());
+        put(PutRequest.of(new ReplyTarget.Client(client), dated, event), event, context);
+    }
+
+    static void put(PutRequest request, EventContext event, CoordinatorContext context) {
+        PutOutcome.Failed refusal = context.operations().isFull()
+                ? Admission.overloaded(event)
+                : Admission.refusal(request, event.cluster());
         if (refusal != null) {
-            request.answer(refusal, event.out());
+            request.answer(refusal, event);
             return;
         }
         List<NodeId> candidates = ReplicaSelector.coordinators(request, event.cluster(), context.self());
         if (candidates.isEmpty()) {
-            refusal = Admission.tooFewNodes(request, 0, event, context);
+            refusal = request.isStrong()
+                    ? Admission.noProposer(request.partition(), event)
+                    : Admission.tooFewNodes(request, 0, event, context);
         } else if (candidates.get(0).equals(context.self())) {
             candidates.remove(0);
-            refusal = context.sharedVersions().start(request, event, context);
+            refusal = begin(request, event, context);
         } else {
             refusal = ForwardedPut.UNREACHABLE;
         }
         if (refusal != null && refusal.failure().isSameEverywhere()) {
-            request.answer(refusal, event.out());
+            request.answer(refusal, event);
         } else if (refusal != null) {
-            ForwardedPut.start(request, dated, candidates, refusal, event, context);
+            ForwardedPut.start(request, candidates, refusal, event, context);
         }
+    }
+
+    /** Returns null if the put has begun here; else why nothing was written. */
+    private static PutOutcome.@Nullable Failed begin(
+            PutRequest request, EventContext event, CoordinatorContext context) {
+        return request.isStrong()
+                ? Round.join(request, false, event, context)
+                : context.sharedVersions().start(request, event, context);
     }
 
     /**
@@ -88,12 +106,15 @@ public final class Coordinator {
     public void renew(long client, Renewal renewal, EventContext event) {
         PutRequest request = PutRequest.of(new ReplyTarget.Client(client), renewal, event);
         SortedSet<NodeId> formers = event.cluster().view().nodesNotUnderstanding(MessageCodec.FORMAT_OF_RENEWALS);
-        if (formers.isEmpty() || !renewal.movesExpiry()) {
+        if (event.cluster().policy(renewal.key()) == ConflictPolicy.STRONG) {
+            request.answer(
+                    new PutOutcome.Failed(Failure.UNAVAILABLE, "the bucket has just become strong: try again"), event);
+        } else if (formers.isEmpty() || !renewal.movesExpiry()) {
             coordinateHere(request, event);
         } else {
             String detail = "an expiry can't be renewed before all members run the new program: " + formers
                     + " would treat the value as damaged";
-            request.answer(new PutOutcome.Failed(Failure.UNAVAILABLE, detail), event.out());
+            request.answer(new PutOutcome.Failed(Failure.UNAVAILABLE, detail), event);
         }
     }
 
@@ -118,8 +139,14 @@ public final class Coordinator {
 
     private void coordinateHere(PutRequest request, EventContext event) {
         PutOutcome.Failed refusal = Admission.refusal(request, event.cluster());
+        // A read of a strong key shares the next round, if there is one.
+        if (request.isRead()
+                && !context.rounds().containsKey(request.key())
+                && StrongRead.look(request, event, context)) {
+            return;
+        }
         if (refusal == null) {
-            refusal = context.sharedVersions().start(request, event, context);
+            refusal = begin(request, event, context);
         }
         if (refusal != null) {
             request.refuse(refusal, context.local(), event);
@@ -136,7 +163,10 @@ public final class Coordinator {
             case PutOperation put -> put.key();
             case WaitingChange change -> change.request().key();
             case HintRequest hint -> hint.key();
-            case ForwardedPut put -> put.key();
+            case ForwardedPut put -> put.onlyKey();
+            case StrongRead read -> read.onlyKey();
+            case Round round -> round.onlyKey();
+            case StrongWrite write -> null;
             case GetOperation get -> get.mayLeadToOtherKeys() ? null : get.key();
             case ListOperation list -> null;
             case DotsOperation dots -> null;

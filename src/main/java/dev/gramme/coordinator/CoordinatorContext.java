@@ -1,9 +1,15 @@
 package dev.gramme.coordinator;
 
 import dev.gramme.core.LocalReplica;
+import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
+import java.util.Map;
 
-/** The state that all requests of one loop share. */
+/**
+ * The state that all requests of one loop share.
+ *
+ * @param rounds of the strong keys for which this node proposes now; used only for lookups
+ */
 record CoordinatorContext(
         CoordinatorLimits limits,
         LocalReplica local,
@@ -11,7 +17,8 @@ record CoordinatorContext(
         HedgeBudget hedges,
         IncompleteReplicas incompleteReplicas,
         OperationTable operations,
-        SharedVersions sharedVersions) {
+        SharedVersions sharedVersions,
+        Map<Key, Round> rounds) {
     NodeId self() {
         return limits.self();
     }

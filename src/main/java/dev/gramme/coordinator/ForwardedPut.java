@@ -41,41 +41,41 @@ final class ForwardedPut extends Operation {
     private ForwardedPut(
             long id,
             PutRequest request,
-            PutCommand command,
             List<NodeId> candidates,
             PutOutcome.Failed refusal,
             long fence,
             CoordinatorContext context) {
         super(id, request.partition(), fence);
         this.request = request;
-        this.command = command;
+        this.command = (PutCommand) request.write();
         this.candidates = candidates;
         this.refusal = refusal;
         this.context = context;
     }
 
     /**
-     * @param command of {@code request}
+     *
      * @param candidates best first; this node may be one of them
      * @param refusal the client's answer if no candidate can be reached
      */
     static void start(
             PutRequest request,
-            PutCommand command,
             List<NodeId> candidates,
             PutOutcome.Failed refusal,
             EventContext event,
             CoordinatorContext context) {
         long fence = event.cluster().purgeFences().fence(request.partition());
         ForwardedPut put = new ForwardedPut(
-                event.out().nextId(RequestOrigin.COORDINATOR), request, command, candidates, refusal, fence, context);
+                event.out().nextId(RequestOrigin.COORDINATOR), request, candidates, refusal, fence, context);
         context.operations().add(put);
         put.tryNext(event);
         context.operations().stepped(put);
     }
 
-    Key key() {
-        return request.key();
+    /** Returns the only key that the next reply can make this node read or write; null if there may be others. */
+    @Nullable
+    Key onlyKey() {
+        return request.replyTarget().getsOthersNext() ? null : request.key();
     }
 
     private void tryNext(EventContext event) {
@@ -83,8 +83,7 @@ final class ForwardedPut extends Operation {
         while (next < candidates.size()) {
             NodeId candidate = candidates.get(next++);
             if (candidate.equals(context.self())) {
-                PutOutcome.Failed refused =
-                        context.operations().startInPlaceOf(this, () -> PutOperation.start(request, event, context));
+                PutOutcome.Failed refused = context.operations().startInPlaceOf(this, () -> startHere(event));
                 if (refused == null) {
                     answered = true; // The new operation answers the client.
                     return;
@@ -102,13 +101,27 @@ final class ForwardedPut extends Operation {
         }
     }
 
+    private PutOutcome.@Nullable Failed startHere(EventContext event) {
+        return request.isStrong()
+                ? Round.join(request, !silent.isEmpty() || indeterminate != null, event, context)
+                : PutOperation.start(request, event, context);
+    }
+
+    /** Longer than a coordinator takes to replace a replica. A proposer replaces none, and any owner can read. */
+    private long patienceMillis() {
+        CoordinatorLimits limits = context.limits();
+        if (request.isRead()) {
+            return 3L * limits.hedgeCapMillis();
+        }
+        return (request.isStrong() ? 1L : 3L) * limits.replicaTimeoutMillis();
+    }
+
     private void forward(NodeId candidate, EventContext event) {
         event.out().count(silent.isEmpty() && next == 1 ? MetricEvent.PUT_FORWARDED : MetricEvent.PUT_FORWARD_RETRIED);
         long leftMillis = Math.max(1, (request.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI);
         if (next < candidates.size()) {
-            // Longer than a coordinator takes to replace a replica, and at most half of the time that is left.
-            retryNanos =
-                    event.nanosIn(Math.min(leftMillis / 2, 3L * context.limits().replicaTimeoutMillis()));
+
+            retryNanos = event.nanosIn(Math.min(leftMillis / 2, patienceMillis()));
         }
         silent.add(candidate);
         context.latency().sent(candidate);
@@ -133,6 +146,9 @@ final class ForwardedPut extends Operation {
                     indeterminate = unknown;
                     failedAt(from, event);
                 }
+                // The key remembers the refusal, so no other proposer carries the put out.
+                case PutOutcome.Failed failed
+                when request.isStrong() && failed.failure().isSameEverywhere() -> answer(failed, event);
                 case PutOutcome.Failed failed -> {
                     refused(failed);
                     failedAt(from, event);
@@ -207,7 +223,7 @@ final class ForwardedPut extends Operation {
         if (outcome instanceof PutOutcome.Failed failed) {
             request.refuse(failed, context.local(), event);
         } else {
-            request.answer(outcome, event.out());
+            request.answer(outcome, event);
         }
     }
 

@@ -8,6 +8,7 @@ import dev.gramme.document.DocumentState;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
 import dev.gramme.ring.PreferenceList;
+import dev.gramme.version.ConflictPolicy;
 import dev.gramme.version.VersionSet;
 import dev.gramme.wire.Failure;
 import dev.gramme.wire.GetCommand;
@@ -65,6 +66,10 @@ final class GetOperation extends Operation {
 
     static void start(
             GetRequest.Requester requester, GetCommand command, EventContext event, CoordinatorContext context) {
+        if (event.cluster().policy(command.key()) == ConflictPolicy.STRONG) {
+            StrongRead.start(requester, command, event, context);
+            return;
+        }
         GetRequest request = GetRequest.of(requester, command, event);
         GetOutcome.Failed refusal = Admission.refusal(request.needed(), request.strict(), event, context);
         if (refusal != null) {

@@ -6,7 +6,16 @@ import dev.gramme.wire.Message;
 
 /** A request under way. Every message that it sends bears its id, so {@link OperationTable} finds it for each reply. */
 abstract sealed class Operation
-        permits PutOperation, WaitingChange, HintRequest, ForwardedPut, GetOperation, ListOperation, DotsOperation {
+        permits PutOperation,
+                WaitingChange,
+                HintRequest,
+                ForwardedPut,
+                GetOperation,
+                ListOperation,
+                DotsOperation,
+                StrongRead,
+                StrongWrite,
+                Round {
     static final long NEVER = Long.MAX_VALUE;
 
     final long id;

@@ -396,10 +396,10 @@ final class PutOperation extends Operation implements WriteWaiter {
     private void answer(EventContext event) {
         state = State.COMPLETING;
         if (tracker.isEnough()) {
-            request.answer(tracker.written(ownWrite, context.self(), hintCount), event.out());
+            request.answer(tracker.written(ownWrite, context.self(), hintCount), event);
         } else {
             event.out().count(MetricEvent.PUT_INDETERMINATE);
-            request.answer(tracker.indeterminate(attempts.silent()), event.out());
+            request.answer(tracker.indeterminate(attempts.silent()), event);
         }
         context.sharedVersions().beginWaiting(request, event, context);
     }

@@ -2,17 +2,19 @@ package dev.gramme.coordinator;
 
 import dev.gramme.core.EventContext;
 import dev.gramme.core.LocalReplica;
-import dev.gramme.core.Outbox;
 import dev.gramme.core.ReadResult;
 import dev.gramme.document.DocumentState;
 import dev.gramme.ring.Key;
 import dev.gramme.version.Bytes;
+import dev.gramme.version.ConflictPolicy;
 import dev.gramme.version.Content;
+import dev.gramme.wire.BucketProperties;
 import dev.gramme.wire.ClientWrite;
 import dev.gramme.wire.Failure;
 import dev.gramme.wire.PutCommand;
 import dev.gramme.wire.PutOutcome;
 import dev.gramme.wire.SharedChange;
+import dev.gramme.wire.Terms;
 import java.util.List;
 
 /**
@@ -25,12 +27,14 @@ record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partition, int
     private static final long MAX_DEADLINE_DIFFERENCE_NANOS = 250 * EventContext.NANOS_PER_MILLI;
 
     static PutRequest of(ReplyTarget replyTarget, ClientWrite write, EventContext event) {
-        int bucketW = event.cluster().bucket(write.key().bucket()).w();
+        BucketProperties bucket = event.cluster().bucket(write.key().bucket());
         return new PutRequest(
                 replyTarget,
-                write,
+                bucket.policy() == ConflictPolicy.STRONG && write instanceof PutCommand put && put.terms() == null
+                        ? put.withTerms(Terms.NONE)
+                        : write,
                 event.cluster().partitionOf(write.key()),
-                QuorumRules.effective(write.options().w(), bucketW),
+                QuorumRules.effective(write.options().w(), bucket.w()),
                 event.nanosIn(write.options().timeoutMillis()));
     }
 
@@ -72,13 +76,23 @@ record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partition, int
         return write.key();
     }
 
+    /** Whether the bucket is strong. The node that forwards the put may know that before this one. */
+    boolean isStrong() {
+        return write instanceof PutCommand put && put.terms() != null;
+    }
+
+    /** Whether this is a read of a strong key: see {@link StrongRead}. */
+    boolean isRead() {
+        return write instanceof PutCommand put && Terms.READ.equals(put.terms());
+    }
+
     /** Whether only owners count, and no fallbacks. */
     boolean isStrict() {
         return write.options().strict();
     }
 
-    void answer(PutOutcome outcome, Outbox out) {
-        replyTarget.answer(outcome, out);
+    void answer(PutOutcome outcome, EventContext event) {
+        replyTarget.answer(outcome, event);
     }
 
     /**
@@ -87,7 +101,7 @@ record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partition, int
      */
     void refuse(PutOutcome.Failed refusal, LocalReplica local, EventContext event) {
         boolean isKnown = knowsEarlierAttempt(refusal.failure(), local, event);
-        answer(isKnown ? new PutOutcome.Indeterminate(1, needed, refusal.detail()) : refusal, event.out());
+        answer(isKnown ? new PutOutcome.Indeterminate(1, needed, refusal.detail()) : refusal, event);
     }
 
     private boolean knowsEarlierAttempt(Failure failure, LocalReplica local, EventContext event) {

@@ -26,6 +26,9 @@ final class ReplicaSelector {
      * where they can share versions ({@link SharedVersions}) and seldom make siblings.
      */
     static List<NodeId> coordinators(PutRequest request, ClusterState cluster, NodeId self) {
+        if (request.isStrong()) {
+            return Majority.proposers(cluster.view(), request.partition());
+        }
         PreferenceList list = cluster.forWrites(request.partition());
         List<NodeId> nodes = coordinators(request, list, cluster, self);
         if (cluster.policy(request.key()) == ConflictPolicy.MERGE) {

@@ -57,6 +57,18 @@ public record ClusterState(ClusterView view, SortedMap<String, BucketProperties>
         return bucket(key.bucket()).policy();
     }
 
+    public boolean hasStrongBuckets() {
+        return buckets.values().stream().anyMatch(bucket -> bucket.policy() == ConflictPolicy.STRONG);
+    }
+
+    /**
+     * Whether an incomplete partition must stay so until the ring is settled here. The new owners may have decided
+     * strong keys alone, and the old owners, from which this node would fill its copy, know nothing of that.
+     */
+    public boolean mustStayIncomplete(int partition) {
+        return view.topology().mayHaveMoved(partition) && hasStrongBuckets();
+    }
+
     public PreferenceList forReads(int partition) {
         return view.forReads(partition);
     }

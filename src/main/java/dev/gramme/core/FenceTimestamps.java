@@ -39,6 +39,11 @@ public final class FenceTimestamps {
         return seconds << UNIQUE_BITS | mixed >>> (Long.SIZE - UNIQUE_BITS);
     }
 
+    /** Returns the time of a fence, in milliseconds since the epoch. All that was purged up to it is older. */
+    public static long millisOf(long fence) {
+        return (fence >> UNIQUE_BITS) * MILLIS;
+    }
+
     /**
      * The fence of a backup to which all members gave what they had, while none of them had purged what another one
      * still held. Such a backup has every tombstone that was written at least the clock margin before it. So no

@@ -27,6 +27,14 @@ public enum MetricEvent {
     GET_ANSWERED_FROM_HINTS,
     GET_SIBLINGS_RETURNED,
     READ_REPAIR,
+    /** Asked the owners of a strong key to accept a state. Several writes may share it. */
+    STRONG_PROPOSED,
+    /** Asked the owners of a strong key for promises first. */
+    STRONG_PREPARED,
+    /** Began a round anew, because another proposer had a higher ballot. */
+    STRONG_OUTBID,
+    /** Sent a read of a strong key to its proposer, because the owners did not agree. */
+    STRONG_READ_UNSETTLED,
     FALLBACK_ASKED,
     HINT_STORED,
     HINT_DELIVERED,

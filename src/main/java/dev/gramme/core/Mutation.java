@@ -62,11 +62,13 @@ public sealed interface Mutation {
 
     /**
      * Whether the log must be forced before this record is reported as durable, whatever durability clients chose. That
-     * is so for promises and purges, because other nodes rely on them for good.
+     * is so for promises, purges and votes on strong keys, because other nodes rely on them for good.
      */
     static boolean mustBeForced(List<Mutation> record) {
         for (Mutation mutation : record) {
-            if (mutation instanceof PromiseFence || mutation instanceof Purge) {
+            if (mutation instanceof PromiseFence
+                    || mutation instanceof Purge
+                    || (mutation instanceof SetState set && set.state().register() != null)) {
                 return true;
             }
         }

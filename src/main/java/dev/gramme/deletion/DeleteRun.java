@@ -10,6 +10,7 @@ import dev.gramme.version.HybridLogicalClock;
 import dev.gramme.version.Now;
 import dev.gramme.version.Version;
 import dev.gramme.version.VersionSet;
+import dev.gramme.wire.Failure;
 import dev.gramme.wire.GetOutcome;
 import dev.gramme.wire.ListCommand;
 import dev.gramme.wire.ListOutcome;
@@ -164,6 +165,8 @@ final class DeleteRun {
     private void deleted(PutOutcome outcome, @Nullable Bytes last, Now now) {
         switch (outcome) {
             case PutOutcome.Written written -> delete = delete.withOneMore();
+            // A key of a strong bucket was written since it was listed, so it is spared.
+            case PutOutcome.Failed failed when failed.failure() == Failure.CONDITION_FAILED -> {}
             case PutOutcome.Failed failed -> failure = failed.detail();
             case PutOutcome.Indeterminate unknown ->
                 failure = "only " + unknown.acks() + " of " + unknown.needed() + " nodes have confirmed a delete";

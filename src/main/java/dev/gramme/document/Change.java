@@ -20,9 +20,24 @@ public final class Change {
     private static final String EXAMPLE = "such as {\"set\":{\"/name\":\"Ann\"},\"increment\":{\"/visits\":1}}";
 
     private final List<Operation> operations;
+    private final List<FieldCondition> conditions;
 
     Change(List<Operation> operations) {
+        this(operations, List.of());
+    }
+
+    Change(List<Operation> operations, List<FieldCondition> conditions) {
         this.operations = operations;
+        this.conditions = conditions;
+    }
+
+    List<FieldCondition> conditions() {
+        return conditions;
+    }
+
+    /** Whether the change depends on fields of the document, which needs a strong bucket. */
+    public boolean hasConditions() {
+        return !conditions.isEmpty();
     }
 
     List<Operation> operations() {
@@ -55,21 +70,23 @@ public final class Change {
 
     /**
      * Reads an object with the operations {@code set}, {@code remove}, {@code increment}, {@code add} and {@code
-     * discard}, each with the fields that it changes.
+     * discard}, each with the fields that it changes. The conditions stand under {@code if}.
      *
      * @throws RefusedChangeException if the text is something else
      */
     public static Change patch(Bytes json) {
-        return new Change(JsonReader.read(json, Change::operations)).withinLimits();
+        return JsonReader.read(json, Change::read).withinLimits();
     }
 
-    private static List<Operation> operations(JsonReader json) throws IOException {
+    private static Change read(JsonReader json) throws IOException {
         if (json.token() != JsonToken.START_OBJECT) {
             throw new RefusedChangeException("a change must be a JSON object with operations, " + EXAMPLE);
         }
         List<Operation> operations = new ArrayList<>();
+        List<FieldCondition> conditions = new ArrayList<>();
         json.forEachField(name -> {
             switch (name) {
+                case "if" -> json.forEachPath(name, path -> FieldCondition.read(path, json, conditions));
                 case "set" ->
                     json.forEachPath(name, path -> operations.add(new Operation.Write(path, json.leaves(path), false)));
                 case "remove" ->
@@ -90,7 +107,7 @@ public final class Change {
             throw new RefusedChangeException("the change has no operations: write them " + EXAMPLE);
         }
         refuseOverlaps(operations);
-        return operations;
+        return new Change(operations, conditions);
     }
 
     /** The fields of a JSON object have no order, so two operations on one field would have no clear result. */

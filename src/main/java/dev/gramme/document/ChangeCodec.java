@@ -41,6 +41,11 @@ final class ChangeCodec {
                 case Operation.Discard discard -> writeTexts(out.u8(DISCARD).text(discard.path()), discard.elements());
             }
         }
+        // The conditions fill the rest.
+        change.conditions()
+                .forEach(condition -> out.text(condition.path())
+                        .count(condition.test().ordinal())
+                        .text(condition.operand()));
         return out.toBytes();
     }
 
@@ -61,8 +66,13 @@ final class ChangeCodec {
                         default -> throw in.malformed("unknown kind of operation " + kind);
                     });
         }
-        in.end("a change");
-        return new Change(operations);
+        List<FieldCondition> conditions = new ArrayList<>();
+        while (in.remaining() > 0) {
+            FieldCondition.Test[] tests = FieldCondition.Test.values();
+            conditions.add(
+                    new FieldCondition(in.text("path"), tests[in.count("test", tests.length - 1)], in.text("JSON")));
+        }
+        return new Change(operations, conditions);
     }
 
     private static List<Leaf> readLeaves(ByteReader in) {

@@ -235,7 +235,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         return new DocumentEditor(this, asItIs()).done(context.join(recent.forgotten()), recent);
     }
 
-    private ReadDocument asItIs() {
+    ReadDocument asItIs() {
         return new ReadDocument(this, context, context, Map.of(), tallies);
     }
 

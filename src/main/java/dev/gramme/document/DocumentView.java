@@ -70,6 +70,16 @@ final class DocumentView {
         return toJson(new ShownTexts());
     }
 
+    /** Returns one field as JSON, with all that is within it; empty if there is none. */
+    String toJson(String path) {
+        SortedMap<String, FieldView> within = fields.subMap(path, path + (char) (Leaf.SEPARATOR + 1));
+        StringBuilder json = new StringBuilder();
+        if (!within.isEmpty()) {
+            write(path, within, json, new ShownTexts());
+        }
+        return json.toString();
+    }
+
     /** @param shown is filled with the texts of parts that the JSON contains */
     String toJson(ShownTexts shown) {
         StringBuilder json = new StringBuilder(64 + 32 * fields.size());

@@ -174,8 +174,8 @@ record RecentChanges(List<Group> groups, CausalContext forgotten) {
     }
 
     /**
-     * Returns the uninformed writes that a client with this context has read before the rest became known, each with all
-     * that its client had read.
+     * Returns the uninformed writes that a client with this context has read before the rest became known, each with
+     * all that its client had read.
      */
     Map<Dot, CausalContext> unsettledIn(CausalContext seen) {
         Map<Dot, CausalContext> unsettled = new HashMap<>();

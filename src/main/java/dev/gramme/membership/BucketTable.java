@@ -1,5 +1,6 @@
 package dev.gramme.membership;
 
+import dev.gramme.version.ConflictPolicy;
 import dev.gramme.wire.BucketProperties;
 import dev.gramme.wire.Message;
 import dev.gramme.wire.MessageCodec;
@@ -23,10 +24,12 @@ public record BucketTable(SortedMap<String, BucketProperties> byBucket) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
     /**
-     * By time. The content only breaks ties, so that two nodes that set a bucket at the same clock reading agree in the
-     * end.
+     * A strong bucket stays strong; otherwise by time. The content only breaks ties, so that two nodes that set a
+     * bucket at the same clock reading agree in the end.
      */
-    private static final Comparator<BucketProperties> PRECEDENCE = Comparator.comparingLong(BucketProperties::time)
+    private static final Comparator<BucketProperties> PRECEDENCE = Comparator.comparing(
+                    (BucketProperties bucket) -> bucket.policy() == ConflictPolicy.STRONG)
+            .thenComparingLong(BucketProperties::time)
             .thenComparing(BucketProperties::policy)
             .thenComparingInt(BucketProperties::r)
             .thenComparingInt(BucketProperties::w)

@@ -66,8 +66,12 @@ final class BucketRegistry {
         if (objection.isEmpty()) {
             objection = objectionToFormat(members.values(), asked);
         }
-        if (objection.isEmpty() && asked.policy() == ConflictPolicy.MERGE && !merges(asked.bucket())) {
-            objection = objectionToUnknown(members, ringMembers);
+        ConflictPolicy present = policyOf(asked.bucket());
+        if (objection.isEmpty() && present == ConflictPolicy.STRONG && asked.policy() != present) {
+            objection = "the bucket " + asked.bucket() + " is strong, and stays so: use another bucket";
+        }
+        if (objection.isEmpty() && formatOf(asked.policy()) > 0 && asked.policy() != present) {
+            objection = objectionToUnknown(members, ringMembers, asked);
         }
         if (!objection.isEmpty()) {
             effects.add(new Effect.BucketSet(set.request(), asked, objection));
@@ -103,26 +107,40 @@ final class BucketRegistry {
     }
 
     private static String newestProperty(BucketProperties asked) {
-        return asked.policy() == ConflictPolicy.MERGE ? "conflictPolicy merge" : "resolve";
+        return switch (asked.policy()) {
+            case MERGE -> "conflictPolicy merge";
+            case STRONG -> "consistency strong";
+            case SIBLINGS, LAST_WRITE_WINS -> "resolve";
+        };
+    }
+
+    /** Returns the format that every member must understand while a bucket has this policy; 0 for any. */
+    private static int formatOf(ConflictPolicy policy) {
+        return switch (policy) {
+            case MERGE -> MessageCodec.FORMAT_OF_DOCUMENTS;
+            case STRONG -> MessageCodec.FORMAT_OF_STRONG_BUCKETS;
+            case SIBLINGS, LAST_WRITE_WINS -> 0;
+        };
     }
 
     /**
      * A member that this node has not heard of may run an older program. One that does not know {@code resolve} only
      * answers with all siblings, but one that does not know documents could not come back: see {@link #objectionTo}.
      */
-    private static String objectionToUnknown(SortedMap<NodeId, MemberRecord> members, SortedSet<NodeId> ringMembers) {
+    private static String objectionToUnknown(
+            SortedMap<NodeId, MemberRecord> members, SortedSet<NodeId> ringMembers, BucketProperties asked) {
         for (NodeId id : ringMembers) {
             if (!members.containsKey(id)) {
-                return id + " has been away since this node started, and may run a program that does not know"
-                        + " conflictPolicy merge yet: start the new program there first, or remove it";
+                return id + " has been away since this node started, and may run a program that does not know "
+                        + newestProperty(asked) + " yet: start the new program there first, or remove it";
             }
         }
         return "";
     }
 
-    private boolean merges(String bucket) {
+    private ConflictPolicy policyOf(String bucket) {
         BucketProperties present = table.byBucket().get(bucket);
-        return present != null && present.policy() == ConflictPolicy.MERGE;
+        return present == null ? ConflictPolicy.SIBLINGS : present.policy();
     }
 
     /**
@@ -130,12 +148,10 @@ final class BucketRegistry {
      * know documents would show its clients their encoding, and let them overwrite what others have changed.
      */
     String objectionTo(MemberRecord node) {
-        if (node.wireFormat() < MessageCodec.FORMAT_OF_DOCUMENTS) {
-            for (String bucket : table.byBucket().keySet()) {
-                if (merges(bucket)) {
-                    return "its program (" + node.program() + ") does not know conflictPolicy merge, which the bucket "
-                            + bucket + " has. Start the new program there";
-                }
+        for (BucketProperties bucket : table.byBucket().values()) {
+            if (node.wireFormat() < formatOf(bucket.policy())) {
+                return "its program (" + node.program() + ") does not know " + newestProperty(bucket)
+                        + ", which the bucket " + bucket.bucket() + " has. Start the new program there";
             }
         }
         return "";

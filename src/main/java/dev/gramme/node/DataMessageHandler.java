@@ -12,6 +12,7 @@ import dev.gramme.wire.ListRequest;
 import dev.gramme.wire.Message;
 import dev.gramme.wire.PurgeRequest;
 import dev.gramme.wire.ReplicaStatus;
+import dev.gramme.wire.VoteRequest;
 
 /**
  * The messages of a data plane: passes each request, each reply and each failed delivery to the components that it
@@ -88,6 +89,7 @@ final class DataMessageHandler {
             }
             case Message.ReplicaPut put -> peerRequests.answerPut(from, put, context);
             case Message.ReplicaGet get -> peerRequests.answerGet(from, get, context);
+            case VoteRequest vote -> peerRequests.answerVote(from, vote, context);
         }
     }
 

@@ -9,6 +9,7 @@ import dev.gramme.replica.ReplicaStore;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
 import dev.gramme.wire.Message;
+import dev.gramme.wire.Vote;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +39,7 @@ record DiskWaits(
             case Message.ReplicaPutReply reply -> isNeededFor(coordinator.onlyKeyAfterReply(reply.id()), clusterState);
             case Message.CoordinatePutReply reply ->
                 isNeededFor(coordinator.onlyKeyAfterReply(reply.id()), clusterState);
+            case Vote vote -> isNeededFor(coordinator.onlyKeyAfterReply(vote.id()), clusterState);
             case Message.ReplicaGetReply reply -> {
                 Key key = coordinator.onlyKeyAfterReply(reply.id());
                 yield key == null || isNeededFor(key, clusterState) || tellsOfPurge(reply, key, clusterState);

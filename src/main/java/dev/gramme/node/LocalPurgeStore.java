@@ -10,7 +10,9 @@ import dev.gramme.replica.ReplicaStore;
 import dev.gramme.replica.StoreBrokenException;
 import dev.gramme.ring.Key;
 import dev.gramme.tombstone.PurgeStore;
+import dev.gramme.version.Ballot;
 import dev.gramme.version.HybridLogicalClock;
+import dev.gramme.version.Register;
 import dev.gramme.version.Version;
 import dev.gramme.version.VersionSet;
 import dev.gramme.wire.KeyDigest;
@@ -139,7 +141,10 @@ final class LocalPurgeStore implements PurgeStore {
         }
     }
 
-    /** Whether all versions are deletes made before {@code millis}, or values that had expired by then. */
+    /**
+     * Whether all versions are deletes made before {@code millis}, or values that had expired by then. The ballots of a
+     * strong key must be as old.
+     */
     private static boolean isPurgeable(VersionSet state, long millis) {
         for (Version version : state.siblings()) {
             boolean over = version.content().tombstone()
@@ -149,14 +154,21 @@ final class LocalPurgeStore implements PurgeStore {
                 return false;
             }
         }
-        return !state.siblings().isEmpty();
+        // A proposal that is under way may replace a delete that was never decided.
+        Register register = Register.of(state);
+        boolean isDecided = register.isAtRest() || register.accepted().equals(Ballot.NONE);
+        return !state.siblings().isEmpty() && isDecided && promisedMillis(state) <= millis;
     }
 
     private static long latestMillis(VersionSet state) {
         return state.siblings().stream()
                 .mapToLong(version -> HybridLogicalClock.millis(version.time()))
-                .max()
-                .orElse(0);
+                .reduce(promisedMillis(state), Math::max);
+    }
+
+    /** The fence of a purge must be later than this, because its time is the floor for ballots. */
+    private static long promisedMillis(VersionSet state) {
+        return HybridLogicalClock.millis(Register.of(state).promised().time());
     }
 
     @Override

@@ -10,6 +10,8 @@ import dev.gramme.wire.ListOutcome;
 import dev.gramme.wire.Message;
 import dev.gramme.wire.PutOutcome;
 import dev.gramme.wire.ReplicaStatus;
+import dev.gramme.wire.Vote;
+import dev.gramme.wire.VoteRequest;
 
 /**
  * Decides which requests this node accepts: clients' requests only while it is in the ring, and requests about keys
@@ -84,6 +86,7 @@ final class RingAccess {
                                                 Failure.UNAVAILABLE, from + " is not in the ring of " + self)
                                         : new PutOutcome.Failed(Failure.UNAVAILABLE, refusalReason(view)));
                     case Message.ReplicaPut put -> new Message.ReplicaPutReply(put.id(), ReplicaStatus.NOT_OWNER);
+                    case VoteRequest vote -> Vote.abstention(vote.id(), ReplicaStatus.NOT_OWNER);
                     case Message.ReplicaGet get ->
                         new Message.ReplicaGetReply(get.id(), ReplicaStatus.NOT_OWNER, false, false, VersionSet.EMPTY);
                 });

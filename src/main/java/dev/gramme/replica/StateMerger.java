@@ -29,7 +29,9 @@ final class StateMerger {
     /** Returns the merged state, under the bucket's conflict policy. */
     VersionSet absorb(VersionSet owned, Key key, VersionSet state, ClusterState clusterState, Outbox out) {
         long actor = dots.actor();
-        if (state.context().counterOf(actor) > owned.context().counterOf(actor)) {
+        // The context of a strong key names only its latest version.
+        boolean isStrong = state.register() != null || owned.register() != null;
+        if (!isStrong && state.context().counterOf(actor) > owned.context().counterOf(actor)) {
             // Another node has seen more of this actor's versions than this node holds. So this store has lost some
             // (see the package's description).
             dots.renewActor();

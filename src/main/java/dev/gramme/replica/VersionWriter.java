@@ -63,6 +63,10 @@ final class VersionWriter {
             return change(List.of(command), partition, hintFor, unserved, fence, event);
         }
         VersionSet before = hintFor == null ? stateView.owned(partition, key) : stateView.hinted(partition, key);
+        if (before.register() != null) {
+            return new WriteResult.Refused(
+                    Failure.UNAVAILABLE, "this node has not heard yet that the bucket is strong: try again");
+        }
         if (before.isKeyReused(command.content())) {
             return new WriteResult.Refused(
                     Failure.IDEMPOTENCY_KEY_REUSED,

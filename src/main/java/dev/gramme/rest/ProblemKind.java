@@ -67,6 +67,7 @@ public enum ProblemKind {
             409,
             "This change of the ring is not possible now",
             "Do what the detail says. /v1/cluster/status shows the ring, and /v1/cluster/plan what is staged."),
+    BUCKET_REFUSED(409, "This change of the bucket is not possible", "Do what the detail says."),
     ACCESS_KEY_REFUSED(409, "This change of the access keys is not possible", "Do what the detail says."),
     NOT_OWNER(409, "This node does not own the partition", "Ask one of its owners: see /v1/cluster/ring."),
     PARTITION_LACKING(
@@ -84,7 +85,7 @@ public enum ProblemKind {
             413,
             "This bucket takes no PATCH with a body",
             "Here PATCH only renews a value's expiry: leave the body out. To change the value, use PUT. To change parts of"
-                    + " JSON documents with PATCH, set the bucket's conflictPolicy to merge."),
+                    + " JSON documents with PATCH, set the bucket's conflictPolicy to merge, or use a strong bucket."),
     VALUE_TOO_LARGE(413, "The value is too large", "Split the value over several keys, or compress it."),
     BODY_TOO_LARGE(413, "The body is too large", "Send only what the operation needs."),
     BATCH_TOO_LARGE(413, "The batch is too large", "Send fewer operations at once, or read large values one by one."),

@@ -80,6 +80,7 @@ public final class ProblemReply {
             case TOO_MANY_SIBLINGS -> ProblemKind.TOO_MANY_SIBLINGS;
             case IDEMPOTENCY_KEY_REUSED -> ProblemKind.IDEMPOTENCY_KEY_REUSED;
             case CHANGE_REFUSED -> ProblemKind.CHANGE_REFUSED;
+            case CONDITION_FAILED -> ProblemKind.PRECONDITION_FAILED;
         };
         return Problem.of(kind, detail).withOutcome(Problem.FAILED);
     }

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param transferring whether all members that the proposal needs are prepared, so that this node may fetch the
  *     partitions that it gains
  * @param received the gained partitions that are already complete here; must not be modified
+ * @param isPhaseForgotten whether this node adopted the proposal with an empty disk, and may have been further before
  */
 public record Topology(
         long epoch,
@@ -30,7 +31,18 @@ public record Topology(
         @Nullable Proposal proposal,
         @Nullable Phase phase,
         boolean transferring,
-        BitSet received) {
+        BitSet received,
+        boolean isPhaseForgotten) {
+    /** The topology of a node that has kept its disk. */
+    public Topology(
+            long epoch,
+            Ring settled,
+            @Nullable Proposal proposal,
+            @Nullable Phase phase,
+            boolean transferring,
+            BitSet received) {
+        this(epoch, settled, proposal, phase, transferring, received, false);
+    }
 
     public static Topology settled(Ring ring) {
         return new Topology(0, ring, null, null, false, new BitSet());
@@ -51,6 +63,11 @@ public record Topology(
     public Ring latest() {
         Ring target = target();
         return target == null ? settled : target;
+    }
+
+    /** Whether the transition moves the partition, and may have ended at other nodes already. */
+    public boolean mayHaveMoved(int partition) {
+        return (phase == Phase.READY || isPhaseForgotten) && quorums(partition).size() > 1;
     }
 
     /** Whether {@code node} owns the partition in either ring. */

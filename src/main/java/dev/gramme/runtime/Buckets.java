@@ -1,5 +1,6 @@
 package dev.gramme.runtime;
 
+import dev.gramme.version.ConflictPolicy;
 import dev.gramme.wire.BucketProperties;
 import io.smallrye.mutiny.Uni;
 import java.util.SortedMap;
@@ -10,6 +11,10 @@ public interface Buckets {
     int replicas();
 
     BucketProperties properties(String bucket);
+
+    default boolean isStrong(String bucket) {
+        return properties(bucket).policy() == ConflictPolicy.STRONG;
+    }
 
     /** The properties of all buckets that have their own, by name. */
     SortedMap<String, BucketProperties> all();

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -340,10 +341,20 @@ final class PartitionTransfer {
      * @param loss the number of the partition's loss before the first page was requested
      */
     static void markReceived(int partition, long loss, IncompletePartitions incompletePartitions, EventContext event) {
-        if (loss != IncompletePartitions.NONE) {
+        if (loss != IncompletePartitions.NONE && !event.cluster().mustStayIncomplete(partition)) {
             incompletePartitions.markComplete(
                     partition, loss, event.cluster().view().topology().epoch());
         }
+    }
+
+    /**
+     * Whether this node must also copy from the other old owners. It may have voted on strong keys before it lost its
+     * data, and only the proposer is sure to have such a vote.
+     */
+    private boolean mayHaveLostVotes(EventContext event) {
+        return loss != IncompletePartitions.NONE
+                && !sources.containsAll(remainingOwners)
+                && event.cluster().hasStrongBuckets();
     }
 
     private void nextSource(EventContext event) {
@@ -355,6 +366,10 @@ final class PartitionTransfer {
             // Some of the received data was lost in the meantime. Start again.
             source = 0;
             loss = transferStore.incompletePartitions().lossOf(partition);
+        } else if (source == sources.size() && mayHaveLostVotes(event)) {
+            sources = Stream.concat(sources.stream(), remainingOwners.stream())
+                    .distinct()
+                    .toList();
         } else if (source == sources.size()) {
             step = Step.DONE;
             markReceived(partition, loss, transferStore.incompletePartitions(), event);

@@ -14,7 +14,9 @@ public enum ConflictPolicy {
      * The values are JSON documents, and readers see concurrent versions merged into one. A replica keeps these
      * versions until the next change, which replaces all of them with one document.
      */
-    MERGE;
+    MERGE,
+    /** There are none, because the owners of a key agree on the order of its writes. A bucket stays so for good. */
+    STRONG;
 
     /** Returns the name that clients use, for example {@code last-write-wins}. */
     public String text() {

@@ -18,11 +18,6 @@ final class BucketTableAndRefusalCodec {
         return m.buckets().stream().anyMatch(BucketProperties::resolvesToLatest);
     }
 
-    /** Whether a bucket has the conflict policy {@code merge}, which came with format 13. */
-    static boolean hasDocuments(Message.BucketTable m) {
-        return m.buckets().stream().anyMatch(bucket -> bucket.policy() == ConflictPolicy.MERGE);
-    }
-
     /** Whether the values of a bucket expire, which format 1 can't express. */
     static boolean hasTimeToLive(Message.BucketTable m) {
         return m.buckets().stream().anyMatch(bucket -> bucket.ttlSeconds() != 0);

@@ -37,6 +37,7 @@ final class CommandCodec {
             if (found != null) {
                 StateCodec.write(out.varint(found.fence()), found.state());
             }
+            StrongCodec.writeTerms(out, command.terms());
         }
     }
 
@@ -60,9 +61,8 @@ final class CommandCodec {
                 content,
                 options,
                 dots ? in.int64("the time of the request") : 0,
-                format >= MessageCodec.FORMAT_OF_RANGES && in.flag("whether a read came before")
-                        ? readFound(in)
-                        : null);
+                format >= MessageCodec.FORMAT_OF_RANGES && in.flag("whether a read came before") ? readFound(in) : null,
+                format >= MessageCodec.FORMAT_OF_STRONG_BUCKETS ? StrongCodec.readTerms(in) : null);
     }
 
     private static PutCommand.Found readFound(ByteReader in) {
@@ -107,6 +107,13 @@ final class CommandCodec {
                 if (format >= MessageCodec.FORMAT_OF_DOTS) {
                     writeRanges(out, format, w.context());
                 }
+                if (format >= MessageCodec.FORMAT_OF_STRONG_BUCKETS) {
+                    Content shown = w.shown();
+                    out.flag(shown != null);
+                    if (shown != null) {
+                        StateCodec.writeContent(out, shown);
+                    }
+                }
             }
             case PutOutcome.Failed f -> out.u8(FAILED).u8(f.failure().ordinal()).text(f.detail());
             case PutOutcome.Indeterminate i ->
@@ -128,12 +135,17 @@ final class CommandCodec {
         };
     }
 
-    private static PutOutcome readWritten(ByteReader in, int format) {
+    static Dot readDot(ByteReader in) {
         long actor = in.int64("the dot's actor");
         long counter = in.varint("the dot's counter");
         if (counter < 1) {
             throw in.malformed("a dot's counter must be 1 or more and less than 2^63");
         }
+        return new Dot(actor, counter);
+    }
+
+    private static PutOutcome readWritten(ByteReader in, int format) {
+        Dot dot = readDot(in);
         long time = in.int64("time");
         CausalContext context = StateCodec.readContext(in);
         NodeId coordinator = FieldCodec.readNode(in);
@@ -142,13 +154,16 @@ final class CommandCodec {
         int siblings = in.count("siblings", Integer.MAX_VALUE);
         long expiresMillis = format > 1 ? in.int64("the time of expiry") : 0;
         return new PutOutcome.Written(
-                new Dot(actor, counter),
+                dot,
                 time,
                 format >= MessageCodec.FORMAT_OF_DOTS ? readRanges(in, format, context) : context,
                 coordinator,
                 acks,
                 hints,
                 siblings,
-                expiresMillis);
+                expiresMillis,
+                format >= MessageCodec.FORMAT_OF_STRONG_BUCKETS && in.flag("whether the content is shown")
+                        ? StateCodec.readContent(in)
+                        : null);
     }
 }

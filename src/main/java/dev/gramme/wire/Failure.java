@@ -19,12 +19,14 @@ public enum Failure {
     /** The idempotency key of the put was used for another value. Since format 7. */
     IDEMPOTENCY_KEY_REUSED,
     /** The document does not allow the change. Since format 13. */
-    CHANGE_REFUSED;
+    CHANGE_REFUSED,
+    /** A condition of a write in a strong bucket does not hold. Since format 13. */
+    CONDITION_FAILED;
 
     /** Whether every node would give the same answer, because the reason is the request and not the node. */
     public boolean isSameEverywhere() {
         return switch (this) {
-            case IMPOSSIBLE_QUORUM, TOO_MANY_SIBLINGS, IDEMPOTENCY_KEY_REUSED, CHANGE_REFUSED -> true;
+            case IMPOSSIBLE_QUORUM, TOO_MANY_SIBLINGS, IDEMPOTENCY_KEY_REUSED, CHANGE_REFUSED, CONDITION_FAILED -> true;
             case UNAVAILABLE, TIMEOUT, OVERLOADED, STORAGE_FULL, STORAGE_BROKEN -> false;
         };
     }

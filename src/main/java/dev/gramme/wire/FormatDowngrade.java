@@ -82,6 +82,9 @@ public final class FormatDowngrade {
     }
 
     private static PutCommand withoutFormatSeven(PutCommand command) {
+        if (command.terms() != null) {
+            return command;
+        }
         return new PutCommand(
                 command.key(),
                 command.seen().vector(),

@@ -1,6 +1,8 @@
 package dev.gramme.wire;
 
 import dev.gramme.ring.NodeId;
+import dev.gramme.version.Register;
+import dev.gramme.version.Version;
 import dev.gramme.version.VersionSet;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,14 @@ public sealed interface GetOutcome {
         /** The result for replicas that hold exactly what the reader sees. */
         public Read(VersionSet versions, long atMillis, @Nullable NodeId fastest, int replies) {
             this(versions, atMillis, fastest, replies, versions, 0);
+        }
+
+        /**
+         * The version on which the owners have agreed. They also decide whether it has expired, so no time is given.
+         */
+        public static Read ofStrongKey(Version version, int replies) {
+            boolean isNeverWritten = version.dot().equals(Register.NEVER_WRITTEN);
+            return new Read(isNeverWritten ? VersionSet.EMPTY : Register.alone(version), 0, null, replies);
         }
 
         /** Returns what the reader sees. An empty set, or one without values, means "not found". */

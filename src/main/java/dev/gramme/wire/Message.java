@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Message {
 
     /** A request about one key, handled by the loop that owns the key's partition. */
-    sealed interface KeyRequest extends Message {
+    sealed interface KeyRequest extends Message permits CoordinatePut, ReplicaPut, ReplicaGet, VoteRequest {
         long id();
 
         Key key();
@@ -30,6 +30,7 @@ public sealed interface Message {
                     ReplicaPutReply,
                     Outdated,
                     ReplicaGetReply,
+                    Vote,
                     StatesPage,
                     TreeReply,
                     PurgeReply,

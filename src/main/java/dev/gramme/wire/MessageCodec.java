@@ -65,6 +65,9 @@ public final class MessageCodec {
     /** The first format with documents that merge themselves, and buckets of them. */
     public static final int FORMAT_OF_DOCUMENTS = 13;
 
+    /** The first format with strong buckets. */
+    public static final int FORMAT_OF_STRONG_BUCKETS = 13;
+
     /**
      * The first release sends each message in the oldest format that can express it, as this program does. So formats
      * older than that release are still in use.
@@ -109,6 +112,8 @@ public final class MessageCodec {
     private static final int LEAF_STATES = 36;
     private static final int LOAD_REQUEST = 37;
     private static final int LOAD_REPORT = 38;
+    private static final int VOTE_REQUEST = 39;
+    private static final int VOTE = 40;
 
     /** Enough for nearly every message without values. */
     private static final int SMALL_MESSAGE_BYTES = 192;
@@ -154,6 +159,8 @@ public final class MessageCodec {
                 StateCodec.write(out.flag(m.unchanged()).flag(m.hinted()), m.state());
                 writeFences(out, format, m.fence(), m.purgedFence());
             }
+            case VoteRequest m -> StrongCodec.writeRequest(begin(out, VOTE_REQUEST, m.id()), m);
+            case Vote m -> StrongCodec.writeVote(begin(out, VOTE, m.id()), m);
             case Message.PullPartition m -> {
                 TransferCodec.writePullPartition(begin(out, PULL_PARTITION, m.id()), m);
                 writeFences(out, format, m.purgedFence());
@@ -237,6 +244,8 @@ public final class MessageCodec {
                 SMALL_MESSAGE_BYTES + m.command().content().value().size();
             case Message.ReplicaPut m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
             case Message.ReplicaGetReply m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
+            case VoteRequest.Accept m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
+            case Vote m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
             case Message.StatesPage m -> TransferCodec.sizeHint(m);
             case Message.TreeHashes m -> RepairCodec.sizeHint(m);
             case Message.LeafDigests m -> RepairCodec.sizeHint(m);
@@ -292,6 +301,8 @@ public final class MessageCodec {
                         readId(in), FieldCodec.readKey(in), in.int64("known digest"), readStrictRing(in, format));
             case OUTDATED -> PurgeCodec.readOutdated(readId(in), in);
             case REPLICA_GET_REPLY -> readGetReply(in, format);
+            case VOTE_REQUEST -> StrongCodec.readRequest(readId(in), in);
+            case VOTE -> StrongCodec.readVote(readId(in), in);
             case PULL_PARTITION -> TransferCodec.readPullPartition(readId(in), in, format);
             case PULL_KEYS -> TransferCodec.readPullKeys(readId(in), in);
             case STATES_PAGE -> TransferCodec.readPage(readId(in), in, format);

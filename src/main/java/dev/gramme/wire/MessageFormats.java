@@ -1,6 +1,7 @@
 package dev.gramme.wire;
 
 import dev.gramme.access.AccessKeyTable;
+import dev.gramme.version.ConflictPolicy;
 import dev.gramme.version.Version;
 import dev.gramme.version.VersionSet;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,9 @@ final class MessageFormats {
         }
         if (message instanceof Message.Load) {
             return MessageCodec.FORMAT_OF_LOADS;
+        }
+        if (isOfStrongBucket(message)) {
+            return MessageCodec.FORMAT_OF_STRONG_BUCKETS;
         }
         if (hasDocuments(message)) {
             return MessageCodec.FORMAT_OF_DOCUMENTS;
@@ -82,12 +86,10 @@ final class MessageFormats {
             case Message.ReplicaPut m -> hasDocuments(m.state());
             case Message.ReplicaGetReply m -> hasDocuments(m.state());
             case Message.StatesPage m -> m.entries().stream().anyMatch(entry -> hasDocuments(entry.state()));
-            case Message.BucketTable m -> BucketTableAndRefusalCodec.hasDocuments(m);
-            case Message.Exchange m -> m.buckets() != null && BucketTableAndRefusalCodec.hasDocuments(m.buckets());
             case Message.KeyRequest m -> false;
             case Message.PartitionRequest m -> false;
             case Message.KeyReply m -> false;
-            case Message.Control m -> false;
+            case Message.Control m -> hasPolicy(bucketsIn(m), ConflictPolicy.MERGE);
             case Message.Load m -> false;
         };
     }
@@ -99,6 +101,34 @@ final class MessageFormats {
             }
         }
         return false;
+    }
+
+    /** A member with an older program must get no such message: it would take plain writes in the bucket. */
+    private static boolean isOfStrongBucket(Message message) {
+        return switch (message) {
+            case VoteRequest m -> true;
+            case Vote m -> true;
+            case Message.CoordinatePut m -> m.command().terms() != null;
+            case Message.CoordinatePutReply m ->
+                switch (m.outcome()) {
+                    case PutOutcome.Written written -> written.shown() != null;
+                    case PutOutcome.Failed failed -> failed.failure() == Failure.CONDITION_FAILED;
+                    case PutOutcome.Indeterminate unknown -> false;
+                };
+            case Message.ReplicaPut m -> m.state().register() != null;
+            case Message.ReplicaGetReply m -> m.state().register() != null;
+            case Message.StatesPage m ->
+                m.entries().stream().anyMatch(entry -> entry.state().register() != null);
+            case Message.KeyRequest m -> false;
+            case Message.PartitionRequest m -> false;
+            case Message.KeyReply m -> false;
+            case Message.Control m -> hasPolicy(bucketsIn(m), ConflictPolicy.STRONG);
+            case Message.Load m -> false;
+        };
+    }
+
+    private static boolean hasPolicy(Message.@Nullable BucketTable table, ConflictPolicy policy) {
+        return table != null && table.buckets().stream().anyMatch(bucket -> bucket.policy() == policy);
     }
 
     private static boolean namesStrictRing(Message message) {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     version that this put creates, however late, has this time, or the next one above those that it replaces
  * @param found what a read has found just before; null without one. A coordinator that changes a document must know
  *     what it replaces
+ * @param terms null unless the bucket is strong
  */
 public record PutCommand(
         Key key,
@@ -26,7 +27,8 @@ public record PutCommand(
         Content content,
         RequestOptions options,
         long requestTime,
-        @Nullable Found found)
+        @Nullable Found found,
+        @Nullable Terms terms)
         implements ClientWrite {
     /**
      * The merged states of R replicas.
@@ -34,6 +36,18 @@ public record PutCommand(
      * @param fence the state is not older than this fence ({@link dev.gramme.core.PurgeFences})
      */
     public record Found(VersionSet state, long fence) {}
+
+    /** A put in a bucket that is not strong. */
+    public PutCommand(
+            Key key,
+            CausalContext seen,
+            long seenTime,
+            Content content,
+            RequestOptions options,
+            long requestTime,
+            @Nullable Found found) {
+        this(key, seen, seenTime, content, options, requestTime, found, null);
+    }
 
     /** A put without a read before it. */
     public PutCommand(
@@ -52,21 +66,27 @@ public record PutCommand(
     }
 
     PutCommand withSeen(CausalContext otherSeen) {
-        return new PutCommand(key, otherSeen, seenTime, content, options, requestTime, found);
+        return new PutCommand(key, otherSeen, seenTime, content, options, requestTime, found, terms);
     }
 
     public PutCommand withTimeoutMillis(int millis) {
-        return new PutCommand(key, seen, seenTime, content, options.withTimeoutMillis(millis), requestTime, found);
+        return new PutCommand(
+                key, seen, seenTime, content, options.withTimeoutMillis(millis), requestTime, found, terms);
     }
 
     /** @param expiresMillis 0 for never */
     public PutCommand withRequestTime(long time, long expiresMillis) {
-        return new PutCommand(key, seen, seenTime, content.withExpiry(expiresMillis), options, time, found);
+        return new PutCommand(key, seen, seenTime, content.withExpiry(expiresMillis), options, time, found, terms);
     }
 
     /** Returns the command with what a read has found. */
     public PutCommand withFound(GetOutcome.Read read) {
         Found state = new Found(read.replicaState(), read.fence());
-        return new PutCommand(key, seen, seenTime, content, options, requestTime, state);
+        return new PutCommand(key, seen, seenTime, content, options, requestTime, state, terms);
+    }
+
+    /** Returns the command for a strong bucket. Its owners know what it replaces, so it needs no earlier read. */
+    public PutCommand withTerms(Terms strong) {
+        return new PutCommand(key, seen, seenTime, content, options, requestTime, null, strong);
     }
 }

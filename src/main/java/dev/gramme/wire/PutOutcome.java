@@ -2,7 +2,10 @@ package dev.gramme.wire;
 
 import dev.gramme.ring.NodeId;
 import dev.gramme.version.CausalContext;
+import dev.gramme.version.Content;
 import dev.gramme.version.Dot;
+import dev.gramme.version.Version;
+import org.jspecify.annotations.Nullable;
 
 /** The outcome of a put. If a write reached fewer than W nodes, it is never reported as not written. */
 public sealed interface PutOutcome {
@@ -16,6 +19,7 @@ public sealed interface PutOutcome {
      * @param siblings how many versions the coordinator holds now, the new one included; expired ones and other deletes
      *     do not count
      * @param expiresMillis the wall-clock time at which the new version expires; 0 for never
+     * @param shown the content of the version, if the {@link Terms} ask for it and it is known; else null
      */
     record Written(
             Dot dot,
@@ -25,8 +29,22 @@ public sealed interface PutOutcome {
             int acks,
             int hints,
             int siblings,
-            long expiresMillis)
+            long expiresMillis,
+            @Nullable Content shown)
             implements PutOutcome {
+        /** An outcome without the content. */
+        public Written(
+                Dot dot,
+                long time,
+                CausalContext context,
+                NodeId coordinator,
+                int acks,
+                int hints,
+                int siblings,
+                long expiresMillis) {
+            this(dot, time, context, coordinator, acks, hints, siblings, expiresMillis, null);
+        }
+
         /** A version that never expires. */
         public Written(
                 Dot dot, long time, CausalContext context, NodeId coordinator, int acks, int hints, int siblings) {
@@ -34,7 +52,12 @@ public sealed interface PutOutcome {
         }
 
         Written withContext(CausalContext other) {
-            return new Written(dot, time, other, coordinator, acks, hints, siblings, expiresMillis);
+            return new Written(dot, time, other, coordinator, acks, hints, siblings, expiresMillis, shown);
+        }
+
+        /** Returns the version as a read would find it; null if its content is not shown. */
+        public GetOutcome.@Nullable Read asRead() {
+            return shown == null ? null : GetOutcome.Read.ofStrongKey(new Version(dot, time, shown), acks);
         }
     }
 

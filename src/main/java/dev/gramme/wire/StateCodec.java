@@ -5,6 +5,7 @@ import dev.gramme.version.CausalContext;
 import dev.gramme.version.Content;
 import dev.gramme.version.Dot;
 import dev.gramme.version.DotRange;
+import dev.gramme.version.Register;
 import dev.gramme.version.ReplacedWrites;
 import dev.gramme.version.Version;
 import dev.gramme.version.VersionSet;
@@ -13,19 +14,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes the state of a key for messages, the commit log and the partitions' files. Equal states have equal bytes.
  *
  * <p>A state carries no format number; its container does. It needs format 1, format 2 if a sibling expires ({@link
  * #hasExpiry}), format 7 in the cases of {@link #needsFormatSeven}, and format 13 if its context has {@linkplain
- * CausalContext#hasLongRanges long ranges}. It consists of
+ * CausalContext#hasLongRanges long ranges} or if it has a {@link Register}. It consists of
  *
  * <ul>
  *   <li>the vector of the context: the number of entries, then each actor (8 bytes, ascending unsigned) and its
  *       counter;
  *   <li>the siblings: their number, then for each the index of its actor in the vector, its counter, its time (8
  *       bytes), flags, the time of its expiry if it has one (8 bytes), and its content;
+ *   <li>if it has a register, the number {@link #REGISTER_MARKER}, the accepted and the promised ballot, and the recent
+ *       requests;
  *   <li>in format 7, the number {@link #FORMAT_SEVEN_MARKER} and the dots of the context beyond its vector; in format
  *       13, {@link #RANGES_MARKER} and the ranges of these dots;
  *   <li>the replaced writes: their number, then for each, the oldest first, the hash of its idempotency key (8 bytes),
@@ -57,6 +61,8 @@ public final class StateCodec {
 
     /** Stands there in format 13. */
     private static final int RANGES_MARKER = FORMAT_SEVEN_MARKER + 1;
+    /** Stands there before a register. */
+    private static final int REGISTER_MARKER = RANGES_MARKER + 1;
 
     private StateCodec() {}
 
@@ -111,7 +117,8 @@ public final class StateCodec {
         for (Version sibling : state.siblings()) {
             size += sizeHint(sibling.content());
         }
-        return size;
+        Register register = state.register();
+        return register == null ? size : size + 64 + register.requests().size();
     }
 
     /** Estimates how many bytes a sibling with this content takes. */
@@ -130,6 +137,10 @@ public final class StateCodec {
             out.count(indexOf(state.context(), sibling.dot().actor()));
             out.varint(sibling.dot().counter()).int64(sibling.time());
             writeContent(out, sibling.content(), sibling.contiguous() ? CONTIGUOUS : 0);
+        }
+        Register register = state.register();
+        if (register != null) {
+            StrongCodec.writeRegister(out.count(REGISTER_MARKER), register);
         }
         boolean formatSeven = needsFormatSeven(state);
         if (state.context().hasLongRanges()) {
@@ -162,6 +173,7 @@ public final class StateCodec {
             int flags = readFlags(in, TOMBSTONE | CONTIGUOUS | EXPIRES);
             siblings.add(new Version(dot, time, readContent(in, flags), (flags & CONTIGUOUS) != 0));
         }
+        Register register = readRegister(in, siblings);
         int marker = in.peek("replaced writes");
         boolean hasRanges = marker == RANGES_MARKER;
         boolean formatSeven = hasRanges || marker == FORMAT_SEVEN_MARKER;
@@ -169,11 +181,22 @@ public final class StateCodec {
             in.u8("the marker of the format");
         }
         CausalContext seen = hasRanges ? readRanges(in, context) : formatSeven ? readDots(in, context) : context;
-        VersionSet state = new VersionSet(seen, siblings, readReplaced(in, context, formatSeven));
+        VersionSet state = new VersionSet(seen, siblings, readReplaced(in, context, formatSeven), register);
         if (formatSeven && !needsFormatSeven(state) || hasRanges && !seen.hasLongRanges()) {
             throw in.malformed("a state marked as a later format than it needs");
         }
         return seen.isEmpty() ? VersionSet.EMPTY : state;
+    }
+
+    private static @Nullable Register readRegister(ByteReader in, List<Version> siblings) {
+        if (in.peek("replaced writes") != REGISTER_MARKER) {
+            return null;
+        }
+        if (siblings.isEmpty()) {
+            throw in.malformed("a register without a version");
+        }
+        in.u8("the marker of a register");
+        return StrongCodec.readRegister(in);
     }
 
     private static Dot readDot(ByteReader in, CausalContext context, String what) {

@@ -1,8 +1,10 @@
 package dev.gramme.wire;
 
+import dev.gramme.version.Ballot;
 import dev.gramme.version.Bytes;
 import dev.gramme.version.Content;
 import dev.gramme.version.DotRange;
+import dev.gramme.version.Register;
 import dev.gramme.version.ReplacedWrites;
 import dev.gramme.version.Version;
 import dev.gramme.version.VersionSet;
@@ -50,7 +52,15 @@ public final class StateDigest {
             hash = mix(hash ^ replaced.actor(i));
             hash = mix(hash ^ replaced.counter(i));
         }
+        Register register = state.register();
+        if (register != null) {
+            hash = with(with(with(hash, register.accepted()), register.promised()), register.requests());
+        }
         return hash == 0 ? 1 : hash;
+    }
+
+    private static long with(long before, Ballot ballot) {
+        return mix(mix(mix(before ^ ballot.time()) ^ ballot.actor()) ^ ballot.step());
     }
 
     /** Short ranges count dot by dot, as in programs that know no ranges. */

@@ -3,6 +3,7 @@ package dev.gramme.sim;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
 import dev.gramme.sim.disk.DiskContents;
+import dev.gramme.sim.history.Bucket;
 import dev.gramme.version.VersionSet;
 import dev.gramme.wire.Message;
 import dev.gramme.wire.PutCommand;
@@ -45,7 +46,7 @@ public final class AcknowledgementsAreDurable extends LiveChecker {
     }
 
     void requested(NodeId from, NodeId to, Message.ReplicaPut put) {
-        if (isChecked()) {
+        if (isChecked() && !Bucket.isStrong(put.key())) {
             requests.put(new RequestId(from, to, put.id()), put);
         }
     }

@@ -3,6 +3,7 @@ package dev.gramme.sim;
 import dev.gramme.coordinator.QuorumRules;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
+import dev.gramme.ring.Phase;
 import dev.gramme.ring.Topology;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.network.NetworkSplit;
@@ -56,6 +57,34 @@ record AvailabilityRule(SimCluster cluster) {
         return connected.stream()
                 .map(n -> topology(n))
                 .allMatch(topology -> isEnough(topology, partition, quorum, strict, writing, able));
+    }
+
+    /**
+     * Returns whether a request for a strong key had to be decided. It needs more than half of each set of owners, with
+     * complete copies and room on their disks. Any node may have been its proposer, so all must have confirmed the
+     * ring.
+     */
+    boolean mustDecide(NodeId asked, Key key, long invokedNanos) {
+        if (!mustSucceed(asked, key, 1, true, true, invokedNanos)) {
+            return false;
+        }
+        int partition = cluster.partitionOf(key);
+        SortedSet<NodeId> connected = connectedTo(asked);
+        SortedSet<NodeId> able = new TreeSet<>(connected);
+        able.removeAll(joiningNodesWithoutFences(asked, connected));
+        able.removeIf(n -> cluster.node(n).disk().isKnownFull());
+        Topology own = topology(asked);
+        able.removeIf(n -> (own.settled().owns(n, partition) || own.phase() == Phase.READY)
+                && cluster.node(n).disk().incompletePartitions().isIncomplete(partition));
+        return connected.stream()
+                .allMatch(n -> isRingConfirmed(n, connected)
+                        && topology(n).quorums(partition).stream()
+                                .allMatch(owners -> 2
+                                                * owners.stream()
+                                                        .filter(able::contains)
+                                                        .filter(topology(n)::serves)
+                                                        .count()
+                                        > owners.size()));
     }
 
     /**

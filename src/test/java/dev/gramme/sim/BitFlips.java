@@ -44,7 +44,8 @@ final class BitFlips {
     static void flipMemoryBits(SimNode node, Randomness dice) {
         List<Map.Entry<Key, VersionSet>> records = recordsWithValues(node);
         records.removeIf(record -> record.getKey().bucket().equals(BackgroundDeletes.RECORDS.bucket())
-                || Bucket.hasDocuments(record.getKey()));
+                || Bucket.hasDocuments(record.getKey())
+                || Bucket.isStrong(record.getKey()));
         dice.shuffle(records);
         int flips = Math.min(records.size(), 1 + dice.below(MAX_FLIPS));
         for (Map.Entry<Key, VersionSet> record : List.copyOf(records.subList(0, flips))) {

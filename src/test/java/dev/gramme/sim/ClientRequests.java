@@ -6,11 +6,13 @@ import dev.gramme.node.admin.BackupReply;
 import dev.gramme.node.admin.ClusterCommandOutcome;
 import dev.gramme.node.admin.Explanation;
 import dev.gramme.node.admin.RestoreOutcome;
+import dev.gramme.ring.Key;
 import dev.gramme.version.Bytes;
 import dev.gramme.wire.GetOutcome;
 import dev.gramme.wire.ListOutcome;
 import dev.gramme.wire.Message;
 import dev.gramme.wire.PutOutcome;
+import dev.gramme.wire.Terms;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -35,6 +37,12 @@ final class ClientRequests {
     private final SortedSet<Bytes> forwarded = new TreeSet<>();
 
     private final SortedMap<Long, Bytes> idempotencyKeys = new TreeMap<>();
+    /**
+     * The gets that may have gone to the proposer of a strong key. That one must answer them before it has caught up.
+     */
+    private final SortedSet<Long> forwardedGets = new TreeSet<>();
+
+    private final SortedMap<Long, Key> keysOfGets = new TreeMap<>();
     private long lastId;
 
     ClientRequests(NodeProcess process) {
@@ -83,6 +91,7 @@ final class ClientRequests {
             idempotencyKeys.put(put.request(), put.command().content().idempotencyKey());
         } else if (event instanceof Event.Get get) {
             gets.recordStart(get.request(), epoch);
+            keysOfGets.put(get.request(), get.command().key());
         } else if (event instanceof Event.ListPage list) {
             lists.recordStart(list.request(), epoch);
         }
@@ -90,6 +99,11 @@ final class ClientRequests {
 
     void recordForwarded(Message.CoordinatePut put) {
         forwarded.add(put.command().content().idempotencyKey());
+        if (Terms.READ.equals(put.command().terms())) {
+            keysOfGets.keySet().stream()
+                    .filter(get -> keysOfGets.get(get).equals(put.key()))
+                    .forEach(forwardedGets::add);
+        }
     }
 
     void answer(Effect.PutDone done) {
@@ -98,6 +112,7 @@ final class ClientRequests {
     }
 
     void answer(Effect.GetDone done) {
+        keysOfGets.remove(done.request());
         answer(done, gets.remove(done.request()), done.outcome());
     }
 
@@ -142,7 +157,7 @@ final class ClientRequests {
     /** Returns whether a loop coordinates an unanswered request that began under an older topology. */
     boolean hasOlderThan(int loop, long epoch) {
         return puts.hasOlderThan(loop, epoch, put -> !forwarded.contains(idempotencyKeys.get(put)))
-                || gets.hasOlderThan(loop, epoch, get -> true)
+                || gets.hasOlderThan(loop, epoch, get -> !forwardedGets.contains(get))
                 || lists.hasOlderThan(loop, epoch, list -> true);
     }
 }

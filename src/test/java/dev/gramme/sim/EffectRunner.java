@@ -141,6 +141,7 @@ final class EffectRunner {
         if (send.message() instanceof Message.CoordinatePut put) {
             requests.recordForwarded(put);
         }
+        cluster.votes().sent(node.id(), send.to(), send.message());
         cluster.ringChangeRules().sent(node.id(), send.to(), send.message());
         String known = peers == null ? SimNode.address(send.to(), 0) : peers.get(send.to());
         Message understood = cluster.olderPrograms().translate(node.id(), send.to(), send.message());

@@ -74,6 +74,7 @@ final class FaultInjector {
     }
 
     private void wipeWhileOthersJoin(SimNode founder, Randomness dice) {
+        cluster.history().recordLostVotes();
         ringChanges.growTo(GROWN_NODES, dice);
         ringChanges.whenChanging(() -> timeline.after(
                 dice.exponential(100 * Timeline.MILLI),

@@ -25,6 +25,7 @@ import dev.gramme.ring.NodeId;
 import dev.gramme.ring.Topology;
 import dev.gramme.sim.disk.SimHints;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Bucket;
 import dev.gramme.wire.GetCommand;
 import dev.gramme.wire.GetOutcome;
 import dev.gramme.wire.ListCommand;
@@ -182,8 +183,10 @@ final class NodeProcess {
         int loop = loopOf(command.key());
         long asked = cluster.timeline().nowNanos();
         long request = requests.put(loop, outcome -> {
-            cluster.acknowledgements().answered(node.id(), command, outcome);
-            cluster.readability().answered(node.id(), command, outcome, asked);
+            if (!Bucket.isStrong(command.key())) {
+                cluster.acknowledgements().answered(node.id(), command, outcome);
+                cluster.readability().answered(node.id(), command, outcome, asked);
+            }
             answer.accept(outcome);
         });
         post(loop, new Event.Put(request, command));

@@ -8,6 +8,7 @@ import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
 import dev.gramme.ring.Proposal;
 import dev.gramme.ring.Topology;
+import dev.gramme.sim.history.Bucket;
 import dev.gramme.version.CausalContext;
 import dev.gramme.version.Dot;
 import dev.gramme.version.VersionSet;
@@ -74,11 +75,12 @@ public final class RingChangesFollowRules extends LiveChecker {
                     expectedContexts.containsKey(transfer) ? List.<NodeId>of() : topology.sources(p, self)) {
                 SortedMap<Key, CausalContext> expected =
                         expectedContexts.computeIfAbsent(transfer, r -> new TreeMap<>());
-                cluster.node(source)
-                        .disk()
-                        .durable()
-                        .partition(p)
-                        .forEach((key, state) -> expected.merge(key, state.context(), CausalContext::join));
+                cluster.node(source).disk().durable().partition(p).forEach((key, state) -> {
+                    // The context of a strong key names only its latest version.
+                    if (!Bucket.isStrong(key)) {
+                        expected.merge(key, state.context(), CausalContext::join);
+                    }
+                });
             }
         }
     }
@@ -130,7 +132,7 @@ public final class RingChangesFollowRules extends LiveChecker {
      */
     void checkDroppedHints(SimNode self, Topology topology, List<Mutation> mutations) {
         for (Mutation mutation : mutations) {
-            if (mutation instanceof Mutation.DropHint drop) {
+            if (mutation instanceof Mutation.DropHint drop && !Bucket.isStrong(drop.key())) {
                 Hints.Hint hint = self.disk().visible().hintsOf(drop.key()).get(drop.owner());
                 for (NodeId newOwner : hint == null ? List.<NodeId>of() : newOwnersAfter(topology, drop)) {
                     VersionSet hinted =

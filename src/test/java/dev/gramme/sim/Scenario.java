@@ -36,6 +36,8 @@ public record Scenario(
 
     private static final String WITH_MORE = ", with background deletes and documents";
 
+    private static final String WITH_ALL = ", with background deletes, documents and strong keys";
+
     private static final List<Scenario> FIXED_RING = List.of(
             of("no faults"),
             of("crashes", Fault.CRASH),
@@ -213,6 +215,55 @@ public record Scenario(
                     .with(Workload.DOCUMENTS),
             changing("documents while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.CRASH)
                     .with(Workload.DOCUMENTS),
+            of(
+                            "strong keys beside crashes",
+                            Fault.CRASH,
+                            Fault.STALL_AND_CRASH,
+                            Fault.DUPLICATE,
+                            Fault.REORDER,
+                            Fault.DELAY)
+                    .with(Workload.STRONG),
+            of("strong keys at durability interval", Fault.CRASH_ALL, Fault.DROP)
+                    .withInterval(100)
+                    .with(Workload.STRONG),
+            of(
+                            "strong keys beside isolated nodes",
+                            Fault.SPLIT,
+                            Fault.ISOLATE_ONE,
+                            Fault.ONE_WAY,
+                            Fault.DROP,
+                            Fault.DELAY)
+                    .with(Workload.STRONG),
+            of(
+                            "strong keys beside wiped disks",
+                            Fault.WIPE_REPEATEDLY,
+                            Fault.ISOLATE_ONE,
+                            Fault.DROP,
+                            Fault.LATE_COPIES)
+                    .with(Workload.STRONG)
+                    .withFaultSeconds(20),
+            of(
+                            "strong keys beside wrong clocks",
+                            Fault.CLOCK_SKEW,
+                            Fault.CLOCK_JUMP,
+                            Fault.PAUSE,
+                            Fault.STALLED_CONNECTIONS)
+                    .with(Workload.STRONG),
+            changing(
+                            "strong keys while nodes join and leave",
+                            Fault.JOIN,
+                            Fault.LEAVE,
+                            Fault.CRASH,
+                            Fault.WIPE_ONCE,
+                            Fault.DELAY)
+                    .with(Workload.STRONG),
+            changing(
+                            "strong keys while nodes are replaced",
+                            Fault.REPLACE,
+                            Fault.SECOND_COMMIT,
+                            Fault.CANCEL,
+                            Fault.RESTORE_BACKUP)
+                    .with(Workload.STRONG),
             of("listings beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE).with(Workload.LISTED),
             of("listings beside wiped disks", Fault.WIPE_REPEATEDLY, Fault.DUPLICATE, Fault.REORDER)
                     .with(Workload.LISTED)
@@ -222,30 +273,36 @@ public record Scenario(
 
     /**
      * Returns the scenario of a seed. Odd seeds run the named scenarios in turn, and even seeds run {@link #SWARM}, all
-     * of them with background deletes and documents.
+     * of them with background deletes, documents and strong keys.
      */
     static Scenario ofSeed(long seed) {
         Scenario scenario = seed % 2 == 0 ? SWARM : NAMED.get((int) Long.remainderUnsigned(seed / 2, NAMED.size()));
-        return scenario.withMoreClients();
+        return scenario.withMoreClients(WITH_ALL);
     }
 
     /**
-     * Returns the same scenario with a few background deletes and documents. Its name says so, because a seed does
+     * Returns the same scenario with a few more clients. Its name says so, because a seed does
      * something else with them.
      */
-    private Scenario withMoreClients() {
+    private Scenario withMoreClients(String which) {
         return new Scenario(
-                name + WITH_MORE, nodes, replicas, faults, swarm, intervalMillis, faultSeconds, tightLimits, workloads);
+                name + which, nodes, replicas, faults, swarm, intervalMillis, faultSeconds, tightLimits, workloads);
     }
 
     boolean hasDocuments() {
-        return name.endsWith(WITH_MORE)
-                || workloads.contains(Workload.DOCUMENTS)
-                || faults.contains(Fault.ROLLING_UPGRADE);
+        return hasMoreClients() || workloads.contains(Workload.DOCUMENTS) || faults.contains(Fault.ROLLING_UPGRADE);
+    }
+
+    private boolean hasMoreClients() {
+        return name.endsWith(WITH_MORE) || name.endsWith(WITH_ALL);
+    }
+
+    boolean hasStrongKeys() {
+        return name.endsWith(WITH_ALL) || workloads.contains(Workload.STRONG) || faults.contains(Fault.ROLLING_UPGRADE);
     }
 
     boolean hasBackgroundDeletes() {
-        return name.endsWith(WITH_MORE) || workloads.contains(Workload.BULK_DELETED);
+        return hasMoreClients() || workloads.contains(Workload.BULK_DELETED);
     }
 
     /** Returns whether the cluster starts with one node and others join before the clients start. */
@@ -261,8 +318,10 @@ public record Scenario(
     }
 
     public static Scenario named(String name) {
-        if (name.endsWith(WITH_MORE)) {
-            return named(name.substring(0, name.length() - WITH_MORE.length())).withMoreClients();
+        for (String which : List.of(WITH_MORE, WITH_ALL)) {
+            if (name.endsWith(which)) {
+                return named(name.substring(0, name.length() - which.length())).withMoreClients(which);
+            }
         }
         return Stream.of(NAMED, ONLY_BY_NAME, MemberScenarios.SCENARIOS, List.of(SWARM))
                 .flatMap(List::stream)

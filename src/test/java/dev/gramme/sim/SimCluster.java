@@ -63,9 +63,12 @@ final class SimCluster {
     private final RingChangesFollowRules ringChangeRules = new RingChangesFollowRules(this);
     private final BackgroundWorkIsAdmitted admittedWork = new BackgroundWorkIsAdmitted(timeline);
     private final IdempotencyKeysNameOneWrite idempotencyKeys = new IdempotencyKeysNameOneWrite(timeline);
+    private final VotesAreDurable votes = new VotesAreDurable(this);
+    private final MajoritiesAreServed strongMajorities = new MajoritiesAreServed(this);
     private final @Nullable BulkDeleter bulkDeleter;
     private final OlderPrograms olderPrograms;
     private long lastDisturbedNanos;
+    private boolean hasStrongBucket;
 
     SimCluster(Scenario scenario, long seed, Tampering tampering, Trace trace) {
         this.scenario = scenario;
@@ -91,6 +94,7 @@ final class SimCluster {
         boolean clocksAgree = !faults.contains(Fault.CLOCK_SKEW) && !faults.contains(Fault.CLOCK_JUMP);
         this.purging = clocksAgree
                 && (workload.equals(Workload.MANY_DELETES)
+                        || workload.equals(Workload.STRONG)
                         || random.fork("collecting").chance(0.4));
         this.bulkDeleter = scenario.hasBackgroundDeletes() ? new BulkDeleter(this) : null;
     }
@@ -283,8 +287,32 @@ final class SimCluster {
         return idempotencyKeys;
     }
 
+    VotesAreDurable votes() {
+        return votes;
+    }
+
+    MajoritiesAreServed strongMajorities() {
+        return strongMajorities;
+    }
+
+    /** Returns whether all members have heard of the strong bucket once. The REST API waits for that too. */
+    boolean hasStrongBucket() {
+        hasStrongBucket = hasStrongBucket
+                || rings.settled().members().keySet().stream()
+                        .allMatch(member -> node(member).buckets().containsKey(Bucket.STRONG));
+        return hasStrongBucket;
+    }
+
     List<LiveChecker> liveCheckers() {
-        return List.of(acknowledgements, readability, ringChangeRules, admittedWork, rings, idempotencyKeys);
+        return List.of(
+                acknowledgements,
+                readability,
+                ringChangeRules,
+                admittedWork,
+                rings,
+                idempotencyKeys,
+                votes,
+                strongMajorities);
     }
 
     /** Returns R and W of both buckets. */
@@ -328,7 +356,7 @@ final class SimCluster {
     }
 
     private void recordStored(NodeId node, Key key, VersionSet state, long nowNanos, long aheadMillis) {
-        if (!Bucket.hasDocuments(key)) {
+        if (!Bucket.hasDocuments(key) && !Bucket.isStrong(key)) {
             history.ledger().recordStored(node, key, state, nowNanos, aheadMillis);
         }
     }

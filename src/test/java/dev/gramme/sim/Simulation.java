@@ -128,6 +128,8 @@ public final class Simulation {
         restClients.forEach(RestClient::begin);
         List<DocumentClient> documentClients = DocumentClient.of(cluster);
         documentClients.forEach(DocumentClient::begin);
+        List<StrongClient> strongClients = StrongClient.of(cluster);
+        strongClients.forEach(StrongClient::begin);
         faultInjector.begin();
         advance(cluster.scenario().faultSeconds() * Timeline.SECOND);
         faultInjector.heal();
@@ -137,6 +139,7 @@ public final class Simulation {
         batcher.finish();
         restClients.forEach(RestClient::finish);
         documentClients.forEach(DocumentClient::finish);
+        strongClients.forEach(StrongClient::finish);
         advance(DRAIN_NANOS);
         BulkDeletion endless = deleter == null ? null : deleter.finish();
         if (endless != null) {
@@ -150,6 +153,7 @@ public final class Simulation {
         if (unlisted != null) {
             report(ListingsAreComplete.class, List.of(unlisted));
         }
+        StrongClient.readAll(cluster);
         check(new FinalReads(cluster).read());
     }
 
@@ -166,17 +170,20 @@ public final class Simulation {
     private void setUpBuckets() {
         setUpBucket(Bucket.LAST_WRITE_WINS, ConflictPolicy.LAST_WRITE_WINS);
         if (cluster.scenario().hasDocuments()) {
-            setUpDocuments();
+            setUpLater(Bucket.DOCUMENTS, ConflictPolicy.MERGE);
+        }
+        if (cluster.scenario().hasStrongKeys()) {
+            setUpLater(Bucket.STRONG, ConflictPolicy.STRONG);
         }
     }
 
     /** Nodes refuse this conflict policy until all members know it. */
-    private void setUpDocuments() {
+    private void setUpLater(String bucket, ConflictPolicy policy) {
         if (cluster.olderPrograms().nodes().isEmpty()
                 && cluster.nodes().getFirst().isUp()) {
-            setUpBucket(Bucket.DOCUMENTS, ConflictPolicy.MERGE);
+            setUpBucket(bucket, policy);
         } else {
-            cluster.timeline().after(SETTLE_NANOS, this::setUpDocuments);
+            cluster.timeline().after(SETTLE_NANOS, () -> setUpLater(bucket, policy));
         }
     }
 

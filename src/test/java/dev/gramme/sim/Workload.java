@@ -58,5 +58,8 @@ record Workload(
     /** Mostly documents that merge themselves ({@link DocumentClient}). */
     static final Workload DOCUMENTS = new Workload(2, 1, 4, 300, 0.6, 0, 0.6, 0, 1);
 
+    /** Mostly keys of a strong bucket ({@link StrongClient}). */
+    static final Workload STRONG = new Workload(1, 1, 5, 400, 0.6, 0, 0.6, 0, 1);
+
     static final List<Workload> ALL = List.of(MIXED, FEW_KEYS, WEAK_QUORUMS, BLIND_WRITES);
 }

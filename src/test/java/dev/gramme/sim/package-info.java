@@ -24,7 +24,7 @@
  * <pre>mvn test -Dtest=SimulationTest -Dsimulation.seed=59 '-Dsimulation.scenario=full disks'</pre>
  *
  * <p>Without a scenario the seed runs in the one that {@code SimulationTest} gives it. That one also has one or two
- * background deletes and some documents, and its name says so.
+ * background deletes, some documents and some strong keys, and its name says so.
  *
  * <p>A line begins with the simulated time in seconds:
  *
@@ -74,6 +74,8 @@
  * <tr><td>{@link dev.gramme.sim.SettledRings}</td><td>all nodes agree on each ring, and it is balanced</td></tr>
  * <tr><td>{@link dev.gramme.sim.BackgroundWorkIsAdmitted}</td><td>background work waits for clients</td></tr>
  * <tr><td>{@link dev.gramme.sim.IdempotencyKeysNameOneWrite}</td><td>no idempotency key names two writes</td></tr>
+ * <tr><td>{@link dev.gramme.sim.VotesAreDurable}</td><td>votes on strong keys are on the voters' disks</td></tr>
+ * <tr><td>{@link dev.gramme.sim.MajoritiesAreServed}</td><td>most owners suffice for a strong key</td></tr>
  * <tr><td>{@link dev.gramme.sim.ClusterConverges}</td><td>a healed cluster repairs itself, even without reads</td></tr>
  * <tr><td>{@link dev.gramme.sim.RepeatsChangeNothing}</td><td>a repeated request leaves the same state</td></tr>
  * </table>

@@ -188,9 +188,10 @@ class FormatOneTest {
                         "STORAGE_BROKEN",
                         "TOO_MANY_SIBLINGS",
                         "IDEMPOTENCY_KEY_REUSED",
-                        "CHANGE_REFUSED"),
+                        "CHANGE_REFUSED",
+                        "CONDITION_FAILED"),
                 names(Failure.values()));
-        assertEquals(List.of("SIBLINGS", "LAST_WRITE_WINS", "MERGE"), names(ConflictPolicy.values()));
+        assertEquals(List.of("SIBLINGS", "LAST_WRITE_WINS", "MERGE", "STRONG"), names(ConflictPolicy.values()));
         assertEquals(List.of("SERVING", "IDLE", "LEAVING_FOR_RESTART"), names(MemberRecord.Standing.values()));
     }
 

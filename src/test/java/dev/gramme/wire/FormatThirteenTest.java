@@ -7,12 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.ring.Key;
+import dev.gramme.ring.NodeId;
+import dev.gramme.version.Ballot;
 import dev.gramme.version.Bytes;
 import dev.gramme.version.CausalContext;
 import dev.gramme.version.ConflictPolicy;
 import dev.gramme.version.Content;
 import dev.gramme.version.Dot;
 import dev.gramme.version.DotRange;
+import dev.gramme.version.Register;
 import dev.gramme.version.Version;
 import dev.gramme.version.VersionSet;
 import java.util.HexFormat;
@@ -85,5 +88,40 @@ class FormatThirteenTest {
         CausalContext shorter = VECTOR.withRanges(List.of(new DotRange(5, 9, 39)));
         assertNotEquals(
                 StateDigest.of(new VersionSet(SEEN, List.of())), StateDigest.of(new VersionSet(shorter, List.of())));
+    }
+
+    @Test
+    void the_state_of_a_strong_key() {
+        Version deleted = new Version(new Dot(5, 2), 9, Content.delete());
+        VersionSet state = Register.promising(
+                Register.proposed(new Ballot(3, 5, 1), deleted, Bytes.utf8("r")), new Ballot(4, 6, 0));
+        String hex = "01 0000000000000005 02 01 00 02 0000000000000009 01 00 00 00 00"
+                + " 23 0000000000000003 0000000000000005 01 0000000000000004 0000000000000006 00 0172 00";
+        Message stored = new Message.ReplicaPut(7, Key.of("b", "k"), state, null, 0);
+
+        assertEquals(
+                hex.replace(" ", ""),
+                HexFormat.of().formatHex(StateCodec.encode(state).array()));
+        assertEquals(stored, MessageCodec.decode(MessageCodec.encode(stored)));
+        assertEquals(
+                MessageCodec.FORMAT_OF_STRONG_BUCKETS,
+                MessageCodec.formatOf(FormatDowngrade.of(stored, MessageCodec.RELEASED_FORMAT)));
+        assertNotEquals(StateDigest.of(state), StateDigest.of(Register.promising(state, new Ballot(5, 6, 0))));
+    }
+
+    @Test
+    void a_command_for_a_strong_key_and_its_outcome() {
+        Terms terms =
+                new Terms(Terms.Kind.WRITE_AND_SHOW, new Terms.Tags(false, List.of(new Dot(5, 2))), Terms.Tags.ANY);
+        PutCommand command = new PutCommand(Key.of("b", "k"), VECTOR, 0, Content.delete(), RequestOptions.DEFAULT);
+        PutOutcome written =
+                new PutOutcome.Written(new Dot(5, 2), 9, VECTOR, new NodeId("n1"), 2, 0, 1, 0, Content.delete());
+
+        for (Message message : List.of(
+                new Message.CoordinatePut(7, command.withTerms(terms), 0, 0),
+                new Message.CoordinatePutReply(7, written))) {
+            assertEquals(MessageCodec.FORMAT_OF_STRONG_BUCKETS, MessageCodec.formatOf(message));
+            assertEquals(message, MessageCodec.decode(MessageCodec.encode(message)));
+        }
     }
 }

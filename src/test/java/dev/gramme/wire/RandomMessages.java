@@ -11,12 +11,14 @@ import dev.gramme.ring.Proposal;
 import dev.gramme.ring.Ring;
 import dev.gramme.ring.RingMember;
 import dev.gramme.ring.claim.Claim;
+import dev.gramme.version.Ballot;
 import dev.gramme.version.Bytes;
 import dev.gramme.version.CausalContext;
 import dev.gramme.version.ConflictPolicy;
 import dev.gramme.version.Content;
 import dev.gramme.version.Dot;
 import dev.gramme.version.DotRange;
+import dev.gramme.version.Register;
 import dev.gramme.version.ReplacedWrite;
 import dev.gramme.version.ReplacedWrites;
 import dev.gramme.version.Version;
@@ -31,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates random messages of every type, with small and extreme values, from a seed. */
 final class RandomMessages {
-    static final int TYPES = 37;
+    static final int TYPES = 39;
 
     private final RandomGenerator random;
 
@@ -122,6 +124,20 @@ final class RandomMessages {
                         keyOrNone());
             case 34 -> new Message.LoadRequest(number());
             case 35 -> new Message.LoadReport(number(), load());
+            case 36 ->
+                switch (random.nextInt(3)) {
+                    case 0 -> new VoteRequest.Look(number(), key(), number(), number());
+                    case 1 -> new VoteRequest.Prepare(number(), key(), number(), ballot(), number());
+                    default -> new VoteRequest.Accept(number(), key(), number(), strongState());
+                };
+            case 37 ->
+                new Vote(
+                        number(),
+                        status(),
+                        random.nextBoolean(),
+                        ballot(),
+                        random.nextBoolean(),
+                        random.nextBoolean() ? state() : strongState());
             default ->
                 new Message.Exchange(
                         text(),
@@ -134,6 +150,15 @@ final class RandomMessages {
                         random.nextBoolean() ? buckets() : null,
                         random.nextInt(3) == 0 ? accessKeys() : null);
         };
+    }
+
+    private Ballot ballot() {
+        return new Ballot(number(), number(), number());
+    }
+
+    private VersionSet strongState() {
+        Version version = new Version(new Dot(number(), 1 + count()), number(), content());
+        return Register.promising(Register.proposed(ballot(), version, bytes(48)), ballot());
     }
 
     private KeyRange range() {

@@ -111,7 +111,9 @@ final class RestoreTarget {
                         null,
                         Math.min(overview.replicas(), bucket.r()),
                         Math.min(overview.replicas(), bucket.w()),
-                        bucket.ttlSeconds());
+                        bucket.ttlSeconds(),
+                        // The conflict policy says it too.
+                        null);
                 try {
                     nodes.put("/v1/buckets/" + KeyArguments.encodeBucket(bucket.bucket()), properties, Bucket.class);
                 } catch (RestClient.RequestFailedException e) {

@@ -44,6 +44,13 @@ public final class SetBucketCommand implements Callable<Integer> {
     private @Nullable String conflictPolicy;
 
     @Option(
+            names = "--consistency",
+            paramLabel = "KIND",
+            description = "strong: conditions of writes hold, and a key needs more than half of its owners. The"
+                    + " bucket must be empty and all members up, and it stays strong.")
+    private @Nullable String consistency;
+
+    @Option(
             names = "--resolve",
             paramLabel = "WAY",
             description = "How reads that do not say so show siblings: siblings (all of them) or latest.")
@@ -66,8 +73,8 @@ public final class SetBucketCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        BucketChange change = new BucketChange(null, conflictPolicy, resolve, null, read, write, ttl);
-        if (change.equals(new BucketChange(null, null, null, null, null, null, null))) {
+        BucketChange change = new BucketChange(null, conflictPolicy, resolve, null, read, write, ttl, consistency);
+        if (change.equals(new BucketChange(null, null, null, null, null, null, null, null))) {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(), "Nothing to change. Name at least one property.");
         }

@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
         },
         exitCodeList = {
             "0:deleted",
-            "1:with --prefix or --all: not confirmed, or cancelled",
+            "1:the context is outdated in a strong bucket; with --prefix or --all: not confirmed, or cancelled",
             "4:failed: nothing was deleted",
             "5:indeterminate: the key, or some of the keys, may have been deleted"
         })

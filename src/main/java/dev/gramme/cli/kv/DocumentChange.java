@@ -5,10 +5,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Builds the JSON that changes a document, from flags such as {@code --set /name=Ann}. */
 final class DocumentChange {
+    private static final Pattern CONDITION = Pattern.compile("(.*?)(!=|<=|>=|=|<|>)(.*)", Pattern.DOTALL);
+    private static final Map<String, String> TESTS = Map.of(
+            "=", "equals", "!=", "notEquals", "<", "lessThan", "<=", "atMost", ">", "greaterThan", ">=", "atLeast");
+
     /** For each operation, what it does at each path, as JSON. */
     private final Map<String, Map<String, String>> operations = new LinkedHashMap<>();
 
@@ -31,6 +38,19 @@ final class DocumentChange {
         operations
                 .computeIfAbsent(operation, name -> new LinkedHashMap<>())
                 .merge(path(operation, flag), json(value(flag)), (before, next) -> before + ',' + next);
+    }
+
+    /** Adds a condition. Several tests of one field become one object. */
+    void condition(String flag) {
+        Matcher parts = CONDITION.matcher(flag);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException(
+                    "--if needs a path, a sign and a value, such as '/seats>=1', not '" + flag + "'");
+        }
+        String test = quoted(Objects.requireNonNull(TESTS.get(parts.group(2)))) + ':' + json(parts.group(3));
+        operations
+                .computeIfAbsent("if", name -> new LinkedHashMap<>())
+                .merge(parts.group(1), test, (before, next) -> before + ',' + next);
     }
 
     private void only(String operation, String path, String value) {
@@ -69,7 +89,7 @@ final class DocumentChange {
 
     /** @throws IllegalArgumentException if there is no change */
     String toJson() {
-        if (operations.isEmpty()) {
+        if (operations.keySet().stream().allMatch("if"::equals)) {
             throw new IllegalArgumentException(
                     "Give at least one of --set, --remove, --increment, --add and --discard");
         }
@@ -83,6 +103,7 @@ final class DocumentChange {
             case "remove" ->
                 paths.keySet().stream().map(DocumentChange::quoted).collect(Collectors.joining(",", "[", "]"));
             case "add", "discard" -> object(paths, "[", "]");
+            case "if" -> object(paths, "{", "}");
             default -> object(paths, "", "");
         };
     }

@@ -24,7 +24,11 @@ import picocli.CommandLine.Spec;
         name = "put",
         mixinStandardHelpOptions = true,
         description = {"Write a value.", "The value is an argument, a file, or standard input ('-')."},
-        exitCodeList = {"0:written", "4:failed: nothing was written", "5:indeterminate: the value may have been written"
+        exitCodeList = {
+            "0:written",
+            "1:the condition does not hold: nothing was written",
+            "4:failed: nothing was written",
+            "5:indeterminate: the value may have been written"
         })
 public final class PutCommand implements Callable<Integer> {
     /** Limits the memory that a mistake can take. Servers accept far less by default. */
@@ -65,6 +69,11 @@ public final class PutCommand implements Callable<Integer> {
             description = "Seconds until the value expires, or 'never' (default: set by the bucket).")
     private @Nullable String ttl;
 
+    @Option(
+            names = "--if-absent",
+            description = "Write only if the key has no value. Only a strong bucket makes sure of that.")
+    private boolean isIfAbsent;
+
     @Mixin
     private ContextFlag context = new ContextFlag();
 
@@ -77,6 +86,9 @@ public final class PutCommand implements Callable<Integer> {
         return write.send(restClient, key, "written", request -> {
             if (ttl != null) {
                 request.header("Gramme-Ttl", ttl);
+            }
+            if (isIfAbsent) {
+                request.header("If-None-Match", "*");
             }
             return context.addTo(request)
                     .header("Content-Type", contentType)

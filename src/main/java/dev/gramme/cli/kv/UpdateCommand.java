@@ -14,17 +14,22 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code gramme update}: changes parts of a document in a bucket that merges them. */
+/** {@code gramme update}: changes parts of a document in a bucket that merges them, or in a strong one. */
 @Command(
         name = "update",
         mixinStandardHelpOptions = true,
         description = {
             "Change parts of a JSON document, or create it.",
-            "The bucket needs the conflict policy 'merge'. A PATH is a JSON Pointer, such as /name or /address/city. A"
+            "The bucket must be strong, or have the conflict policy 'merge'. A PATH is a JSON Pointer, such as /name or /address/city. A"
                     + " VALUE is JSON if it can be read as JSON, else text. All flags can be repeated, and take effect"
                     + " together."
         },
-        exitCodeList = {"0:updated", "4:failed: nothing was changed", "5:indeterminate: the document may have changed"})
+        exitCodeList = {
+            "0:updated",
+            "1:a condition does not hold: nothing was changed",
+            "4:failed: nothing was changed",
+            "5:indeterminate: the document may have changed"
+        })
 public final class UpdateCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
@@ -52,6 +57,14 @@ public final class UpdateCommand implements Callable<Integer> {
 
     @Option(names = "--discard", paramLabel = "PATH=VALUE", description = "Take an element out of a set.")
     private List<String> discard = List.of();
+
+    @Option(
+            names = "--if",
+            paramLabel = "CONDITION",
+            description =
+                    "Change the document only if a field compares so, such as '/seats>=1'. The signs are =, !=, <, <=, >"
+                            + " and >=. The bucket must be strong.")
+    private List<String> conditions = List.of();
 
     @Option(
             names = "--ttl",
@@ -83,6 +96,7 @@ public final class UpdateCommand implements Callable<Integer> {
             increment.forEach(change::increment);
             add.forEach(each -> change.element("add", each));
             discard.forEach(each -> change.element("discard", each));
+            conditions.forEach(change::condition);
             return change.toJson();
         } catch (IllegalArgumentException e) {
             throw new ParameterException(Objects.requireNonNull(spec).commandLine(), String.valueOf(e.getMessage()), e);

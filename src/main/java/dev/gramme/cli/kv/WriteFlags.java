@@ -17,6 +17,8 @@ import picocli.CommandLine.Option;
 
 /** The flags of put, update and delete, and how they send their request. */
 final class WriteFlags {
+    private static final int PRECONDITION_FAILED = 412;
+
     @Mixin
     RequestFlags flags = new RequestFlags();
 
@@ -83,6 +85,10 @@ final class WriteFlags {
             return ExitStatus.OK;
         }
         System.err.println(ProblemText.describe(response));
+        if (response.statusCode() == PRECONDITION_FAILED) {
+            failed(false);
+            return ExitStatus.CONDITION_FAILED;
+        }
         return failed(answer.maybeDoneBefore() || ProblemText.isIndeterminate(response));
     }
 

@@ -47,6 +47,15 @@ final class PlanWarnings {
             warnings.add(lost + " partitions lose all their copies, because all their owners are removed: bring one of "
                     + excluded + " back first");
         }
+        long outvoted = before.owners().stream()
+                .filter(owners -> !excluded.containsAll(owners))
+                .filter(owners -> 2 * owners.stream().filter(excluded::contains).count() >= owners.size())
+                .count();
+        if (outvoted > 0) {
+            warnings.add(
+                    outvoted + " partitions lose half of their owners or more: keys of strong buckets in them can't be"
+                            + " used until the change has ended, and may lose acknowledged writes");
+        }
         int moves = RingDiff.between(before, after).gained().size();
         int places = ownersPerPartition * after.partitions();
         if (moves * 100L > (long) places * MANY_MOVES_PERCENT) {

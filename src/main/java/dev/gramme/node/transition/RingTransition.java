@@ -275,6 +275,7 @@ public final class RingTransition {
                 changing ? proposal : null,
                 !changing ? null : isReadingNew ? Phase.READY : phase,
                 changing && isTransferring,
-                received());
+                received(),
+                changing && isLockAssumed);
     }
 }

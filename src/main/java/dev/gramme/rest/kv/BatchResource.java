@@ -281,11 +281,11 @@ public class BatchResource {
 
         private Uni<Reply> patch(BatchOperation operation) {
             String bucket = operation.request().key().bucket();
-            if (!documents.isFor(operation.request().key())) {
+            if (!documents.canPatch(operation.request().key())) {
                 throw Problem.of(
                                 ProblemKind.BAD_REQUEST,
                                 "the bucket " + bucket + " merges no documents, so no part of a value can be changed")
-                        .withHint("Use put, or set the bucket's conflictPolicy to merge.")
+                        .withHint("Use put, or set the bucket's conflictPolicy to merge, or use a strong bucket.")
                         .withOutcome(Problem.FAILED)
                         .toException();
             }

@@ -9,6 +9,7 @@ import dev.gramme.rest.AuditLog;
 import dev.gramme.rest.JsonBody;
 import dev.gramme.rest.KeyPath;
 import dev.gramme.rest.MeasuredOperation;
+import dev.gramme.rest.Problem;
 import dev.gramme.rest.ProblemKind;
 import dev.gramme.rest.ReadParameters;
 import dev.gramme.rest.Reply;
@@ -43,12 +44,19 @@ public class BucketResource {
     private static final Set<String> IGNORED = Set.of("bucket", "n");
 
     private final Buckets buckets;
+    private final StrongBuckets strongBuckets;
     private final BucketListings listings;
     private final RequestRunner requestRunner;
     private final RestLimits limits;
 
-    public BucketResource(Buckets buckets, BucketListings listings, RequestRunner requestRunner, RestLimits limits) {
+    public BucketResource(
+            Buckets buckets,
+            StrongBuckets strongBuckets,
+            BucketListings listings,
+            RequestRunner requestRunner,
+            RestLimits limits) {
         this.buckets = buckets;
+        this.strongBuckets = strongBuckets;
         this.listings = listings;
         this.requestRunner = requestRunner;
         this.limits = limits;
@@ -77,7 +85,10 @@ public class BucketResource {
             JsonBody.checkType(http.request().getHeader(HttpHeaders.CONTENT_TYPE));
             return AdminBody.read(http, MAX_BODY_BYTES, limits.bodyMillis(), ProblemKind.BODY_TOO_LARGE)
                     .invoke(body -> AuditLog.describe(http, body))
-                    .chain(body -> buckets.set(changed(current, JsonBody.parse(body))))
+                    .map(body -> changed(current, JsonBody.parse(body)))
+                    .chain(wanted -> wanted.policy() == ConflictPolicy.STRONG && current.policy() != wanted.policy()
+                            ? strongBuckets.begin(wanted)
+                            : buckets.set(wanted))
                     .map(set -> Reply.json(200, json(set)))
                     .onFailure(IllegalArgumentException.class)
                     .transform(failure -> JsonBody.invalid(String.valueOf(failure.getMessage())));
@@ -90,15 +101,19 @@ public class BucketResource {
         change.remove(IGNORED);
         all.setAll(change);
         Bucket wanted = JsonBody.read(all, Bucket.class);
-        ConflictPolicy policy = policy(wanted.conflictPolicy());
+        ConflictPolicy policy = policy(wanted, change, current);
         if (policy != ConflictPolicy.SIBLINGS && current.bucket().equals(BackgroundDeletes.RECORDS.bucket())) {
             throw JsonBody.invalid(current.bucket() + " must keep siblings: each is a background delete");
         }
+        int r = quorum("r", wanted.r());
+        int w = quorum("w", wanted.w());
+        // Only listings use these in a strong bucket, and they must meet every write.
+        int majority = buckets.replicas() / 2 + 1;
         return new BucketProperties(
                 current.bucket(),
                 policy,
-                quorum("r", wanted.r()),
-                quorum("w", wanted.w()),
+                policy == ConflictPolicy.STRONG ? majority : r,
+                policy == ConflictPolicy.STRONG ? majority : w,
                 ttl(wanted.ttlSeconds()),
                 latest(wanted.resolve()),
                 current.time());
@@ -127,10 +142,29 @@ public class BucketResource {
         throw JsonBody.invalid(name + " must be a number from 1 to " + buckets.replicas() + ", not " + number);
     }
 
+    /** Either of the fields {@code consistency} and {@code conflictPolicy} makes a bucket strong. */
+    private static ConflictPolicy policy(Bucket wanted, ObjectNode change, BucketProperties current) {
+        ConflictPolicy policy = policy(wanted.conflictPolicy());
+        boolean isStrong = wanted.consistency().equals(Bucket.STRONG);
+        if (!isStrong && !wanted.consistency().equals(Bucket.EVENTUAL)) {
+            throw JsonBody.invalid("consistency must be eventual or strong, not " + wanted.consistency());
+        }
+        if (current.policy() == ConflictPolicy.STRONG && (!isStrong || policy != ConflictPolicy.STRONG)) {
+            throw Problem.of(ProblemKind.BUCKET_REFUSED, "the bucket " + current.bucket() + " is strong, and stays so")
+                    .withHint("Copy its values into another bucket with gramme export and gramme import.")
+                    .withOutcome(Problem.FAILED)
+                    .toException();
+        }
+        if (isStrong && change.has("conflictPolicy") && policy != current.policy() && policy != ConflictPolicy.STRONG) {
+            throw JsonBody.invalid("a strong bucket has no concurrent writes, so leave conflictPolicy out");
+        }
+        return isStrong ? ConflictPolicy.STRONG : policy;
+    }
+
     private static ConflictPolicy policy(@Nullable String value) {
         return ConflictPolicy.named(String.valueOf(value))
-                .orElseThrow(() ->
-                        JsonBody.invalid("conflictPolicy must be siblings, last-write-wins or merge, not " + value));
+                .orElseThrow(() -> JsonBody.invalid(
+                        "conflictPolicy must be siblings, last-write-wins, merge or strong, not " + value));
     }
 
     private Bucket json(BucketProperties properties) {
@@ -145,6 +179,7 @@ public class BucketResource {
                 replicas,
                 properties.r(),
                 properties.w(),
-                properties.ttlSeconds());
+                properties.ttlSeconds(),
+                properties.policy() == ConflictPolicy.STRONG ? Bucket.STRONG : Bucket.EVENTUAL);
     }
 }

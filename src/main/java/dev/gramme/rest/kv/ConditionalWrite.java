@@ -12,12 +12,14 @@ import dev.gramme.version.VersionSet;
 import dev.gramme.wire.GetCommand;
 import dev.gramme.wire.GetOutcome;
 import dev.gramme.wire.PutCommand;
+import dev.gramme.wire.Terms;
 import io.smallrye.mutiny.Uni;
 import java.util.function.Function;
 
 /**
  * A write that may depend on what the key holds. The node then reads the key first and checks the conditions. This is
- * best effort, because other clients can write between the read and the write.
+ * best effort, because other clients can write between the read and the write. In a strong bucket the owners check them
+ * instead.
  *
  * @param uri the request target as the client sent it
  * @param done the answer for a successful write, to which the outcome adds its headers
@@ -32,6 +34,11 @@ record ConditionalWrite(
     /** Writes without a read. */
     Uni<Reply> put(PutCommand command) {
         return coordinator.put(command).map(outcome -> KvReplies.of(outcome, command, uri, contexts, done));
+    }
+
+    /** Writes to a strong bucket, if the conditions hold at that moment. */
+    Uni<Reply> putIfHolds(PutCommand command) {
+        return put(command.withTerms(conditions.asTerms(Terms.Kind.WRITE)));
     }
 
     /**

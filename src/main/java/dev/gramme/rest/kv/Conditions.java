@@ -4,6 +4,7 @@ import dev.gramme.rest.Problem;
 import dev.gramme.rest.ProblemException;
 import dev.gramme.rest.ProblemKind;
 import dev.gramme.version.Version;
+import dev.gramme.wire.Terms;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 import java.util.List;
@@ -35,6 +36,12 @@ record Conditions(@Nullable EntityTagList match, @Nullable EntityTagList noneMat
 
     boolean isEmpty() {
         return match == null && noneMatch == null;
+    }
+
+    /** Returns the conditions for a strong bucket, whose owners check them. */
+    Terms asTerms(Terms.Kind kind) {
+        return new Terms(
+                kind, match == null ? null : match.asTags(false), noneMatch == null ? null : noneMatch.asTags(true));
     }
 
     /** Whether {@code If-Match} names no value, and so does not say which ones the client has seen. */

@@ -22,20 +22,22 @@ import dev.gramme.wire.GetOutcome;
 import dev.gramme.wire.PutCommand;
 import dev.gramme.wire.PutOutcome;
 import dev.gramme.wire.RequestOptions;
+import dev.gramme.wire.Terms;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.MultiMap;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.Collections;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Changes documents in buckets that merge them. The JSON of a request becomes a {@link Change} here, and no other node
- * parses it again.
+ * Changes documents in buckets that merge them, and in strong ones. The JSON of a request becomes a {@link Change}
+ * here, and no other node parses it again.
  *
  * <p>A change that removes or replaces something needs a read first: it concerns what the read finds. Increments and
- * added elements cost no more than a put.
+ * added elements cost no more than a put, and so do all changes in a strong bucket.
  */
 @ApplicationScoped
 public class DocumentWrites {
@@ -67,6 +69,11 @@ public class DocumentWrites {
     /** Whether the key's bucket merges documents. */
     boolean isFor(Key key) {
         return buckets.properties(key.bucket()).policy() == ConflictPolicy.MERGE;
+    }
+
+    /** Whether parts of the key's value can be changed. */
+    boolean canPatch(Key key) {
+        return isFor(key) || buckets.isStrong(key.bucket());
     }
 
     /**
@@ -117,6 +124,13 @@ public class DocumentWrites {
         return body.get().chain(json -> {
             Change change = parse(reading, json, HOW_TO_PATCH);
             PutCommand command = new PutCommand(key, seen.seen(), seen.time(), change.in(content), options);
+            if (change.hasConditions()) {
+                checkConditionsAllowed(request);
+            }
+            if (buckets.isStrong(key.bucket())) {
+                Terms.Kind kind = isShown ? Terms.Kind.WRITE_AND_SHOW : Terms.Kind.WRITE;
+                return changeIfHolds(command.withTerms(conditions.asTerms(kind)), request);
+            }
             Function<PutCommand, Uni<Reply>> write = isShown
                     ? found -> changeAndRead(found, request, beganNanos)
                     : found -> change(found, request, KvWrites.noContent());
@@ -125,6 +139,39 @@ public class DocumentWrites {
                     : new ConditionalWrite(
                                     coordinator, buckets, contexts, conditions, request.uri(), KvWrites.noContent())
                             .check(command, write);
+        });
+    }
+
+    private void checkConditionsAllowed(KvRequest request) {
+        String bucket = request.key().bucket();
+        if (!buckets.isStrong(bucket)) {
+            throw Problem.of(ProblemKind.BAD_BODY, "'if' needs a strong bucket, and " + bucket + " takes every write")
+                    .withHint("Leave the conditions out, or use a bucket with the consistency strong.")
+                    .withOutcome(Problem.FAILED)
+                    .toException();
+        }
+        if (!request.mayRead()) {
+            throw Problem.of(
+                            ProblemKind.RIGHT_MISSING,
+                            "'if' tells what the document holds, so it needs the right read in " + bucket)
+                    .withOutcome(Problem.FAILED)
+                    .toException();
+        }
+    }
+
+    /**
+     * Changes a document in a strong bucket. The answer shows exactly the result of this change, if it was asked for.
+     */
+    private Uni<Reply> changeIfHolds(PutCommand command, KvRequest request) {
+        return coordinator.put(command).map(outcome -> {
+            GetOutcome.Read result = outcome instanceof PutOutcome.Written written ? written.asRead() : null;
+            if (result != null && !result.visible().values().isEmpty()) {
+                return KvReplies.of(result, read(request), contexts)
+                        .header("Preference-Applied", Preferences.REPRESENTATION);
+            }
+            return request.mayRead()
+                    ? KvReplies.of(outcome, command, request.uri(), contexts, KvWrites.noContent())
+                    : KvReplies.unseen(outcome, command, request.uri(), false, KvWrites.noContent());
         });
     }
 
@@ -189,12 +236,13 @@ public class DocumentWrites {
     }
 
     /**
-     * Extends the expiry of a document. This is a write, because concurrent versions of a document have only one expiry
-     * together.
+     * Extends the expiry of a document, or of a value in a strong bucket. This is a write, because concurrent versions
+     * of a document have only one expiry together.
      *
      * @param options with the new time to live
      */
-    Uni<PutOutcome> renew(Key key, GetOutcome.Read read, RequestOptions options, MultiMap headers) {
+    Uni<PutOutcome> renew(
+            Key key, GetOutcome.Read read, Conditions conditions, RequestOptions options, MultiMap headers) {
         Content content = new Content(
                 false,
                 Bytes.EMPTY,
@@ -203,6 +251,11 @@ public class DocumentWrites {
                 idempotencyKeys.of(headers.get(IdempotencyKeys.HEADER)));
         PutCommand command = new PutCommand(
                 key, CausalContext.EMPTY, read.versions().latestTime(), Change.RENEWAL.in(content), options);
-        return coordinator.put(command.withFound(read));
+        if (!buckets.isStrong(key.bucket())) {
+            return coordinator.put(command.withFound(read));
+        }
+        Terms asked = conditions.asTerms(Terms.Kind.WRITE);
+        Terms.Tags match = Objects.requireNonNullElse(asked.match(), Terms.Tags.ANY);
+        return coordinator.put(command.withTerms(new Terms(asked.kind(), match, asked.noneMatch())));
     }
 }

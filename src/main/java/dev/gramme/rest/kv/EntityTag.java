@@ -5,7 +5,10 @@ import dev.gramme.version.Dot;
 import dev.gramme.version.Version;
 import dev.gramme.wire.GetOutcome;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Computes ETags. The ETag of a single version is its dot, and the ETag of several siblings is a hash of their dots.
@@ -30,10 +33,20 @@ final class EntityTag {
         }
     }
 
+    private static final Pattern OF_DOT = Pattern.compile("\"([0-9a-f]{1,16})-([1-9a-f][0-9a-f]{0,14})\"");
+
     private EntityTag() {}
 
     static String of(Dot dot) {
         return '"' + Long.toHexString(dot.actor()) + '-' + Long.toHexString(dot.counter()) + '"';
+    }
+
+    /** Returns the dot of a single version's ETag; null for any other text. */
+    static @Nullable Dot dotOf(String tag) {
+        Matcher parts = OF_DOT.matcher(tag);
+        return parts.matches()
+                ? new Dot(Long.parseUnsignedLong(parts.group(1), 16), Long.parseLong(parts.group(2), 16))
+                : null;
     }
 
     /**

@@ -1,7 +1,10 @@
 package dev.gramme.rest.kv;
 
+import dev.gramme.wire.Terms;
 import io.vertx.core.MultiMap;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -28,17 +31,32 @@ record EntityTagList(String text) {
      *     {@code If-Match}
      */
     boolean names(List<String> tags, boolean weakly) {
+        return members(weakly).stream().anyMatch(member -> member.equals("*") || tags.contains(member));
+    }
+
+    /** Returns the list as the condition of a strong bucket, whose ETags are dots. */
+    Terms.Tags asTags(boolean weakly) {
+        List<String> members = members(weakly);
+        return new Terms.Tags(
+                members.contains("*"),
+                members.stream().map(EntityTag::dotOf).filter(Objects::nonNull).toList());
+    }
+
+    /** Returns the stars and ETags. */
+    private List<String> members(boolean weakly) {
+        List<String> members = new ArrayList<>();
         Matcher member = MEMBER.matcher(text);
         while (member.lookingAt()) {
-            boolean counts = weakly || member.group(2) == null;
-            if (member.group(1) != null || member.group(3) != null && counts && tags.contains(member.group(3))) {
-                return true;
+            if (member.group(1) != null) {
+                members.add("*");
+            } else if (member.group(3) != null && (weakly || member.group(2) == null)) {
+                members.add(member.group(3));
             }
             if (member.end() == text.length()) {
-                return false;
+                break;
             }
             member.region(member.end(), text.length());
         }
-        return false;
+        return members;
     }
 }

@@ -83,7 +83,7 @@ public class KvResource {
         boolean isChange = RequestBody.isSent(http.request());
         return requestRunner.run(isChange ? MeasuredOperation.PATCH : MeasuredOperation.RENEW, http, () -> {
             KvRequest request = request(http);
-            return isChange && documents.isFor(request.key())
+            return isChange && documents.canPatch(request.key())
                     ? documents.patch(request, () -> value(http))
                     : writes.renew(http, request.key());
         });

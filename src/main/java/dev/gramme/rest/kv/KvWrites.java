@@ -89,6 +89,9 @@ public class KvWrites {
                         found -> request.mayRead() ? write.put(found) : documents.change(found, request, done));
             }
             PutCommand command = new PutCommand(key, seen.seen(), seen.time(), content, options);
+            if (buckets.isStrong(key.bucket())) {
+                return write(conditions, request, done).putIfHolds(command);
+            }
             if (conditions.isEmpty()) {
                 return coordinator
                         .put(command)
@@ -123,6 +126,9 @@ public class KvWrites {
         Content tombstone = new Content(true, Bytes.EMPTY, "", Collections.emptySortedMap(), idempotencyKey);
         PutCommand command = new PutCommand(key, seen.seen(), seen.time(), tombstone, options);
         ConditionalWrite write = write(conditions, request, noContent());
+        if (buckets.isStrong(key.bucket())) {
+            return write.putIfHolds(command);
+        }
         if (headers.contains(ContextHeader.NAME) && conditions.isEmpty() && !documents.isFor(key)) {
             return write.put(command);
         }
@@ -156,12 +162,12 @@ public class KvWrites {
                     if (!(outcome instanceof GetOutcome.Read read) || found.ending() != Reply.Ending.OK) {
                         return Uni.createFrom().item(found);
                     }
-                    boolean isDocument = documents.isFor(key);
+                    boolean isDocument = documents.canPatch(key);
                     conditions.check(EntityTag.named(
                             read, buckets.properties(key.bucket()).policy()));
                     RequestOptions left = options.after(coordinator.nanoTime() - beganNanos);
                     Uni<PutOutcome> renewed = isDocument
-                            ? documents.renew(key, read, left, headers)
+                            ? documents.renew(key, read, conditions, left, headers)
                             : coordinator.renew(new Renewal(key, read.replicaState(), read.fence(), left));
                     return renewed.map(outcomeOfPut ->
                             KvReplies.renewed(outcomeOfPut, read, isDocument, found, key, KeyPathFilter.uri(http)));

@@ -32,6 +32,11 @@ final class EventDescriptions {
             case GET_ANSWERED_FROM_HINTS -> "Answers to reads that included hints for other nodes";
             case GET_SIBLINGS_RETURNED -> "Reads that returned siblings";
             case READ_REPAIR -> "Stale replicas that were repaired after a read";
+            case STRONG_PROPOSED -> "States of strong keys that this node proposed; several writes may share one";
+            case STRONG_PREPARED ->
+                "Times that this node asked the owners of a strong key for promises before it proposed";
+            case STRONG_OUTBID -> "Times that another owner proposed for the same strong key, so this node began anew";
+            case STRONG_READ_UNSETTLED -> "Reads of strong keys that needed a write, because the owners did not agree";
             case FALLBACK_ASKED -> "Requests sent to a fallback in place of an owner";
             case HINT_STORED -> "Hints that this node stored for owners that missed a write";
             case HINT_DELIVERED -> "Hints that this node delivered to their owners";

@@ -16,6 +16,7 @@ const POLICIES = {
   siblings: 'keep them all, as siblings',
   'last-write-wins': 'keep the latest one',
   merge: 'merge them (JSON documents)',
+  strong: 'allow none (a strong bucket)',
 };
 
 export async function showBucket(page, bucket) {
@@ -133,6 +134,8 @@ function settings(page, { bucket, conflictPolicy, resolve, n, r, w, ttlSeconds }
       'The latest write will replace all others for good, also those that are siblings now. Is that what you want?';
     if (policy === 'last-write-wins' && policy !== conflictPolicy && !(await agrees(question, 'Keep the latest')))
       return undefined;
+    const forGood = 'The bucket will stay strong for good, and its keys will need more than half of their owners.';
+    if (policy === 'strong' && policy !== conflictPolicy && !(await agrees(forGood, 'Make it strong'))) return undefined;
     await request(`v1/buckets/${encodeURIComponent(bucket)}`, {
       method: 'PUT',
       json: {

@@ -10,7 +10,14 @@ public final class Bucket {
     /** Its documents have a history of their own: {@link Documents}. */
     public static final String DOCUMENTS = "profiles";
 
+    /** Its keys have a history of their own: {@link StrongOperation}. */
+    public static final String STRONG = "accounts";
+
     private Bucket() {}
+
+    public static boolean isStrong(Key key) {
+        return key.bucket().equals(STRONG);
+    }
 
     public static boolean hasDocuments(Key key) {
         return key.bucket().equals(DOCUMENTS);

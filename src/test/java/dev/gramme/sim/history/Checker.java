@@ -28,7 +28,8 @@ public interface Checker {
             new CountersAreExact(),
             new ChangesStay(),
             new RemovedElementsStayAway(),
-            new DocumentsConverge());
+            new DocumentsConverge(),
+            new StrongKeysAreLinearizable());
 
     /** Returns a description of each breach; empty if the store kept the promise. */
     List<String> violations(History history, List<FinalState> finalStates);

@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +44,9 @@ public final class History {
     private final List<ListedPage> listedPages = new ArrayList<>();
     private final List<BulkDeletion> bulkDeletions = new ArrayList<>();
     private final List<LossEvent> losses = new ArrayList<>();
+    private final SortedMap<Key, List<StrongOperation>> strongOperations = new TreeMap<>();
     private boolean mixedPrograms;
+    private boolean mayHaveLostVotes;
 
     /**
      * @param replicas N
@@ -96,6 +100,26 @@ public final class History {
         } else {
             reads.add(read);
         }
+    }
+
+    public void add(Key key, StrongOperation operation) {
+        strongOperations.computeIfAbsent(key, k -> new ArrayList<>()).add(operation);
+    }
+
+    public SortedMap<Key, List<StrongOperation>> strongOperations() {
+        return strongOperations;
+    }
+
+    /** Records a loss that strong buckets do not promise to survive. */
+    public void recordLostVotes() {
+        mayHaveLostVotes = true;
+    }
+
+    /** Returns whether a node has forgotten votes without knowing it, or a key has lost half of its owners. */
+    public boolean mayHaveLostVotes() {
+        return mayHaveLostVotes
+                || (replicas == 1 && anyDiskLost())
+                || 2 * nodesWith(Loss.REMOVED, 0, Long.MAX_VALUE) >= replicas;
     }
 
     public void add(ListedPage page) {

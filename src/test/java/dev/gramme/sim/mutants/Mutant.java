@@ -9,6 +9,7 @@ import dev.gramme.sim.RepeatsChangeNothing;
 import dev.gramme.sim.RingChangesFollowRules;
 import dev.gramme.sim.Scenario;
 import dev.gramme.sim.Tampering;
+import dev.gramme.sim.VotesAreDurable;
 import dev.gramme.sim.WritesStayReadable;
 import dev.gramme.sim.history.AcknowledgedWritesSurvive;
 import dev.gramme.sim.history.BulkDeletesLeaveNothing;
@@ -28,6 +29,7 @@ import dev.gramme.sim.history.SiblingsAreConcurrent;
 import dev.gramme.sim.history.StrictListingsHideDeletes;
 import dev.gramme.sim.history.StrictListingsSeeWrites;
 import dev.gramme.sim.history.StrictReadsSeeWrites;
+import dev.gramme.sim.history.StrongKeysAreLinearizable;
 import dev.gramme.sim.history.ValuesAreAsWritten;
 import dev.gramme.sim.history.ValuesExpireOnTime;
 import dev.gramme.sim.history.WritersSeeTheirWrites;
@@ -188,6 +190,20 @@ enum Mutant {
             "documents beside isolated nodes",
             RemovedElementsStayAway.class,
             DocumentMutants.ForgetsWhatDeletesHaveSeen::new),
+    VOTES_BEFORE_FORCE(
+            "strong keys at durability interval", VotesAreDurable.class, DiskMutants.AcknowledgesBeforeForce::new),
+    FORGETS_BALLOTS(
+            "strong keys beside isolated nodes", StrongKeysAreLinearizable.class, StrongMutants.ForgetsBallots::new),
+    FORGETS_STRONG_REQUESTS(
+            "strong keys beside crashes", StrongKeysAreLinearizable.class, StrongMutants.ForgetsRequests::new),
+    READS_ONE_OWNER(
+            "strong keys beside isolated nodes", StrongKeysAreLinearizable.class, StrongMutants.ReadsOneOwner::new),
+    IGNORES_ACCEPTED_STATES(
+            "strong keys beside crashes", StrongKeysAreLinearizable.class, StrongMutants.IgnoresAcceptedStates::new),
+    LETS_INCOMPLETE_OWNERS_VOTE(
+            "strong keys beside wiped disks",
+            StrongKeysAreLinearizable.class,
+            AntiEntropyMutants.CountsIncompleteOwners::new),
     DROPS_WHAT_WAS_READ(
             "documents beside isolated nodes", RemovedElementsStayAway.class, DocumentMutants.DropsWhatWasRead::new),
     ORDERS_ELEMENTS_BY_NODE("documents", DocumentsConverge.class, DocumentMutants.OrdersElementsByNode::new),

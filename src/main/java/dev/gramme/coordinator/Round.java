@@ -1,0 +1,342 @@
+package dev.gramme.coordinator;
+
+import dev.gramme.core.EventContext;
+import dev.gramme.core.LocalVoter;
+import dev.gramme.core.MetricEvent;
+import dev.gramme.core.RequestOrigin;
+import dev.gramme.core.WriteWaiter;
+import dev.gramme.ring.Key;
+import dev.gramme.ring.NodeId;
+import dev.gramme.strong.Decision;
+import dev.gramme.version.Ballot;
+import dev.gramme.version.HybridLogicalClock;
+import dev.gramme.version.Register;
+import dev.gramme.version.VersionSet;
+import dev.gramme.wire.Message;
+import dev.gramme.wire.PutOutcome;
+import dev.gramme.wire.ReplicaStatus;
+import dev.gramme.wire.StateDigest;
+import dev.gramme.wire.Vote;
+import dev.gramme.wire.VoteRequest;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The proposer's part for one key of a strong bucket: it brings the owners to agree on the result of the commands that
+ * wait here. The package {@code strong} explains the protocol.
+ *
+ * <ol>
+ *   <li>Prepare: ask the owners for promises. This is left out if the last accepted ballot is this node's own.
+ *   <li>Accept: carry out all waiting commands on the latest state, and ask the owners to accept the result.
+ *   <li>Answer the clients. Commands that have come in the meantime get the next round.
+ * </ol>
+ *
+ * <p>If another proposer has a higher ballot, or too few owners can vote, the round pauses and begins again.
+ */
+final class Round extends Operation {
+    private static final int MAX_COMMANDS = 256;
+    /** Silent owners are asked again after this time, and then after twice as long each time. */
+    private static final long FIRST_REPEAT_MILLIS = 100;
+    /** Owners learn of a new ring at slightly different times, so a round tries again for about 0.3 s. */
+    private static final int MAX_LOST_POLLS = 4;
+
+    private static final long LOST_PAUSE_MILLIS = 25;
+    private static final long MAX_OUTBID_PAUSE_MILLIS = 160;
+
+    private final Key key;
+    private final CoordinatorContext context;
+    /** In the order in which they came. The first ones are in the proposal, and have its {@link #outcomes}. */
+    private final List<StrongWrite> writes;
+
+    private final List<PutOutcome> outcomes = new ArrayList<>();
+    /** Null during a pause. */
+    private @Nullable Poll poll;
+
+    private Ballot highest = Ballot.NONE;
+    private int outbidPolls;
+    private int lostPolls;
+    private long repeatMillis;
+    private long repeatNanos = NEVER;
+    private long againNanos = NEVER;
+    private boolean over;
+
+    private Round(List<StrongWrite> writes, EventContext event, CoordinatorContext context) {
+        super(
+                event.out().nextId(RequestOrigin.COORDINATOR),
+                writes.getFirst().partition,
+                event.cluster().purgeFences().fence(writes.getFirst().partition));
+        this.key = writes.getFirst().command().key();
+        this.writes = writes;
+        this.context = context;
+    }
+
+    /**
+     * Carries out a command with the next round of its key.
+     *
+     * @param mayHaveActed whether another owner has the command too
+     * @return null if it will be answered; else why this node can't propose it
+     */
+    static PutOutcome.@Nullable Failed join(
+            PutRequest request, boolean mayHaveActed, EventContext event, CoordinatorContext context) {
+        PutOutcome.Failed refusal = context.operations().isFull()
+                ? Admission.overloaded(event)
+                : Admission.refusalToPropose(request.partition(), event, context);
+        if (refusal != null) {
+            return refusal;
+        }
+        StrongWrite write = new StrongWrite(request, mayHaveActed, event, context);
+        context.operations().add(write);
+        context.operations().stepped(write);
+        Round running = context.rounds().get(request.key());
+        if (running == null) {
+            start(new ArrayList<>(List.of(write)), event, context);
+        } else {
+            running.writes.add(write);
+        }
+        return null;
+    }
+
+    private static void start(List<StrongWrite> writes, EventContext event, CoordinatorContext context) {
+        Round round = new Round(writes, event, context);
+        context.rounds().put(round.key, round);
+        context.operations().add(round);
+        round.begin(event);
+        context.operations().stepped(round);
+    }
+
+    /** Returns the only key that the next vote can make this node read or write; null if there may be others. */
+    @Nullable
+    Key onlyKey() {
+        return writes.stream().anyMatch(StrongWrite::mayLeadToOtherKeys) ? null : key;
+    }
+
+    private void begin(EventContext event) {
+        poll = null;
+        outcomes.clear();
+        againNanos = NEVER;
+        repeatNanos = NEVER;
+        PutOutcome.Failed refusal = Admission.refusalToPropose(partition, event, context);
+        if (refusal != null) {
+            fail(refusal, event);
+            return;
+        }
+        Majority majority = Majority.of(event.cluster().view(), partition);
+        LocalVoter voter = context.local().voter();
+        Vote looked = voter.vote(context.self(), new VoteRequest.Look(id, key, majority.ring(), 0), event)
+                .vote();
+        if (!looked.isGranted()) {
+            fail(Admission.abstention(looked.status(), context.self()), event);
+            return;
+        }
+        VersionSet own = looked.state();
+        Register register = Register.of(own);
+        boolean leads = register.isAtRest() && register.accepted().actor() == voter.actor();
+        if (leads && !highest.isAbove(register.accepted())) {
+            propose(majority, register.accepted().next(), own, event);
+            return;
+        }
+        long time = Math.max(
+                HybridLogicalClock.firstOf(event.now().wallMillis()),
+                highest.max(register.promised()).time() + 1);
+        Ballot ballot = new Ballot(time, voter.actor(), 0);
+        VersionSet promised = Register.promising(own, ballot);
+        event.out().count(MetricEvent.STRONG_PREPARED);
+        ask(
+                majority,
+                new VoteRequest.Prepare(id, key, majority.ring(), ballot, StateDigest.of(promised)),
+                ballot,
+                promised,
+                event);
+    }
+
+    private void propose(Majority majority, Ballot ballot, VersionSet latest, EventContext event) {
+        // After a pause of the process, some deadlines have passed.
+        List.copyOf(writes).forEach(write -> write.wake(event));
+        if (endIfUnwanted(event)) {
+            return;
+        }
+        Decision decision = new Decision(
+                latest,
+                context.self(),
+                majority.size(),
+                context.local().voter()::mint,
+                event.now().wallMillis());
+        List<StrongWrite> taken = List.copyOf(writes.subList(0, Math.min(writes.size(), MAX_COMMANDS)));
+        taken.forEach(write -> outcomes.add(decision.carryOut(write.command())));
+        VersionSet proposal = decision.proposal(ballot);
+        event.out().count(MetricEvent.STRONG_PROPOSED);
+        if (ask(majority, new VoteRequest.Accept(id, key, majority.ring(), proposal), ballot, proposal, event)) {
+            taken.forEach(StrongWrite::proposed);
+        }
+    }
+
+    /** Votes, and only then asks the others. Returns whether this node has granted the request. */
+    private boolean ask(Majority majority, VoteRequest request, Ballot ballot, VersionSet own, EventContext event) {
+        LocalVoter.Cast cast = context.local().voter().vote(context.self(), request, event);
+        Vote vote = cast.vote();
+        if (vote.isOutbid()) {
+            poll = null;
+            outbid(vote.ballot(), event);
+            return false;
+        }
+        if (!vote.isGranted()) {
+            fail(Admission.abstention(vote.status(), context.self()), event);
+            return false;
+        }
+        Poll asked = new Poll(majority, request, ballot, context.self(), own);
+        poll = asked;
+        againNanos = NEVER;
+        repeatMillis = FIRST_REPEAT_MILLIS;
+        repeatNanos = event.nanosIn(repeatMillis);
+        // A new ballot always changes the state, so there is a write to wait for.
+        event.out().await(Objects.requireNonNull(cast.token()), new OwnVote(asked, vote));
+        asked.send(event);
+        return true;
+    }
+
+    /** This node's vote, on its way to the disk. */
+    private final class OwnVote implements WriteWaiter {
+        private final Poll asked;
+        private final Vote vote;
+
+        OwnVote(Poll asked, Vote vote) {
+            this.asked = asked;
+            this.vote = vote;
+        }
+
+        @Override
+        public void writeEnded(long token, ReplicaStatus status, EventContext event) {
+            if (poll == asked) {
+                replied(context.self(), status == ReplicaStatus.OK ? vote : Vote.abstention(id, status), event);
+                context.operations().stepped(Round.this);
+            }
+        }
+
+        /** The next poll reads the state, and so does the next round. */
+        @Override
+        public boolean mayWaitForDisk() {
+            return poll == asked && (writes.size() > outcomes.size() || onlyKey() == null);
+        }
+    }
+
+    @Override
+    void replied(NodeId from, Message.KeyReply reply, EventContext event) {
+        if (poll != null && reply instanceof Vote vote) {
+            poll.add(from, vote);
+            count(event);
+        }
+    }
+
+    @Override
+    void undeliverable(NodeId to, EventContext event) {
+        if (poll != null) {
+            poll.unreachable(to);
+            count(event);
+        }
+    }
+
+    @Override
+    void viewChanged(EventContext event) {
+        if (poll != null) {
+            poll.passOverDownOwners(event.cluster().view());
+            count(event);
+        }
+    }
+
+    private void count(EventContext event) {
+        Poll asked = Objects.requireNonNull(poll);
+        if (asked.ballot().actor() != context.local().voter().actor()) {
+            // This node may have lost its own vote with a damaged file.
+            poll = null;
+            againNanos = event.nanos();
+        } else if (asked.isWon() && asked.ballot().step() == 0) {
+            propose(asked.majority(), asked.ballot().next(), asked.latest(), event);
+        } else if (asked.isWon()) {
+            end(outcomes, event);
+        } else if (asked.isLost() && lostPolls == MAX_LOST_POLLS) {
+            event.out().count(MetricEvent.PUT_QUORUM_FAILED);
+            fail(asked.whyLost(), event);
+        } else if (asked.isLost()) {
+            poll = null;
+            againNanos = event.nanosIn(LOST_PAUSE_MILLIS << lostPolls++);
+        } else if (againNanos == NEVER && asked.outbidBy().isAbove(Ballot.NONE)) {
+            // The other owners may still be enough, so the poll stays open during the pause.
+            outbid(asked.outbidBy(), event);
+        }
+    }
+
+    /** Pauses for a time that differs among proposers, and grows while they keep getting in each other's way. */
+    private void outbid(Ballot higher, EventContext event) {
+        event.out().count(MetricEvent.STRONG_OUTBID);
+        highest = highest.max(higher);
+        long mostMillis = Math.min(MAX_OUTBID_PAUSE_MILLIS, 5L << Math.min(outbidPolls++, Byte.SIZE));
+        long mixed = (id + event.nanos()) * 0x9E3779B97F4A7C15L;
+        againNanos = event.nanosIn((mixed >>> Integer.SIZE) % mostMillis);
+    }
+
+    private void fail(PutOutcome.Failed why, EventContext event) {
+        end(Collections.nCopies(writes.size(), why), event);
+    }
+
+    /** Answers the first writes, and leaves the others to the next round. */
+    private void end(List<PutOutcome> answers, EventContext event) {
+        over = true;
+        poll = null;
+        context.rounds().remove(key);
+        List<StrongWrite> next = new ArrayList<>(writes.subList(answers.size(), writes.size()));
+        if (!next.isEmpty()) {
+            start(next, event, context);
+        }
+        for (int i = 0; i < answers.size(); i++) {
+            writes.get(i).answer(answers.get(i), event);
+        }
+    }
+
+    /** Ends the round if all its clients have their answers. Otherwise drops those that have, between two polls. */
+    private boolean endIfUnwanted(EventContext event) {
+        if (outcomes.isEmpty() || writes.stream().allMatch(StrongWrite::isAnswered)) {
+            writes.removeIf(StrongWrite::isAnswered);
+        }
+        if (writes.isEmpty()) {
+            end(List.of(), event);
+        }
+        return over;
+    }
+
+    @Override
+    void wake(EventContext event) {
+        if (over || endIfUnwanted(event)) {
+            return;
+        }
+        if (event.nanos() >= againNanos) {
+            begin(event);
+        } else if (poll != null && event.nanos() >= repeatNanos) {
+            repeatMillis = Math.min(2 * repeatMillis, context.limits().replicaTimeoutMillis());
+            repeatNanos = event.nanosIn(repeatMillis);
+            poll.send(event);
+        }
+    }
+
+    @Override
+    long wakeNanos() {
+        return poll == null ? againNanos : Math.min(againNanos, repeatNanos);
+    }
+
+    @Override
+    boolean isAnswered() {
+        return over;
+    }
+
+    @Override
+    boolean isFinished() {
+        return over;
+    }
+
+    @Override
+    void release() {
+        // The commands that wait bound its messages.
+    }
+}

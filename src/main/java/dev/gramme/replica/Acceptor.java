@@ -1,0 +1,136 @@
+package dev.gramme.replica;
+
+import dev.gramme.core.ClusterState;
+import dev.gramme.core.EventContext;
+import dev.gramme.core.FenceTimestamps;
+import dev.gramme.core.IncompletePartitions;
+import dev.gramme.core.LocalVoter;
+import dev.gramme.core.Mutation;
+import dev.gramme.core.Outbox;
+import dev.gramme.core.PurgeFences;
+import dev.gramme.ring.Key;
+import dev.gramme.ring.NodeId;
+import dev.gramme.version.Ballot;
+import dev.gramme.version.Dot;
+import dev.gramme.version.HybridLogicalClock;
+import dev.gramme.version.Register;
+import dev.gramme.version.VersionSet;
+import dev.gramme.wire.ReplicaStatus;
+import dev.gramme.wire.StateDigest;
+import dev.gramme.wire.Vote;
+import dev.gramme.wire.VoteRequest;
+import java.util.List;
+
+/** Votes on the keys of strong buckets that this node owns. The package {@code strong} explains the rules. */
+final class Acceptor implements LocalVoter {
+    private final NodeId self;
+    private final PendingStateView stateView;
+    private final IncompletePartitions incompletePartitions;
+    private final DotSource dots;
+
+    Acceptor(NodeId self, PendingStateView stateView, IncompletePartitions incompletePartitions, DotSource dots) {
+        this.self = self;
+        this.stateView = stateView;
+        this.incompletePartitions = incompletePartitions;
+        this.dots = dots;
+    }
+
+    @Override
+    public ReplicaStatus status(int partition) {
+        if (incompletePartitions.isIncomplete(partition)) {
+            return ReplicaStatus.LACKING;
+        }
+        return stateView.isWritable() ? ReplicaStatus.OK : ReplicaStatus.STORAGE_FULL;
+    }
+
+    @Override
+    public long actor() {
+        return dots.actor();
+    }
+
+    @Override
+    public Dot mint() {
+        return dots.mint();
+    }
+
+    @Override
+    public Cast vote(NodeId from, VoteRequest request, EventContext event) {
+        ClusterState cluster = event.cluster();
+        int partition = cluster.partitionOf(request.key());
+        if (!mayVote(from, request, partition, cluster)) {
+            return abstain(request, ReplicaStatus.NOT_OWNER);
+        }
+        VersionSet held;
+        try {
+            held = stateView.owned(partition, request.key());
+        } catch (StoreBrokenException e) {
+            return abstain(request, ReplicaStatus.STORAGE_BROKEN);
+        }
+        // Check this after the read: a loss that affected it is marked by now.
+        ReplicaStatus status = incompletePartitions.isIncomplete(partition) ? ReplicaStatus.LACKING : ReplicaStatus.OK;
+        if (status != ReplicaStatus.OK && cluster.view().topology().settled().owns(self, partition)) {
+            return abstain(request, status);
+        }
+        Ballot lowest = Register.of(held).promised().max(floor(partition, cluster));
+        Ballot ballot = ballotOf(request);
+        if (!(request instanceof VoteRequest.Look) && lowest.isAbove(ballot)) {
+            return new Cast(Vote.outbid(request.id(), lowest), null);
+        }
+        return grant(request, status, partition, held, event.out());
+    }
+
+    private boolean mayVote(NodeId from, VoteRequest request, int partition, ClusterState cluster) {
+        return cluster.owns(self, partition)
+                && cluster.owns(from, partition)
+                && request.ring() >= cluster.view().topology().latest().version()
+                // A node that joins does not know its floor at first.
+                && cluster.purgeFences().minimumMergeFence(partition) != PurgeFences.HIGHEST;
+    }
+
+    private static Ballot floor(int partition, ClusterState cluster) {
+        long purgedMillis = FenceTimestamps.millisOf(cluster.purgeFences().minimumMergeFence(partition));
+        return new Ballot(HybridLogicalClock.firstOf(purgedMillis), 0, 0);
+    }
+
+    private static Ballot ballotOf(VoteRequest request) {
+        return switch (request) {
+            case VoteRequest.Look look -> Ballot.NONE;
+            case VoteRequest.Prepare prepare -> prepare.ballot();
+            case VoteRequest.Accept accept -> Register.of(accept.state()).accepted();
+        };
+    }
+
+    private Cast grant(VoteRequest request, ReplicaStatus status, int partition, VersionSet held, Outbox out) {
+        Key key = request.key();
+        VersionSet after = switch (request) {
+            case VoteRequest.Look look -> held;
+            case VoteRequest.Prepare prepare -> Register.promising(held, prepare.ballot());
+            case VoteRequest.Accept accept -> accept.state();
+        };
+        Long token;
+        if (after.isEmpty() || (after.equals(held) && stateView.isStored(key, null))) {
+            token = stateView.pendingToken(key, null);
+        } else if (stateView.isWritable()) {
+            token = stateView.write(List.of(new Mutation.SetState(partition, key, after)), out);
+        } else {
+            return abstain(request, ReplicaStatus.STORAGE_FULL);
+        }
+        boolean isKnown = switch (request) {
+            case VoteRequest.Look look -> isKnown(after, look.knownDigest());
+            case VoteRequest.Prepare prepare -> isKnown(after, prepare.knownDigest());
+            case VoteRequest.Accept accept -> true;
+        };
+        boolean isWanted = !isKnown && !(request instanceof VoteRequest.Look look && look.knownDigest() != 0);
+        return new Cast(
+                new Vote(request.id(), status, true, ballotOf(request), isKnown, isWanted ? after : VersionSet.EMPTY),
+                token);
+    }
+
+    private static boolean isKnown(VersionSet state, long knownDigest) {
+        return knownDigest != 0 && knownDigest == StateDigest.of(state);
+    }
+
+    private static Cast abstain(VoteRequest request, ReplicaStatus why) {
+        return new Cast(Vote.abstention(request.id(), why), null);
+    }
+}

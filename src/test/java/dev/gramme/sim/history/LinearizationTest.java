@@ -1,0 +1,103 @@
+package dev.gramme.sim.history;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class LinearizationTest {
+    private final List<StrongOperation> history = new ArrayList<>();
+
+    private StrongOperation add(
+            StrongOperation.Kind kind,
+            String name,
+            StrongOperation.Condition condition,
+            StrongOperation.Result result,
+            int from,
+            int to) {
+        StrongOperation operation = new StrongOperation(name, kind, condition, from);
+        operation.sent();
+        operation.answered(result, null, to);
+        history.add(operation);
+        return operation;
+    }
+
+    private StrongOperation put(String name, StrongOperation.Result result, int from, int to) {
+        return add(StrongOperation.Kind.PUT, name, StrongOperation.Condition.NONE, result, from, to);
+    }
+
+    private void read(int from, int to, String... names) {
+        StrongOperation read =
+                new StrongOperation("read", StrongOperation.Kind.READ, StrongOperation.Condition.NONE, from);
+        read.sent();
+        read.answered(StrongOperation.Result.DONE, Set.of(names), to);
+        history.add(read);
+    }
+
+    private boolean isExplained() {
+        return Linearization.violation(history).isEmpty();
+    }
+
+    @Test
+    void writes_at_the_same_time_may_end_in_either_order_but_only_in_one() {
+        put("a", StrongOperation.Result.DONE, 0, 3);
+        put("b", StrongOperation.Result.DONE, 1, 2);
+        read(4, 5, "a");
+        assertTrue(isExplained());
+
+        read(6, 7, "b");
+        assertFalse(isExplained());
+    }
+
+    @Test
+    void a_read_must_not_miss_a_write_that_has_ended() {
+        put("a", StrongOperation.Result.DONE, 0, 1);
+        read(2, 3);
+        assertFalse(isExplained());
+    }
+
+    @Test
+    void two_creates_must_not_both_succeed() {
+        add(StrongOperation.Kind.PUT, "a", StrongOperation.Condition.ABSENT, StrongOperation.Result.DONE, 0, 3);
+        add(StrongOperation.Kind.PUT, "b", StrongOperation.Condition.ABSENT, StrongOperation.Result.DONE, 0, 3);
+        assertFalse(isExplained());
+    }
+
+    @Test
+    void a_write_with_an_unknown_result_may_appear_late_but_only_once() {
+        put("a", StrongOperation.Result.UNKNOWN, 0, 1);
+        read(2, 3);
+        read(4, 5, "a");
+        put("b", StrongOperation.Result.DONE, 6, 7);
+        assertTrue(isExplained());
+
+        read(8, 9, "a");
+        assertFalse(isExplained());
+    }
+
+    @Test
+    void a_failed_write_must_never_appear() {
+        put("a", StrongOperation.Result.FAILED, 0, 1);
+        read(2, 3, "a");
+        assertFalse(isExplained());
+    }
+
+    @Test
+    void an_expired_value_must_not_come_back() {
+        add(StrongOperation.Kind.PUT_BRIEF, "a", StrongOperation.Condition.NONE, StrongOperation.Result.DONE, 0, 1);
+        read(2, 3);
+        assertTrue(isExplained());
+
+        read(4, 5, "a");
+        assertFalse(isExplained());
+    }
+
+    @Test
+    void a_repeated_request_must_get_the_same_result() {
+        put("a", StrongOperation.Result.DONE, 0, 1).answered(StrongOperation.Result.REFUSED, null, 2);
+        assertFalse(isExplained());
+    }
+}

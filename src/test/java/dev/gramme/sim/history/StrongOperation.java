@@ -1,0 +1,146 @@
+package dev.gramme.sim.history;
+
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request for a key of a strong bucket, with all its attempts.
+ *
+ * <p>The value of such a key is a set of names. A put writes its own name, and a patch adds it. So each value names the
+ * writes that made it, and no two versions of a key are equal. The empty set stands for no value.
+ */
+public final class StrongOperation {
+    public enum Kind {
+        READ,
+        PUT,
+        /** A put whose value may expire at any time. */
+        PUT_BRIEF,
+        PATCH,
+        DELETE
+    }
+
+    public enum Result {
+        /** No attempt has had an effect. */
+        FAILED,
+        /** It may take effect at any time. */
+        UNKNOWN,
+        DONE,
+        /** Its condition did not hold. */
+        REFUSED
+    }
+
+    /** The condition of a write. */
+    public record Condition(String text, Predicate<Set<String>> holds) {
+        public static final Condition NONE = new Condition("", value -> true);
+        public static final Condition ABSENT = new Condition(" if absent", Set::isEmpty);
+
+        public static Condition is(Set<String> read) {
+            return new Condition(" if " + read, read::equals);
+        }
+
+        public static Condition hasFewerThan(int names) {
+            return new Condition(
+                    " if 1 to " + (names - 1) + " names", value -> !value.isEmpty() && value.size() < names);
+        }
+    }
+
+    private final String name;
+    private final Kind kind;
+    private final Condition condition;
+    private final long invokedNanos;
+    private long endedNanos = Long.MAX_VALUE;
+    private Result result = Result.FAILED;
+    private int attemptsUnderWay;
+    private @Nullable Set<String> shown;
+    private boolean hasTwoResults;
+
+    public StrongOperation(String name, Kind kind, Condition condition, long invokedNanos) {
+        this.name = name;
+        this.kind = kind;
+        this.condition = condition;
+        this.invokedNanos = invokedNanos;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    /** An attempt begins. */
+    public void sent() {
+        attemptsUnderWay++;
+    }
+
+    /**
+     * An attempt ends.
+     *
+     * @param value that the answer shows; null if it shows none
+     */
+    public void answered(Result answer, @Nullable Set<String> value, long nowNanos) {
+        attemptsUnderWay--;
+        if (isDecided()) {
+            hasTwoResults |= answer.compareTo(Result.DONE) >= 0
+                    && (answer != result || (value != null && shown != null && !value.equals(shown)));
+        } else if (answer != Result.FAILED) {
+            result = answer;
+            shown = value;
+            endedNanos = isDecided() ? nowNanos : Long.MAX_VALUE;
+        }
+    }
+
+    boolean isDecided() {
+        return result.compareTo(Result.DONE) >= 0;
+    }
+
+    boolean mayHaveActed() {
+        return isDecided() || (kind != Kind.READ && (result == Result.UNKNOWN || attemptsUnderWay > 0));
+    }
+
+    boolean changesNothing() {
+        return kind == Kind.READ || result == Result.REFUSED;
+    }
+
+    boolean hasTwoResults() {
+        return hasTwoResults;
+    }
+
+    long invokedNanos() {
+        return invokedNanos;
+    }
+
+    long endedNanos() {
+        return endedNanos;
+    }
+
+    /** Returns the value after this operation; null if its answer is impossible with the value before it. */
+    @Nullable
+    Set<String> after(Set<String> before) {
+        if (condition.holds.test(before) == (result == Result.REFUSED)) {
+            return null;
+        }
+        Set<String> after = result == Result.REFUSED
+                ? before
+                : switch (kind) {
+                    case READ -> before;
+                    case PUT, PUT_BRIEF -> Set.of(name);
+                    case PATCH ->
+                        Stream.concat(before.stream(), Stream.of(name)).collect(Collectors.toSet());
+                    case DELETE -> Set.<String>of();
+                };
+        return shown == null || shown.equals(after) ? after : null;
+    }
+
+    @Override
+    public String toString() {
+        return kind + " " + name + condition.text + " from " + History.seconds(invokedNanos)
+                + (isDecided() ? " to " + History.seconds(endedNanos) : "") + ": " + result
+                + (shown == null ? "" : " " + new TreeSet<>(shown));
+    }
+}

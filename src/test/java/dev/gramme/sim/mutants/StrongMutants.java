@@ -1,0 +1,74 @@
+package dev.gramme.sim.mutants;
+
+import dev.gramme.node.Event;
+import dev.gramme.replica.ReplicaStore;
+import dev.gramme.ring.Key;
+import dev.gramme.ring.NodeId;
+import dev.gramme.sim.Tampering;
+import dev.gramme.version.Ballot;
+import dev.gramme.version.Bytes;
+import dev.gramme.version.Register;
+import dev.gramme.version.VersionSet;
+import dev.gramme.wire.Vote;
+import java.util.function.UnaryOperator;
+
+/** Mutants that break the rules of strong buckets. The model in {@code strong.model} breaks those of rarer races. */
+final class StrongMutants {
+    private StrongMutants() {}
+
+    /** An owner accepts whatever it is sent, and tells that it has promised nothing. */
+    static final class ForgetsBallots implements Tampering {
+        @Override
+        public ReplicaStore store(NodeId self, ReplicaStore store) {
+            return registersFrom(store, register -> new Register(Ballot.NONE, Ballot.NONE, register.requests()));
+        }
+    }
+
+    /** A key remembers no requests. */
+    static final class ForgetsRequests implements Tampering {
+        @Override
+        public ReplicaStore store(NodeId self, ReplicaStore store) {
+            return registersFrom(
+                    store, register -> new Register(register.accepted(), register.promised(), Bytes.EMPTY));
+        }
+    }
+
+    /** A read takes the state of the first owner for that of all. */
+    static final class ReadsOneOwner implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            return event instanceof Event.Received(NodeId from, Vote vote)
+                            && vote.isGranted()
+                            && vote.ballot().equals(Ballot.NONE)
+                    ? new Event.Received(
+                            from, new Vote(vote.id(), vote.status(), true, vote.ballot(), true, VersionSet.EMPTY))
+                    : event;
+        }
+    }
+
+    /** A proposer builds on its own state, whatever the other owners have accepted. */
+    static final class IgnoresAcceptedStates implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            return event instanceof Event.Received(NodeId from, Vote vote)
+                            && vote.isGranted()
+                            && !vote.ballot().equals(Ballot.NONE)
+                    ? new Event.Received(
+                            from, new Vote(vote.id(), vote.status(), true, vote.ballot(), true, VersionSet.EMPTY))
+                    : event;
+        }
+    }
+
+    private static ReplicaStore registersFrom(ReplicaStore store, UnaryOperator<Register> change) {
+        return new DelegatingStore(store) {
+            @Override
+            public VersionSet read(int partition, Key key) {
+                VersionSet state = super.read(partition, key);
+                return state.register() == null
+                        ? state
+                        : new VersionSet(
+                                state.context(), state.siblings(), state.replaced(), change.apply(state.register()));
+            }
+        };
+    }
+}
