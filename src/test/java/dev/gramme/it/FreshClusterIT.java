@@ -72,6 +72,7 @@ class FreshClusterIT {
         assertThat(examples.run(Path.of("docs/quickstart.md"))).isEqualTo(7);
         assertThat(examples.run(Path.of("docs/http-api.md"))).isEqualTo(7);
         assertThat(examples.run(Path.of("docs/documents.md"))).isEqualTo(7);
+        assertThat(examples.run(Path.of("docs/strong-buckets.md"))).isEqualTo(7);
         assertThat(examples.run(Path.of("docs/cli.md"))).isEqualTo(2);
     }
 }
