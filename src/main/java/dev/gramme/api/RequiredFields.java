@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.quarkus.smallrye.openapi.OpenApiFilter;
+import java.lang.reflect.Modifier;
 import java.util.Map;
 import java.util.Objects;
 import org.eclipse.microprofile.openapi.OASFactory;
@@ -50,6 +51,9 @@ public final class RequiredFields implements OASFilter {
 
     private void mark(Schema schema, ClassInfo type) {
         for (FieldInfo field : type.fieldsInDeclarationOrder()) {
+            if (Modifier.isStatic(field.flags())) {
+                continue;
+            }
             if (field.hasAnnotation(UNWRAPPED)) {
                 mark(schema, records.getClassByName(field.type().name()));
                 continue;
