@@ -163,6 +163,7 @@ class ProbesTest {
             "/v1/cluster/status get",
             "/v1/cluster/members get",
             "/v1/cluster/ring get",
+            "/v1/cluster/load get",
             "/v1/cluster/repair get post",
             "/v1/cluster/scrub get post delete",
             "/v1/cluster/plan get",
@@ -180,6 +181,7 @@ class ProbesTest {
             "/v1/keys get post",
             "/v1/keys/{name} delete",
             "/v1/keys/{name}/rotate post",
+            "/v1/audit get",
             "/v1/echo get"
         };
         for (String line : operations) {
