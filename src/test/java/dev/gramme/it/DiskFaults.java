@@ -25,8 +25,10 @@ record DiskFaults(Stage stage) {
     }
 
     private void fill() throws IOException {
-        Path filler = stage.disks().fill(stage.anyNode());
+        TestNode node = stage.anyNode();
+        Path filler = stage.disks().fill(node);
         stage.last();
+        stage.probes().look(node);
         Files.delete(filler);
     }
 

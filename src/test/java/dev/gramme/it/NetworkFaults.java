@@ -50,7 +50,7 @@ record NetworkFaults(Stage stage) {
     private void throttle(int queueBytes, String counter, Probe probe) throws IOException, InterruptedException {
         List<TestNode> nodes = stage.shuffledNodes().subList(0, 2);
         for (TestNode node : nodes) {
-            stage.network().throttle(hostOf(node), stage.random().nextInt(60, 300), queueBytes);
+            stage.network().throttle(hostOf(node), stage.random().nextInt(16, 64), queueBytes);
         }
         stage.last();
         stage.probes().record(probe, stage.network().countOfThrottle(hostOf(nodes.getFirst()), counter) > 0);

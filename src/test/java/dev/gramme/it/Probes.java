@@ -57,7 +57,8 @@ final class Probes implements AutoCloseable {
         timer.scheduleWithFixedDelay(() -> cluster.nodes().forEach(this::look), 0, GAP.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private void look(TestNode node) {
+    /** Reads the metrics of a node now, for a path that it may leave before the next regular look. */
+    void look(TestNode node) {
         try {
             String metrics =
                     node.send("/q/metrics", request -> request.timeout(GAP)).body();

@@ -8,10 +8,15 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** Runs the steps of workloads at their rates, each in a thread of its own. */
 final class Workloads implements AutoCloseable {
+    /** Further steps are left out. Otherwise their retries would keep slow nodes from ever catching up. */
+    private static final int MAX_STEPS_UNDER_WAY = 24;
+
+    private final Semaphore room = new Semaphore(MAX_STEPS_UNDER_WAY);
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final ExecutorService steps = Executors.newVirtualThreadPerTaskExecutor();
     private final List<Workload> started = new ArrayList<>();
@@ -30,10 +35,15 @@ final class Workloads implements AutoCloseable {
     }
 
     private void step(Workload workload) {
+        if (!room.tryAcquire()) {
+            return;
+        }
         try {
             workload.step(new Random(seeds.nextLong()));
         } catch (RuntimeException | AssertionError e) {
             wrong.add(workload.getClass().getSimpleName() + ": " + e);
+        } finally {
+            room.release();
         }
     }
 
