@@ -26,6 +26,9 @@ public class AuditLog {
     private static final Logger LOG = Logger.getLogger("gramme.audit");
     private static final String DETAIL = "gramme.audit-detail";
 
+    /** The status of a change whose client has left before the answer. The change may still be made. */
+    private static final int UNANSWERED = 0;
+
     /** Strangers choose paths and names, and could fill the log with long ones. */
     private static final int MAX_CHARACTERS = 200;
 
@@ -44,10 +47,11 @@ public class AuditLog {
         http.put(DETAIL, body);
     }
 
-    /** Writes a line about a change as soon as its answer was sent. */
+    /** Writes a line about a change as soon as its answer was sent, or its client has left. */
     public void logWhenAnswered(RoutingContext http) {
         http.addEndHandler(ended -> {
-            int status = http.response().getStatusCode();
+            // A response has the status 200 until it gets another one.
+            int status = http.response().headWritten() ? http.response().getStatusCode() : UNANSWERED;
             if (!restoreLines.isRepeated(http, status)) {
                 write(http, line(http, status));
             }

@@ -31,7 +31,7 @@ export const auditLog = ({ node, entries }) =>
                       ${entry.detail ? html`<small>${JSON.stringify(entry.detail)}</small>` : nothing}
                     </td>
                     <td class="less nowrap">${entry.from}</td>
-                    <td class="number">${entry.status}</td>
+                    <td class="number">${entry.status || 'none'}</td>
                   </tr>`,
               )}
             </tbody>

@@ -5,15 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.access.AccessKeyTable;
 import dev.gramme.access.Grant;
+import dev.gramme.rest.AuditLog;
 import dev.gramme.rest.FilteredServer;
 import dev.gramme.rest.RawHttp;
 import dev.gramme.runtime.NewKeyFile;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.Router;
+import java.net.URI;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Sends requests without a key to a closed cluster, and reads its audit log. */
+/** Sends requests that are refused or never answered, and reads the audit log. */
 class AuditLogTest {
     private final AccessKeyTable table =
             AccessKeyTable.OPEN.with(NewKeyFile.key(Grant.everything("admin"), "secret-of-admin-" + "x".repeat(32), 0));
@@ -28,6 +34,36 @@ class AuditLogTest {
         try (AuditLines lines = new AuditLines()) {
             RawHttp.ask(server.url(), method, path);
             return lines.next();
+        }
+    }
+
+    @Test
+    void a_change_whose_client_has_left_is_not_logged_as_a_success() throws Exception {
+        Vertx vertx = Vertx.vertx();
+        try (AuditLines lines = new AuditLines()) {
+            CountDownLatch arrived = new CountDownLatch(1);
+            Router neverAnswers = Router.router(vertx);
+            neverAnswers.route().handler(http -> {
+                new AuditLog().logWhenAnswered(http);
+                arrived.countDown();
+            });
+            int port = vertx.createHttpServer()
+                    .requestHandler(neverAnswers)
+                    .listen(0, "127.0.0.1")
+                    .toCompletionStage()
+                    .toCompletableFuture()
+                    .get()
+                    .actualPort();
+
+            try (RawHttp client =
+                    new RawHttp(URI.create("http://127.0.0.1:" + port).toURL())) {
+                client.write("POST /v1/cluster/repair HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n\r\n");
+                assertTrue(arrived.await(1, TimeUnit.MINUTES));
+            }
+
+            assertEquals(0, new JsonObject(lines.next()).getInteger("status"));
+        } finally {
+            vertx.close();
         }
     }
 
