@@ -1,5 +1,7 @@
 package dev.gramme.it;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.gramme.it.history.Operation;
 import java.net.http.HttpRequest;
 import java.time.Duration;
@@ -16,6 +18,8 @@ final class BackgroundDeleteWorkload implements Workload {
     private final Clients clients;
     private final KeyRequests requests;
     private final List<String> buckets;
+
+    /** Of the deletes that no node has reported as done yet. */
     private final Queue<String> links = new ConcurrentLinkedQueue<>();
 
     BackgroundDeleteWorkload(Clients clients, KeyRequests requests, List<String> buckets) {
@@ -43,17 +47,22 @@ final class BackgroundDeleteWorkload implements Workload {
         KeyRequests.keys(bucket, group)
                 .forEach(key -> clients.journal()
                         .add(key, new Operation.BackgroundDelete(answer.asked(), beganNanos, answer.endedNanos())));
+        // The cluster remembers only the last deletes that are over.
+        dropThoseDone();
+    }
+
+    private void dropThoseDone() {
+        links.removeIf(link -> {
+            Answer answer = clients.insist(link, HttpRequest.Builder::GET);
+            return Values.json(answer.body()).path("state").asText().equals("done");
+        });
     }
 
     @Override
     public void settle() {
-        for (String link : links) {
-            Awaitility.await("the background delete " + link + " is done")
-                    .atMost(TIMEOUT)
-                    .pollDelay(Duration.ZERO)
-                    .until(
-                            () -> clients.insist(link, HttpRequest.Builder::GET).body(),
-                            body -> Values.json(body).path("state").asText().equals("done"));
-        }
+        Awaitility.await("all background deletes are done").atMost(TIMEOUT).untilAsserted(() -> {
+            dropThoseDone();
+            assertThat(links).isEmpty();
+        });
     }
 }
