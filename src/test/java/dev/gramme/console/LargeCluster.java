@@ -110,6 +110,7 @@ public final class LargeCluster implements AutoCloseable {
     /** Returns null for a file. */
     private Object json(String path, String query) {
         return switch (path) {
+            case "/q/health/live" -> Map.of("status", "UP");
             case "/v1/cluster/status" -> status();
             case "/v1/cluster/members" -> new Members("large", "n01", members());
             case "/v1/cluster/ring" -> new RingOwners(head(1, MEMBERS), owners, null);
