@@ -8,11 +8,13 @@ import dev.gramme.node.admin.Explanation;
 import dev.gramme.node.admin.RestoreOutcome;
 import dev.gramme.ring.Key;
 import dev.gramme.version.Bytes;
+import dev.gramme.version.Content;
 import dev.gramme.wire.GetOutcome;
 import dev.gramme.wire.ListOutcome;
 import dev.gramme.wire.Message;
 import dev.gramme.wire.PutOutcome;
 import dev.gramme.wire.Terms;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -94,6 +96,18 @@ final class ClientRequests {
             keysOfGets.put(get.request(), get.command().key());
         } else if (event instanceof Event.ListPage list) {
             lists.recordStart(list.request(), epoch);
+        }
+    }
+
+    /**
+     * Records what a loop has done about an event. A change of a document that has written nothing yet may wait to
+     * share the next version. It chooses its owners only then, so the topology at its arrival does not matter.
+     */
+    void recordEffects(Event event, List<Effect> effects) {
+        if (event instanceof Event.Put put
+                && put.command().content().contentType().equals(Content.CHANGE)
+                && effects.stream().noneMatch(Effect.Persist.class::isInstance)) {
+            puts.recordWaiting(put.request());
         }
     }
 

@@ -315,6 +315,7 @@ final class NodeProcess {
             DataPlane plane = planes.get(loop);
             boolean mayWait = cluster.tampering().hidesHints() || plane.mayWaitForDisk(handled);
             effects = node.disk().quickEvents().handle(mayWait, () -> plane.handle(handled, node.now()));
+            requests.recordEffects(event, effects);
             effects.forEach(effect -> record(effect, actor));
             if (effects.contains(HINT_RETIRED)) {
                 effects.forEach(this::recordGivenUpHints);

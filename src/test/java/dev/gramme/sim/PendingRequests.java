@@ -23,6 +23,11 @@ final class PendingRequests<T> {
         started.put(request, epoch);
     }
 
+    /** Records that a request has not begun after all, and will begin under a topology that is not known yet. */
+    void recordWaiting(long request) {
+        started.remove(request);
+    }
+
     /** Removes an answered request. Returns the callback that waits for the answer; null if none does. */
     @Nullable
     Consumer<T> remove(long request) {
