@@ -21,7 +21,7 @@ class BucketCommandsTest {
             Run run = Terminal.run("bucket", "get", "users", "--url", node.url());
             assertThat(run.out())
                     .isEqualTo(
-                            "bucket=users\nconflictPolicy=siblings\nresolve=siblings\nn=3\nr=2\nw=2\nttlSeconds=60\n");
+                            "bucket=users\nconflictPolicy=siblings\nresolve=siblings\nn=3\nr=2\nw=2\nttlSeconds=60\nconsistency=eventual\n");
             assertThat(node.uris()).containsExactly("GET /v1/buckets/users");
         }
     }
