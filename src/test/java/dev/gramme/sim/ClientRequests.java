@@ -6,14 +6,13 @@ import dev.gramme.node.admin.BackupReply;
 import dev.gramme.node.admin.ClusterCommandOutcome;
 import dev.gramme.node.admin.Explanation;
 import dev.gramme.node.admin.RestoreOutcome;
-import dev.gramme.ring.Key;
+import dev.gramme.sim.history.Bucket;
 import dev.gramme.version.Bytes;
 import dev.gramme.version.Content;
 import dev.gramme.wire.GetOutcome;
 import dev.gramme.wire.ListOutcome;
 import dev.gramme.wire.Message;
 import dev.gramme.wire.PutOutcome;
-import dev.gramme.wire.Terms;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -39,12 +38,7 @@ final class ClientRequests {
     private final SortedSet<Bytes> forwarded = new TreeSet<>();
 
     private final SortedMap<Long, Bytes> idempotencyKeys = new TreeMap<>();
-    /**
-     * The gets that may have gone to the proposer of a strong key. That one must answer them before it has caught up.
-     */
-    private final SortedSet<Long> forwardedGets = new TreeSet<>();
 
-    private final SortedMap<Long, Key> keysOfGets = new TreeMap<>();
     private long lastId;
 
     ClientRequests(NodeProcess process) {
@@ -91,9 +85,10 @@ final class ClientRequests {
         if (event instanceof Event.Put put) {
             puts.recordStart(put.request(), epoch);
             idempotencyKeys.put(put.request(), put.command().content().idempotencyKey());
-        } else if (event instanceof Event.Get get) {
+        } else if (event instanceof Event.Get get
+                && !get.command().key().bucket().equals(Bucket.STRONG)) {
+            // A read of a strong key may begin again under a newer topology, here or at its proposer.
             gets.recordStart(get.request(), epoch);
-            keysOfGets.put(get.request(), get.command().key());
         } else if (event instanceof Event.ListPage list) {
             lists.recordStart(list.request(), epoch);
         }
@@ -113,11 +108,6 @@ final class ClientRequests {
 
     void recordForwarded(Message.CoordinatePut put) {
         forwarded.add(put.command().content().idempotencyKey());
-        if (Terms.READ.equals(put.command().terms())) {
-            keysOfGets.keySet().stream()
-                    .filter(get -> keysOfGets.get(get).equals(put.key()))
-                    .forEach(forwardedGets::add);
-        }
     }
 
     void answer(Effect.PutDone done) {
@@ -126,7 +116,7 @@ final class ClientRequests {
     }
 
     void answer(Effect.GetDone done) {
-        keysOfGets.remove(done.request());
+
         answer(done, gets.remove(done.request()), done.outcome());
     }
 
@@ -171,7 +161,7 @@ final class ClientRequests {
     /** Returns whether a loop coordinates an unanswered request that began under an older topology. */
     boolean hasOlderThan(int loop, long epoch) {
         return puts.hasOlderThan(loop, epoch, put -> !forwarded.contains(idempotencyKeys.get(put)))
-                || gets.hasOlderThan(loop, epoch, get -> !forwardedGets.contains(get))
+                || gets.hasOlderThan(loop, epoch, get -> true)
                 || lists.hasOlderThan(loop, epoch, list -> true);
     }
 }
