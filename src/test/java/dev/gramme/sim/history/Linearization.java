@@ -33,6 +33,7 @@ public final class Linearization {
 
     private final List<StrongOperation> undecided = new ArrayList<>();
     private final Set<String> brief = new HashSet<>();
+    private final Set<String> shownNames = new HashSet<>();
     /** With the undecided operations that were used up on the way. A way that has used more of them is no better. */
     private final Map<Seen, List<BitSet>> seen = new HashMap<>();
 
@@ -42,6 +43,7 @@ public final class Linearization {
                 .sorted(Comparator.comparingLong(StrongOperation::invokedNanos))
                 .forEach(operation -> {
                     (operation.isDecided() ? decided : undecided).add(operation);
+                    shownNames.addAll(operation.shownNames());
                     if (operation.kind() == StrongOperation.Kind.PUT_BRIEF) {
                         brief.add(operation.name());
                     }
@@ -107,11 +109,14 @@ public final class Linearization {
         if (!Collections.disjoint(point.value, brief)) {
             next.add(new Point(point.decided, point.undecided, Set.of()));
         }
+        // Writes whose names nobody has seen can stand in for each other, so only the first of each sort is tried.
+        Set<String> sorts = new HashSet<>();
         for (int i = point.undecided.nextClearBit(0);
                 i < undecided.size() && undecided.get(i).invokedNanos() <= firstEndNanos;
                 i = point.undecided.nextClearBit(i + 1)) {
-            Set<String> after = undecided.get(i).after(point.value);
-            if (after != null) {
+            StrongOperation operation = undecided.get(i);
+            Set<String> after = operation.after(point.value);
+            if (after != null && (shownNames.contains(operation.name()) || sorts.add(operation.sort()))) {
                 next.add(new Point(point.decided, with(point.undecided, i), after));
             }
         }

@@ -88,6 +88,7 @@ public final class StrongOperation {
         if (isDecided()) {
             hasTwoResults |= answer.compareTo(Result.DONE) >= 0
                     && (answer != result || (value != null && shown != null && !value.equals(shown)));
+            shown = shown == null && answer == result ? value : shown;
         } else if (answer != Result.FAILED) {
             result = answer;
             shown = value;
@@ -109,6 +110,15 @@ public final class StrongOperation {
 
     boolean hasTwoResults() {
         return hasTwoResults;
+    }
+
+    Set<String> shownNames() {
+        return shown == null ? Set.of() : shown;
+    }
+
+    /** Returns a text that is the same for operations that differ only in their names and times. */
+    String sort() {
+        return kind + condition.text;
     }
 
     long invokedNanos() {
