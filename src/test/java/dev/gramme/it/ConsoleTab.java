@@ -2,7 +2,6 @@ package dev.gramme.it;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.JavaScript;
-import io.vertx.core.json.JsonObject;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -90,22 +89,6 @@ final class ConsoleTab implements AutoCloseable {
     void forgetFiles() {
         driver.executeCdpCommand("Network.clearBrowserCache", Map.of());
         runInEachPage("performance.setResourceTimingBufferSize(10000)");
-    }
-
-    /** Begins to count the processor time of the page, which unlike a clock does not depend on the machine's load. */
-    void countProcessorTime() {
-        driver.executeCdpCommand("Performance.disable", Map.of());
-        driver.executeCdpCommand("Performance.enable", Map.of("timeDomain", "threadTicks"));
-    }
-
-    double processorMillis() {
-        return JsonObject.mapFrom(driver.executeCdpCommand("Performance.getMetrics", Map.of()))
-                .getJsonArray("metrics")
-                .stream()
-                .map(JsonObject.class::cast)
-                .filter(metric -> metric.getString("name").equals("TaskDuration"))
-                .mapToDouble(metric -> 1_000 * metric.getDouble("value"))
-                .sum();
     }
 
     void reload() {

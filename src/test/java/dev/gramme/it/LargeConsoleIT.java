@@ -46,8 +46,7 @@ class LargeConsoleIT {
     private Path directory;
 
     private final StringBuilder table = new StringBuilder(
-            "| view | usable after | processor time | longest task | longest task of a refresh | elements |\n"
-                    + "|---|--:|--:|--:|--:|--:|\n");
+            "| view | usable after | its longest task | longest task of a refresh | elements |\n|---|--:|--:|--:|--:|\n");
 
     private LargeCluster cluster;
     private ConsoleTab tab;
@@ -98,10 +97,8 @@ class LargeConsoleIT {
      */
     private void measure(String what, String refresh, String view, String... query) {
         tab.leave();
-        tab.countProcessorTime();
         tab.open(cluster.url(), view, query);
         Awaitility.await(what).atMost(SOON).until(() -> tab.run("return window.usable") != null);
-        double processor = tab.processorMillis();
         double usable = number("return window.usable");
         double first = number("return Math.max(...tasks.splice(0, tasks.length, 0))");
         long elements = (long) number("return document.querySelectorAll('*').length");
@@ -115,8 +112,8 @@ class LargeConsoleIT {
         }
         double later = number("return Math.max(...tasks)");
         assertThat(elements).as(what).isLessThan(MOST_ELEMENTS);
-        table.append("| %s | %.0f ms | %.0f ms | %s | %s | %d |%n"
-                .formatted(what, usable, processor, task(first), refresh.isEmpty() ? "" : task(later), elements));
+        table.append("| %s | %.0f ms | %s | %s | %d |%n"
+                .formatted(what, usable, task(first), refresh.isEmpty() ? "" : task(later), elements));
     }
 
     private double number(String script, Object... arguments) {
