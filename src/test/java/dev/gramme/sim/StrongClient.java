@@ -78,6 +78,8 @@ final class StrongClient {
         reader.finish();
         for (Key key : List.copyOf(cluster.history().strongOperations().keySet())) {
             reader.serving().forEach(process -> reader.read(process, key));
+            // Otherwise short queues refuse these reads, and those that follow.
+            cluster.timeline().runUntil(cluster.timeline().nowNanos() + 10 * Timeline.MILLI);
         }
     }
 
