@@ -43,11 +43,14 @@ public final class BackupListing {
         return lines;
     }
 
-    /** The first release had no field {@code resolve}, and its buckets have the default. */
+    /** Leaves out the fields that a release did not have, if they have their defaults. */
     private static ObjectNode fields(Bucket bucket) {
         ObjectNode fields = (ObjectNode) Json.tree(bucket);
         if (fields.path("resolve").asText().equals("siblings")) {
             fields.remove("resolve");
+        }
+        if (bucket.consistency().equals(Bucket.EVENTUAL)) {
+            fields.remove("consistency");
         }
         return fields;
     }
