@@ -206,6 +206,9 @@ public final class Checkpointer implements Runnable {
 
     /** Compacts all files that are so many times as large as they need be. For tests, which can't wait for it. */
     synchronized void compactAll(double times) throws IOException {
-        compaction.compactAll(times);
+        boolean isMore = true;
+        while (isMore) {
+            isMore = compaction.compact(times);
+        }
     }
 }

@@ -80,21 +80,12 @@ final class Compaction {
         }
     }
 
-    /** Compacts all files that are so many times as large as they need be, also those that had to wait. */
-    void compactAll(double times) throws IOException {
-        postponed.clear();
-        boolean isMore = true;
-        while (isMore) {
-            isMore = compact(times);
-        }
-    }
-
     /**
      * Compacts a file that is so many times as large as it need be.
      *
      * @return whether it did
      */
-    private boolean compact(double times) throws IOException {
+    boolean compact(double times) throws IOException {
         boolean wasFull = log.isFull();
         StoreCopy.Pace whileRoom = bytes -> pace.restInCompaction(bytes) && (wasFull || !log.isFull());
         long room = partitions.room(wasFull);
