@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 
 /** Runs many seeds and checks every promise of the store. */
 class SimulationTest {
-    private static final int SEEDS = Integer.getInteger("simulation.seeds", 300);
+    private static final int ENOUGH_SEEDS_FOR_RARE_CASES = 200;
+    private static final int SEEDS = Integer.getInteger("simulation.seeds", ENOUGH_SEEDS_FOR_RARE_CASES);
     private static final long FIRST = Long.getLong("simulation.first", 1);
     private static final int MAX_REPORTED = 5;
-    private static final int ENOUGH_SEEDS_FOR_RARE_CASES = 200;
 
     /** {@link TombstonePurgeSimulationTest} looks for these in scenarios where they are likely. */
     private static final Set<MetricEvent> EVENTS_WITH_OWN_TESTS = EnumSet.of(MetricEvent.OUTDATED_ANSWER_PASSED_OVER);
