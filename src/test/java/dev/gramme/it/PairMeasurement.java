@@ -110,7 +110,8 @@ class PairMeasurement {
                                 "application/json")
                         .statusCode())
                 .isBetween(200, 299);
-        puts(http, cluster, IntStream.range(0, KEYS).toArray());
+        // Nodes that have just started may miss a deadline, and these puts are not measured.
+        failedPuts(http, cluster, IntStream.range(0, KEYS).toArray());
         for (TestNode node : cluster.nodes()) {
             assertThat(node.post("/v1/cluster/repair", "").statusCode()).isEqualTo(202);
         }
@@ -128,7 +129,7 @@ class PairMeasurement {
         int[] numbers = random.ints(PUTS, 0, KEYS).toArray();
         Duration processorTime = processorTime(cluster);
         long start = System.nanoTime();
-        puts(http, cluster, numbers);
+        assertThat(failedPuts(http, cluster, numbers)).as("puts that failed").isZero();
         return new Block(
                 (System.nanoTime() - start) / 1e9,
                 processorTime(cluster).minus(processorTime).toNanos() / 1e9);
@@ -138,7 +139,7 @@ class PairMeasurement {
         return cluster.nodes().stream().map(TestNode::processorTime).reduce(Duration.ZERO, Duration::plus);
     }
 
-    private void puts(HttpClient http, TestCluster cluster, int[] numbers) throws InterruptedException {
+    private int failedPuts(HttpClient http, TestCluster cluster, int[] numbers) throws InterruptedException {
         byte[] value = new byte[VALUE_BYTES];
         random.nextBytes(value);
         AtomicInteger next = new AtomicInteger();
@@ -153,7 +154,7 @@ class PairMeasurement {
                 });
             }
         }
-        assertThat(failed).as("puts that failed").hasValue(0);
+        return failed.get();
     }
 
     private static boolean isPut(HttpClient http, TestNode node, int number, byte[] value) {
