@@ -97,7 +97,7 @@ final class RepairWrites {
             if (!state.isEmpty() && StateDigest.of(state) != write.peerDigest()) {
                 long id = event.out().nextId(RequestOrigin.EXCHANGES);
                 sent.put(id, write);
-                bytes += StateCodec.sizeHint(state) + write.key().name().size();
+                bytes += StateCodec.sizeHint(state) + write.key().sizeBytes();
                 long fence = event.cluster().purgeFences().fence(partitionPeer.partition());
                 event.out().send(partitionPeer.peer(), new Message.ReplicaPut(id, write.key(), state, null, fence));
             }

@@ -42,7 +42,10 @@ public record Bucket(
                 enumeration = {"eventual", "strong"},
                 description = "Whether the bucket takes every write, or keeps the conditions of writes. Only an"
                         + " empty bucket can become strong, and it stays so.")
-        String consistency) {
+        String consistency,
+
+        @Schema(description = "Whether sorted records may lie beneath the keys. Once true, it stays so.")
+        boolean records) {
     public static final String EVENTUAL = "eventual";
     public static final String STRONG = "strong";
 

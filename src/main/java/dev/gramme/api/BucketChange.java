@@ -28,4 +28,6 @@ public record BucketChange(
         Integer ttlSeconds,
 
         @Schema(enumeration = {"eventual", "strong"}) @Nullable
-        String consistency) {}
+        String consistency,
+
+        @Nullable Boolean records) {}

@@ -19,12 +19,29 @@ public record DeleteStatus(
 
         @Schema(
                 description =
-                        "The beginning of the keys to delete; empty for the whole bucket. Absent if it is not UTF-8.")
+                        "The beginning of the keys to delete; empty for the whole bucket. Absent for records, and if it is not UTF-8.")
         @Nullable
         String prefix,
 
         @Schema(description = "The beginning of the keys in Base64, if it is not UTF-8.") @Nullable
         String prefixBase64,
+
+        @Schema(description = "The key whose records are deleted. Absent for a delete of keys, and if it is not UTF-8.")
+        @Nullable
+        String key,
+
+        @Schema(description = "That key in Base64, if it is not UTF-8.") @Nullable
+        String keyBase64,
+
+        @Schema(description = "The lowest sort key to delete, percent-encoded. Absent if there is no such bound.")
+        @Nullable
+        String from,
+
+        @Schema(
+                description =
+                        "The sort key from which on records stay, percent-encoded. Absent if there is no such bound.")
+        @Nullable
+        String to,
 
         @Schema(enumeration = {"running", "done", "cancelled"})
         String state,

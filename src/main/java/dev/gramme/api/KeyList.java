@@ -6,7 +6,7 @@ import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
 
-/** A page of the keys of a bucket, or links to the parts of the whole list. */
+/** A page of the keys of a bucket or of the records of a key, or links to the parts of the whole list. */
 @RegisterForReflection
 @Schema
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -34,6 +34,13 @@ public record KeyList(
 
             @Schema(description = "The key in Base64, if it is not UTF-8.") @Nullable
             String keyBase64,
+
+            @Schema(description = "The sort key of a record as text. Absent for other values, and if it is not UTF-8.")
+            @Nullable
+            String sort,
+
+            @Schema(description = "The sort key of a record in Base64, if it is not UTF-8.") @Nullable
+            String sortBase64,
 
             @Schema(description = "The context that covers the siblings, for the next write. With values only.")
             @Nullable

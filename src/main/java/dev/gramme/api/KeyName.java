@@ -19,10 +19,29 @@ public record KeyName(
         @Nullable
         String key,
 
-        String keyBase64) {
+        String keyBase64,
+
+        @Schema(description = "The sort key of a record as text. Absent for other values, and if it is not UTF-8.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable
+        String sort,
+
+        @Schema(description = "The sort key of a record in Base64. Absent for other values.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable
+        String sortBase64) {
 
     public static KeyName of(String bucket, byte[] key) {
-        return new KeyName(bucket, textOf(key), Base64.getEncoder().encodeToString(key));
+        return of(bucket, key, new byte[0]);
+    }
+
+    /** @param sort empty unless the value is a record */
+    public static KeyName of(String bucket, byte[] key, byte[] sort) {
+        Base64.Encoder base64 = Base64.getEncoder();
+        return sort.length == 0
+                ? new KeyName(bucket, textOf(key), base64.encodeToString(key), null, null)
+                : new KeyName(
+                        bucket, textOf(key), base64.encodeToString(key), textOf(sort), base64.encodeToString(sort));
     }
 
     /** @return null if the bytes are not UTF-8 */

@@ -65,6 +65,11 @@ public final class Coordinator {
         put(PutRequest.of(new ReplyTarget.Client(client), dated, event), event, context);
     }
 
+    /** Lets {@code start} begin puts that belong together: none of them waits, and there is room for all or for none. */
+    public void together(Runnable start) {
+        operations.together(start);
+    }
+
     static void put(PutRequest request, EventContext event, CoordinatorContext context) {
         PutOutcome.Failed refusal = context.operations().isFull()
                 ? Admission.overloaded(event)

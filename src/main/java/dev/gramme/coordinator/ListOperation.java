@@ -4,8 +4,11 @@ import dev.gramme.core.ClusterState;
 import dev.gramme.core.EventContext;
 import dev.gramme.core.MetricEvent;
 import dev.gramme.core.RequestOrigin;
+import dev.gramme.document.DocumentState;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
+import dev.gramme.version.ConflictPolicy;
+import dev.gramme.version.VersionSet;
 import dev.gramme.wire.BucketProperties;
 import dev.gramme.wire.Failure;
 import dev.gramme.wire.GetCommand;
@@ -39,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * <p>So a listing shows what gets with the same quorum would find. A key that R owners hold with values only needs no
  * get: whatever their merged state is, it has a value. The sizes of buckets are estimates, so one owner suffices.
  *
+ * <p>If the client wants values, the first owner sends the states of records, and the others their digests. A record on
+ * which they agree needs no get either, unless its bucket is strong: a page does not tell whether a state is settled.
+ *
  * <p>The page of an incomplete owner does not count. If R others can't be reached, a sloppy listing takes what there
  * is. A strict one never does. Fallbacks are not asked: they have only hints, which lie in no order of keys.
  */
@@ -59,6 +65,9 @@ final class ListOperation extends Operation {
     private boolean isAnyBuildingIndex;
     private long patienceNanos;
     private long askAgainNanos;
+    /** The states in the pages are not older than this fence. */
+    private long oldestFence = Long.MAX_VALUE;
+
     private @Nullable ListedKeyReads reads;
     private boolean answered;
 
@@ -142,7 +151,8 @@ final class ListOperation extends Operation {
     private void ask(NodeId node, EventContext event) {
         long ring = event.cluster().strictRing(strictRing, node);
         ListRequest request = switch (command) {
-            case ListCommand.Keys keys -> new ListRequest.Keys(id, partition, ring, keys.range(), keys.limit());
+            case ListCommand.Keys keys ->
+                new ListRequest.Keys(id, partition, ring, keys.range(), keys.limit(), sendsStates(node, keys, event));
             case ListCommand.Buckets buckets -> new ListRequest.Buckets(id, partition, buckets.after());
         };
         if (node.equals(context.self())) {
@@ -153,9 +163,16 @@ final class ListOperation extends Operation {
         }
     }
 
+    private boolean sendsStates(NodeId node, ListCommand.Keys keys, EventContext event) {
+        return keys.values()
+                && keys.range().hasRecords()
+                && node.equals(candidates.getFirst())
+                && event.cluster().bucket(keys.range().bucket()).policy() != ConflictPolicy.STRONG;
+    }
+
     @Override
     void replied(NodeId from, Message.KeyReply message, EventContext event) {
-        if (message instanceof ListReply reply && waiting.remove(from)) {
+        if (message instanceof ListReply reply && waiting.remove(from) && reads == null) {
             take(from, reply, event);
             askUntilEnough(event);
             mergeIfEnough(event);
@@ -223,14 +240,15 @@ final class ListOperation extends Operation {
         switch (command) {
             case ListCommand.Keys keys -> {
                 List<KeyPage> pages = new ArrayList<>(replies.size());
-                replies.forEach(reply -> {
+                for (ListReply reply : replies) {
                     if (reply instanceof ListReply.Keys page) {
                         pages.add(page.page());
+                        oldestFence = Math.min(oldestFence, page.fence());
                     }
-                });
+                }
                 long halfTime = event.nanos() + (deadlineNanos - event.nanos()) / 2;
                 reads = new ListedKeyReads(
-                        KeyPageMerge.merge(pages, keys.limit()),
+                        KeyPageMerge.merge(pages, keys.range().order(), keys.limit()),
                         keys.values(),
                         halfTime,
                         (key, then, at) -> get(keys, key, then, at));
@@ -245,10 +263,21 @@ final class ListOperation extends Operation {
     }
 
     private void get(ListCommand.Keys keys, KeyPage.ListedKey key, GetRequest.Requester then, EventContext event) {
+        VersionSet agreed = key.state();
+        if (agreed != null && complete.size() >= needed) {
+            VersionSet resolved = DocumentState.resolve(
+                    agreed, event.cluster().bucket(keys.range().bucket()).policy());
+            then.answer(
+                    new GetOutcome.Read(resolved, event.now().wallMillis(), null, needed, agreed, oldestFence), event);
+            return;
+        }
         long leftMillis = (deadlineNanos - event.nanos()) / EventContext.NANOS_PER_MILLI;
         RequestOptions asked = keys.options();
         GetCommand get = new GetCommand(
-                new Key(keys.range().bucket(), key.name()),
+                Key.of(
+                        keys.range().bucket(),
+                        key.name(),
+                        event.cluster().view().ring().partitions()),
                 new RequestOptions(
                         needed, asked.w(), asked.strict(), (int) Math.max(1, leftMillis), asked.preferred()));
         GetOperation.start(then, get, event, context);

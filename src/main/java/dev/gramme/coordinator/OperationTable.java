@@ -27,6 +27,10 @@ final class OperationTable {
     /** Of the coordinated ones, those that began under an earlier topology. */
     private int underEarlierTopology;
 
+    private boolean isTogether;
+    /** Whether the table was full when the requests that begin together came. */
+    private boolean wasFull;
+
     /** @param epoch of the topology under which requests begin: see {@link #isCaughtUp} */
     OperationTable(int maxRequests, long epoch) {
         this.maxRequests = maxRequests;
@@ -35,8 +39,23 @@ final class OperationTable {
 
     /** Whether another request must be refused. Answered ones that still wait for a replica hold memory too. */
     boolean isFull() {
-        return unanswered >= maxRequests
-                || byId.size() - replaced >= maxRequests * (1 + CoordinatorLimits.LINGERING_PER_REQUEST);
+        return isTogether
+                ? wasFull
+                : unanswered >= maxRequests
+                        || byId.size() - replaced >= maxRequests * (1 + CoordinatorLimits.LINGERING_PER_REQUEST);
+    }
+
+    /** Lets {@code start} begin several requests. There is room for all of them, or for none. */
+    void together(Runnable start) {
+        wasFull = isFull();
+        isTogether = true;
+        start.run();
+        isTogether = false;
+    }
+
+    /** Whether requests begin {@link #together} now. */
+    boolean isTogether() {
+        return isTogether;
     }
 
     int size() {

@@ -28,7 +28,7 @@ final class SharedVersions {
      */
     PutOutcome.@Nullable Failed start(PutRequest request, EventContext event, CoordinatorContext context) {
         List<WaitingChange> others = request.isShareable() ? waiting.get(request.key()) : null;
-        if (others == null) {
+        if (others == null || context.operations().isTogether()) {
             return PutOperation.start(request, event, context);
         }
         if (context.operations().isFull()) {

@@ -1,7 +1,7 @@
 package dev.gramme.deletion;
 
+import dev.gramme.ring.FullName;
 import dev.gramme.ring.NodeId;
-import dev.gramme.version.Bytes;
 import dev.gramme.version.CausalContext;
 import dev.gramme.wire.KeyRange;
 
@@ -14,7 +14,8 @@ import dev.gramme.wire.KeyRange;
  * @param node carries it out
  * @param revision grows whenever the record is saved
  * @param partition the partition to go on with; those before it are done
- * @param range the keys to delete that are left in this partition
+ * @param range the keys to delete
+ * @param left those that are left in this partition
  * @param deleted the number of keys that were deleted
  * @param problem why it can't go on now; empty if it can
  */
@@ -27,6 +28,7 @@ public record BackgroundDelete(
         long revision,
         int partition,
         KeyRange range,
+        KeyRange left,
         long deleted,
         String problem) {
     /** The order of the constants is part of the format of records. */
@@ -56,29 +58,29 @@ public record BackgroundDelete(
     }
 
     BackgroundDelete savedBy(NodeId saver) {
-        return new BackgroundDelete(id, began, r, state, saver, revision + 1, partition, range, deleted, problem);
+        return new BackgroundDelete(id, began, r, state, saver, revision + 1, partition, range, left, deleted, problem);
     }
 
     /** Its last dots are not needed any more. */
     BackgroundDelete over(State end) {
         Moment time = new Moment(CausalContext.EMPTY, began.wallMillis());
-        return new BackgroundDelete(id, time, r, end, node, revision, partition, range, deleted, "");
+        return new BackgroundDelete(id, time, r, end, node, revision, partition, range, left, deleted, "");
     }
 
-    BackgroundDelete behind(Bytes last) {
-        return new BackgroundDelete(id, began, r, state, node, revision, partition, range.behind(last), deleted, "");
+    BackgroundDelete behind(FullName last) {
+        return new BackgroundDelete(
+                id, began, r, state, node, revision, partition, range, left.behind(last), deleted, "");
     }
 
     BackgroundDelete inNextPartition() {
-        KeyRange all = new KeyRange(range.bucket(), range.prefix(), Bytes.EMPTY);
-        return new BackgroundDelete(id, began, r, state, node, revision, partition + 1, all, deleted, "");
+        return new BackgroundDelete(id, began, r, state, node, revision, partition + 1, range, range, deleted, "");
     }
 
     BackgroundDelete withOneMore() {
-        return new BackgroundDelete(id, began, r, state, node, revision, partition, range, deleted + 1, problem);
+        return new BackgroundDelete(id, began, r, state, node, revision, partition, range, left, deleted + 1, problem);
     }
 
     BackgroundDelete waitingBecause(String reason) {
-        return new BackgroundDelete(id, began, r, state, node, revision, partition, range, deleted, reason);
+        return new BackgroundDelete(id, began, r, state, node, revision, partition, range, left, deleted, reason);
     }
 }

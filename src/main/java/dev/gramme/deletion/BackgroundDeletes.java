@@ -150,7 +150,11 @@ public final class BackgroundDeletes {
 
     private static DeleteAnswer repeated(BackgroundDelete known, KeyRange range) {
         KeyRange before = known.range();
-        return before.bucket().equals(range.bucket()) && before.prefix().equals(range.prefix())
+        // The bucket may have got its records since.
+        boolean isSame = range.isOfOneKey() || before.isOfOneKey()
+                ? before.equals(range)
+                : before.bucket().equals(range.bucket()) && before.prefix().equals(range.prefix());
+        return isSame
                 ? new DeleteAnswer.Found(known)
                 : new DeleteAnswer.Failed(
                         Failure.IDEMPOTENCY_KEY_REUSED, "the idempotency key was used for another delete", false);
@@ -186,7 +190,17 @@ public final class BackgroundDeletes {
                     Moment began = new Moment(dots.last(), now.wallMillis());
                     save(
                             new BackgroundDelete(
-                                    id, began, r, BackgroundDelete.State.RUNNING, self, 1, 0, range, 0, ""),
+                                    id,
+                                    began,
+                                    r,
+                                    BackgroundDelete.State.RUNNING,
+                                    self,
+                                    1,
+                                    range.firstPartition(partitions),
+                                    range,
+                                    range,
+                                    0,
+                                    ""),
                             replaced,
                             then);
                 }

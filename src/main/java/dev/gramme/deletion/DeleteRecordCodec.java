@@ -6,6 +6,7 @@ import dev.gramme.version.Bytes;
 import dev.gramme.wire.ByteReader;
 import dev.gramme.wire.ByteWriter;
 import dev.gramme.wire.KeyRange;
+import dev.gramme.wire.ListCodec;
 import dev.gramme.wire.MalformedException;
 import dev.gramme.wire.StateCodec;
 
@@ -14,23 +15,32 @@ final class DeleteRecordCodec {
     /** Another encoding gets another number. */
     private static final int FORMAT = 1;
 
+    /** For ranges with records. It has the whole range behind the part that is left. */
+    private static final int FORMAT_OF_RECORDS = 2;
+
     private DeleteRecordCodec() {}
 
     static Bytes encode(BackgroundDelete delete) {
         ByteWriter out = new ByteWriter(128);
-        out.u8(FORMAT).text(delete.id()).int64(delete.began().wallMillis());
+        boolean hasRecords = delete.range().hasRecords();
+        out.u8(hasRecords ? FORMAT_OF_RECORDS : FORMAT)
+                .text(delete.id())
+                .int64(delete.began().wallMillis());
         StateCodec.writeContext(out, delete.began().lastDots());
         out.count(delete.r()).u8(delete.state().ordinal()).text(delete.node().name());
         out.varint(delete.revision()).count(delete.partition()).varint(delete.deleted());
-        KeyRange range = delete.range();
-        out.text(range.bucket()).bytes(range.prefix()).bytes(range.from()).text(delete.problem());
-        return out.toBytes();
+        ListCodec.writeRange(out, delete.left());
+        if (hasRecords) {
+            ListCodec.writeRange(out, delete.range());
+        }
+        return out.text(delete.problem()).toBytes();
     }
 
     /** @throws MalformedException if this is no record, or one of a newer program */
     static BackgroundDelete decode(Bytes bytes) {
         ByteReader in = new ByteReader(bytes);
-        if (in.u8("format") != FORMAT) {
+        int format = in.u8("format");
+        if (format != FORMAT && format != FORMAT_OF_RECORDS) {
             throw in.malformed("a record of another format");
         }
         String id = in.text("id");
@@ -43,9 +53,12 @@ final class DeleteRecordCodec {
         long revision = in.varint("revision");
         int partition = in.count("partition", Ring.MAX_PARTITIONS);
         long deleted = in.varint("deleted keys");
-        KeyRange range = new KeyRange(in.text("bucket"), in.bytes("prefix"), in.bytes("key"));
+        KeyRange left = ListCodec.readRange(in, format == FORMAT_OF_RECORDS);
+        KeyRange range = left.hasRecords()
+                ? ListCodec.readRange(in, true)
+                : new KeyRange(left.bucket(), left.prefix(), Bytes.EMPTY);
         BackgroundDelete delete = new BackgroundDelete(
-                id, began, r, state, node, revision, partition, range, deleted, in.text("problem"));
+                id, began, r, state, node, revision, partition, range, left, deleted, in.text("problem"));
         in.end("a record");
         return delete;
     }

@@ -1,6 +1,7 @@
 package dev.gramme.deletion;
 
 import dev.gramme.core.BackgroundBudget;
+import dev.gramme.ring.FullName;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
 import dev.gramme.version.Bytes;
@@ -96,8 +97,7 @@ final class DeleteRun {
                 / BackgroundBudget.KEY_COST_BYTES;
         RequestOptions strict = new RequestOptions(delete.r(), 0, true, settings.requestMillis(), null);
         client.list(
-                new ListCommand.Keys(delete.partition(), delete.range(), Math.max(1, keys), true, strict),
-                this::listed);
+                new ListCommand.Keys(delete.partition(), delete.left(), Math.max(1, keys), true, strict), this::listed);
     }
 
     private void listed(ListOutcome outcome, Now now) {
@@ -133,7 +133,7 @@ final class DeleteRun {
     }
 
     /** Returns the delete of all versions from before the beginning; null if the key has no value of that time. */
-    private @Nullable PutCommand deleteOf(Bytes key, GetOutcome.Read found, Now now) {
+    private @Nullable PutCommand deleteOf(FullName name, GetOutcome.Read found, Now now) {
         VersionSet versions = found.versions();
         List<Version> earlier =
                 versions.siblings().stream().filter(delete.began()::isAfter).toList();
@@ -146,7 +146,7 @@ final class DeleteRun {
         Bytes idempotencyKey = DeleteRecords.idempotencyKey(delete.id(), Bytes.EMPTY, seen);
         RequestOptions options = new RequestOptions(0, 0, false, settings.requestMillis(), found.fastest());
         PutCommand command = new PutCommand(
-                        new Key(delete.range().bucket(), key),
+                        Key.of(delete.range().bucket(), name, partitions),
                         seen,
                         DeleteRecords.latestTime(earlier),
                         Content.delete().withIdempotencyKey(idempotencyKey),
@@ -162,7 +162,7 @@ final class DeleteRun {
         return Math.max(delete.began().wallMillis() - LATE_MILLIS, now.wallMillis() - MAX_AGE_MILLIS);
     }
 
-    private void deleted(PutOutcome outcome, @Nullable Bytes last, Now now) {
+    private void deleted(PutOutcome outcome, @Nullable FullName last, Now now) {
         switch (outcome) {
             case PutOutcome.Written written -> delete = delete.withOneMore();
             // A key of a strong bucket was written since it was listed, so it is spared.
@@ -183,9 +183,9 @@ final class DeleteRun {
     }
 
     /** @param last the last key that is done; null at the end of the partition */
-    private void goOnBehind(@Nullable Bytes last, Now now) {
+    private void goOnBehind(@Nullable FullName last, Now now) {
         delete = last == null ? delete.inNextPartition() : delete.behind(last);
-        if (delete.partition() == partitions) {
+        if (delete.partition() == delete.range().endPartition(partitions)) {
             delete = delete.over(BackgroundDelete.State.DONE);
         }
         listNext(now);

@@ -40,9 +40,10 @@ public record BucketTable(SortedMap<String, BucketProperties> byBucket) {
         byBucket = Collections.unmodifiableSortedMap(new TreeMap<>(byBucket));
     }
 
-    /** Returns which of two properties of the same bucket holds. */
+    /** Returns which of two properties of the same bucket holds. Records stay, whatever else changes. */
     static BucketProperties later(BucketProperties a, BucketProperties b) {
-        return PRECEDENCE.compare(a, b) >= 0 ? a : b;
+        BucketProperties later = PRECEDENCE.compare(a, b) >= 0 ? a : b;
+        return a.hasRecords() || b.hasRecords() ? later.withRecords() : later;
     }
 
     /** Returns the join with {@code others}. Invalid properties are left out, on every node alike. */

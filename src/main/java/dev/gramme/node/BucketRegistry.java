@@ -66,25 +66,19 @@ final class BucketRegistry {
         if (objection.isEmpty()) {
             objection = objectionToFormat(members.values(), asked);
         }
-        ConflictPolicy present = policyOf(asked.bucket());
-        if (objection.isEmpty() && present == ConflictPolicy.STRONG && asked.policy() != present) {
+        BucketProperties present =
+                table.byBucket().getOrDefault(asked.bucket(), BucketProperties.defaults(asked.bucket(), replicas));
+        if (objection.isEmpty() && present.policy() == ConflictPolicy.STRONG && asked.policy() != present.policy()) {
             objection = "the bucket " + asked.bucket() + " is strong, and stays so: use another bucket";
         }
-        if (objection.isEmpty() && formatOf(asked.policy()) > 0 && asked.policy() != present) {
+        if (objection.isEmpty() && asked.formatForMembers() > present.formatForMembers()) {
             objection = objectionToUnknown(members, ringMembers, asked);
         }
         if (!objection.isEmpty()) {
             effects.add(new Effect.BucketSet(set.request(), asked, objection));
             return false;
         }
-        BucketProperties timed = new BucketProperties(
-                asked.bucket(),
-                asked.policy(),
-                asked.r(),
-                asked.w(),
-                asked.ttlSeconds(),
-                asked.resolvesToLatest(),
-                nextTime(asked.bucket(), now));
+        BucketProperties timed = (present.hasRecords() ? asked.withRecords() : asked).at(nextTime(asked.bucket(), now));
         replaceTable(table.merge(List.of(timed), replicas), effects);
         effects.add(new Effect.BucketSet(set.request(), timed, ""));
         return true;
@@ -110,16 +104,7 @@ final class BucketRegistry {
         return switch (asked.policy()) {
             case MERGE -> "conflictPolicy merge";
             case STRONG -> "consistency strong";
-            case SIBLINGS, LAST_WRITE_WINS -> "resolve";
-        };
-    }
-
-    /** Returns the format that every member must understand while a bucket has this policy; 0 for any. */
-    private static int formatOf(ConflictPolicy policy) {
-        return switch (policy) {
-            case MERGE -> MessageCodec.FORMAT_OF_DOCUMENTS;
-            case STRONG -> MessageCodec.FORMAT_OF_STRONG_BUCKETS;
-            case SIBLINGS, LAST_WRITE_WINS -> 0;
+            case SIBLINGS, LAST_WRITE_WINS -> asked.hasRecords() ? "records" : "resolve";
         };
     }
 
@@ -138,18 +123,13 @@ final class BucketRegistry {
         return "";
     }
 
-    private ConflictPolicy policyOf(String bucket) {
-        BucketProperties present = table.byBucket().get(bucket);
-        return present == null ? ConflictPolicy.SIBLINGS : present.policy();
-    }
-
     /**
      * Returns why a node can't be a member while the buckets are as they are; empty if it can. A program that does not
      * know documents would show its clients their encoding, and let them overwrite what others have changed.
      */
     String objectionTo(MemberRecord node) {
         for (BucketProperties bucket : table.byBucket().values()) {
-            if (node.wireFormat() < formatOf(bucket.policy())) {
+            if (node.wireFormat() < bucket.formatForMembers()) {
                 return "its program (" + node.program() + ") does not know " + newestProperty(bucket)
                         + ", which the bucket " + bucket.bucket() + " has. Start the new program there";
             }

@@ -52,12 +52,15 @@ final class DataMessageHandler {
 
     void received(NodeId from, Message message, EventContext context, PlaneEffects out) {
         switch (message) {
+            case Message.Requests requests ->
+                coordinator.together(() -> requests.all().forEach(each -> received(from, each, context, out)));
             case Message.KeyRequest request -> {
                 if (!coordinator.isDuplicate(from, request)
                         && ringAccess.admits(from, request, context.cluster().view(), out)) {
                     handle(from, request, context);
                 }
             }
+            case Message.Replies replies -> replies.all().forEach(each -> received(from, each, context, out));
             case ListReply.Dots last
             when last.id() == ListReply.Dots.FAREWELL -> replica.heardFarewell(from, last, context);
             case Message.KeyReply reply -> replied(from, reply, context, out);
@@ -90,6 +93,7 @@ final class DataMessageHandler {
             case Message.ReplicaPut put -> peerRequests.answerPut(from, put, context);
             case Message.ReplicaGet get -> peerRequests.answerGet(from, get, context);
             case VoteRequest vote -> peerRequests.answerVote(from, vote, context);
+            case Message.Requests several -> throw new IllegalArgumentException("not a single request: " + several);
         }
     }
 
@@ -110,6 +114,8 @@ final class DataMessageHandler {
 
     void undeliverable(NodeId to, Message message, EventContext context, PlaneEffects out) {
         switch (message) {
+            case Message.Requests requests ->
+                requests.all().forEach(each -> undeliverable(to, each.id(), context, out));
             case Message.KeyRequest request -> undeliverable(to, request.id(), context, out);
             case Message.PartitionRequest request -> undeliverable(to, request.id(), context, out);
             case Message.KeyReply reply -> {

@@ -24,6 +24,7 @@ import dev.gramme.tombstone.PartitionFences;
 import dev.gramme.tombstone.TombstonePurge;
 import dev.gramme.transfer.TransferSource;
 import dev.gramme.version.Now;
+import dev.gramme.wire.Message;
 import dev.gramme.wire.ReplicaStatus;
 import java.util.Collections;
 import java.util.List;
@@ -58,6 +59,7 @@ public final class DataPlane {
     private final DataMessageHandler messages;
     private final WriteWaiters writeWaiters = new WriteWaiters();
     private final DiskWaits diskWaits;
+    private final RecordBundles bundles = new RecordBundles();
     private ClusterState clusterState;
     /** The last epoch that was reported to the control plane as caught up. */
     private long lastCaughtUpEpoch = NONE;
@@ -127,7 +129,7 @@ public final class DataPlane {
                 purge,
                 backgroundBudgets.of(BackgroundWork.BACKUP));
         this.restoreOperation = new RestoreOperation(replica);
-        this.diskWaits = new DiskWaits(settings.self(), store, hints, dots, coordinator, writeWaiters);
+        this.diskWaits = new DiskWaits(settings.self(), store, hints, dots, coordinator, writeWaiters, bundles);
         this.messages = new DataMessageHandler(
                 ringAccess,
                 staleRequestGuard,
@@ -170,9 +172,23 @@ public final class DataPlane {
     public List<Effect> handle(Event event, Now now) {
         PlaneEffects out = eventBegins(event, now);
         EventContext context = new EventContext(clusterState, now, out);
+        boolean isBundle = isBundle(event);
+        handle(event, context, out);
+        return eventEnds(event, isBundle, context, out);
+    }
+
+    private boolean isBundle(Event event) {
+        return (event instanceof Event.Received received && received.message() instanceof Message.Requests)
+                || (event instanceof Event.Persisted persisted && bundles.isJoined(persisted.token()))
+                || (event instanceof Event.PersistFailed failed && bundles.isJoined(failed.token()));
+    }
+
+    private void handle(Event event, EventContext context, PlaneEffects out) {
         if (ringAccess.admits(event, clusterState.view(), out) && staleRequestGuard.admits(event, out)) {
             switch (event) {
                 case Event.Put put -> coordinator.put(put.request(), put.command(), context);
+                case Event.PutTogether batch ->
+                    coordinator.together(() -> batch.puts().forEach(put -> handle(put, context, out)));
                 case Event.Renew renew -> coordinator.renew(renew.request(), renew.renewal(), context);
                 case Event.Get get -> coordinator.get(get.request(), get.command(), context);
                 case Event.ListPage list -> coordinator.list(list.request(), list.command(), context);
@@ -196,7 +212,6 @@ public final class DataPlane {
                     throw new IllegalArgumentException("this event belongs to the control plane: " + other);
             }
         }
-        return eventEnds(event, context, out);
     }
 
     private PlaneEffects eventBegins(Event event, Now now) {
@@ -213,7 +228,7 @@ public final class DataPlane {
         return out;
     }
 
-    private List<Effect> eventEnds(Event event, EventContext context, PlaneEffects out) {
+    private List<Effect> eventEnds(Event event, boolean isBundle, EventContext context, PlaneEffects out) {
         purge.eventEnded(context);
         reportCaughtUp(out);
         List<Effect> done = out.take();
@@ -224,7 +239,7 @@ public final class DataPlane {
         }
         foreground.eventEnds(done, context.nanos());
         nextTick.eventEnded(event, done.isEmpty(), isBusy(), context.nanos());
-        return done;
+        return bundles.bundle(done, isBundle);
     }
 
     private static ClusterState after(Event event, ClusterState before) {
@@ -269,6 +284,10 @@ public final class DataPlane {
     }
 
     private void writeEnded(long token, ReplicaStatus status, EventContext context) {
+        if (bundles.isJoined(token)) {
+            bundles.ended(token).forEach(part -> writeEnded(part, status, context));
+            return;
+        }
         replica.writeEnded(token, status == ReplicaStatus.OK);
         writeWaiters.ended(token, status, context);
     }

@@ -22,19 +22,22 @@ record DiskWaits(
         Hints hints,
         DotSource dots,
         Coordinator coordinator,
-        WriteWaiters writeWaiters) {
+        WriteWaiters writeWaiters,
+        RecordBundles bundles) {
     boolean arePossible(Event event, ClusterState clusterState) {
         return switch (event) {
             case Event.Get get -> isNeededFor(get.command().key(), clusterState);
             case Event.Put put -> isNeededFor(put.command().key(), clusterState);
             case Event.Received received -> arePossible(received.message(), clusterState);
-            case Event.Persisted persisted -> writeWaiters.mayWaitForDisk(persisted.token());
+            case Event.Persisted persisted ->
+                bundles.isJoined(persisted.token()) || writeWaiters.mayWaitForDisk(persisted.token());
             default -> true;
         };
     }
 
     private boolean arePossible(Message message, ClusterState clusterState) {
         return switch (message) {
+            case Message.Requests several -> true;
             case Message.KeyRequest request -> isNeededFor(request.key(), clusterState);
             case Message.ReplicaPutReply reply -> isNeededFor(coordinator.onlyKeyAfterReply(reply.id()), clusterState);
             case Message.CoordinatePutReply reply ->

@@ -37,6 +37,9 @@ public sealed interface Event {
     /** A client writes. {@link Effect.PutDone} answers. */
     record Put(long request, PutCommand command) implements ClientRequest {}
 
+    /** A client writes records beneath one key, which each owner stores together. Each has its own answer. */
+    record PutTogether(List<Put> puts) implements ForData {}
+
     /** A client renews the expiry of a value that it has read. {@link Effect.PutDone} answers. */
     record Renew(long request, Renewal renewal) implements ClientRequest {}
 

@@ -96,6 +96,7 @@ final class NextTick {
 
     private static boolean isRequest(Event event) {
         return event instanceof Event.Put
+                || event instanceof Event.PutTogether
                 || event instanceof Event.Renew
                 || event instanceof Event.Get
                 || (event instanceof Event.Received received && received.message() instanceof Message.KeyRequest);

@@ -56,7 +56,7 @@ final class QuarantinePlanner {
 
         /** Returns whether there was room. */
         boolean add(Mutation mutation, Key key, VersionSet state) {
-            bytes += key.name().size() + StateCodec.sizeHint(state);
+            bytes += key.sizeBytes() + StateCodec.sizeHint(state);
             boolean room = mutations.isEmpty() || (bytes <= maxBytes && mutations.size() < MAX_MUTATIONS);
             if (room) {
                 mutations.add(mutation);

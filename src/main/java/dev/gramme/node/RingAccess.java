@@ -86,6 +86,8 @@ final class RingAccess {
                                                 Failure.UNAVAILABLE, from + " is not in the ring of " + self)
                                         : new PutOutcome.Failed(Failure.UNAVAILABLE, refusalReason(view)));
                     case Message.ReplicaPut put -> new Message.ReplicaPutReply(put.id(), ReplicaStatus.NOT_OWNER);
+                    case Message.Requests several ->
+                        throw new IllegalArgumentException("not a single request: " + several);
                     case VoteRequest vote -> Vote.abstention(vote.id(), ReplicaStatus.NOT_OWNER);
                     case Message.ReplicaGet get ->
                         new Message.ReplicaGetReply(get.id(), ReplicaStatus.NOT_OWNER, false, false, VersionSet.EMPTY);

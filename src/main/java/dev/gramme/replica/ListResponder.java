@@ -38,8 +38,11 @@ final class ListResponder {
         try {
             return switch (request) {
                 case ListRequest.Keys keys -> {
-                    var page = store.list(partition, keys.range(), keys.maxKeys(), now.wallMillis());
-                    yield new ListReply.Keys(keys.id(), status(partition), page);
+                    var page = store.list(partition, keys.range(), keys.maxKeys(), keys.withStates(), now.wallMillis());
+                    long fence = keys.range().hasRecords()
+                            ? clusterState.purgeFences().fence(partition)
+                            : 0;
+                    yield new ListReply.Keys(keys.id(), status(partition), page, fence);
                 }
                 case ListRequest.Buckets buckets -> {
                     var page = store.buckets(partition, buckets.after());

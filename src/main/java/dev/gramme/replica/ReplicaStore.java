@@ -60,14 +60,15 @@ public interface ReplicaStore {
     }
 
     /**
-     * Returns a page of the keys of {@code partition} in this range, in bytewise order. It holds at most {@code
+     * Returns a page of the keys of {@code partition} in this range, in its order. It holds at most {@code
      * maxKeys}, and ends earlier if there was much to look at, for example many deleted keys.
      *
+     * @param withStates whether the page has the states of its records
      * @param wallMillis now: values that have expired by then are left out
      * @throws IndexNotReadyException while the store builds the index that this needs
      * @throws StoreBrokenException if the partition's store can't be read
      */
-    KeyPage list(int partition, KeyRange range, int maxKeys, long wallMillis);
+    KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis);
 
     /**
      * Estimates what {@code partition} holds of each bucket, for some buckets that follow {@code after}.

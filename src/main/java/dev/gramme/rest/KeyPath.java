@@ -1,9 +1,12 @@
 package dev.gramme.rest;
 
+import dev.gramme.ring.FullName;
 import dev.gramme.ring.Key;
+import dev.gramme.runtime.Buckets;
 import dev.gramme.version.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,13 +15,20 @@ import org.jspecify.annotations.Nullable;
  * @param uri the request target as the client sent it, also where the request was rerouted
  * @param area {@link #KV} or {@link #EXPLAIN}
  * @param name the key's bytes; null if the path ends with the bucket
+ * @param sort the bytes of a second segment; null if there is none, and empty if the path ends with a slash
  * @param normalised whether the path has nothing that a router would change, so that it reaches its resource as it is
  */
 public record KeyPath(
-        String uri, String area, String bucket, @Nullable Bytes name, boolean normalised) {
+        String uri,
+        String area,
+        String bucket,
+        @Nullable Bytes name,
+        @Nullable Bytes sort,
+        boolean normalised) {
     public static final String KV = "/v1/kv/";
     static final String EXPLAIN = "/v1/explain/";
     static final int MAX_BUCKET_CHARACTERS = 64;
+    private static final String SLASH = "the key contains a slash that is not percent-encoded";
 
     /**
      * Reads bucket and key from a request target.
@@ -39,9 +49,18 @@ public record KeyPath(
         boolean alone = slash < 0 || slash >= end;
         String segment = uri.substring(from, alone ? end : slash);
         String bucket = decodeBucketName(segment);
-        return alone
-                ? new KeyPath(uri, area, bucket, null, bucket.equals(segment))
-                : key(area, bucket, uri, slash + 1, end, maxKeyBytes, bucket.equals(segment));
+        if (alone) {
+            return new KeyPath(uri, area, bucket, null, null, bucket.equals(segment));
+        }
+        int second = uri.indexOf('/', slash + 1);
+        int keyEnd = second < 0 ? end : Math.min(second, end);
+        if (keyEnd == slash + 1) {
+            throw Problem.of(ProblemKind.BAD_KEY, "the key is empty").toException();
+        }
+        Segment key = Segment.decode("key", uri, slash + 1, keyEnd, maxKeyBytes);
+        Segment sort = keyEnd == end ? null : Segment.decode("sort key", uri, keyEnd + 1, end, maxKeyBytes);
+        boolean normalised = bucket.equals(segment) && key.normalised && (sort == null || sort.normalised);
+        return new KeyPath(uri, area, bucket, key.bytes, sort == null ? null : sort.bytes, normalised);
     }
 
     /** Decodes and checks a bucket's name from a URI. Clients may escape characters that need no escape. */
@@ -72,53 +91,85 @@ public record KeyPath(
         return name;
     }
 
-    /** @throws ProblemException if the path has no key */
-    public Key key() {
+    /** Whether the path names the records of a key: it ends with a slash behind the key. */
+    public boolean isRange() {
+        return sort != null && sort.isEmpty();
+    }
+
+    /** @throws ProblemException if the path names no single value */
+    public Key key(Buckets buckets) {
         if (name == null) {
             throw Problem.of(ProblemKind.BAD_KEY, "the path has no key").toException();
         }
-        return new Key(bucket, name);
-    }
-
-    private static KeyPath key(
-            String area, String bucket, String uri, int from, int end, int maxKeyBytes, boolean normalisedBucket) {
-        if (from == end) {
-            throw Problem.of(ProblemKind.BAD_KEY, "the key is empty").toException();
+        if (sort == null) {
+            return new Key(bucket, name);
         }
-        byte[] bytes = new byte[end - from];
-        int size = 0;
-        boolean normalised = normalisedBucket;
-        for (int i = from; i < end; size++) {
-            char c = uri.charAt(i);
-            if (c == '%') {
-                bytes[size] = (byte) escaped(uri, i, end);
-                // A router could take a decoded dot, slash or semicolon for a part of the path's syntax.
-                normalised &= bytes[size] != '.' && bytes[size] != '/' && bytes[size] != ';' && bytes[size] > ' ';
-                i += 3;
-            } else {
-                bytes[size] = literal(c);
-                normalised &= isUnreserved(c) || "!$&'()*+,=:@".indexOf(c) >= 0;
-                i++;
-            }
-        }
-        if (size > maxKeyBytes) {
-            throw Problem.of(
-                            ProblemKind.KEY_TOO_LONG,
-                            "the key has " + size + " bytes; at most " + maxKeyBytes + " are allowed")
+        Bytes first = keyOfRecords(buckets);
+        if (sort.isEmpty()) {
+            throw Problem.of(ProblemKind.BAD_KEY, "the sort key is empty")
+                    .withHint("Name a record as KEY/SORT, and the value of the key itself without a slash.")
                     .toException();
         }
-        return new KeyPath(
-                uri, area, bucket, Bytes.of(Arrays.copyOf(bytes, size)), normalised && !isDotSegment(bytes, size));
+        return Key.of(bucket, new FullName(first, sort), buckets.partitions());
+    }
+
+    /**
+     * Returns the first part of a path with two.
+     *
+     * @throws ProblemException if the bucket has no records
+     */
+    public Bytes keyOfRecords(Buckets buckets) {
+        if (!buckets.properties(bucket).hasRecords()) {
+            throw noRecords(ProblemKind.BAD_KEY, bucket, SLASH);
+        }
+        return Objects.requireNonNull(name);
+    }
+
+    /** @param what the request has, although the bucket has no records */
+    public static ProblemException noRecords(ProblemKind kind, String bucket, String what) {
+        return Problem.of(kind, what + ", and the bucket " + bucket + " has no records")
+                .withHint(
+                        "In a path, write a slash of a key as %2F. For records beneath keys, PUT {\"records\":true} to /v1/buckets/"
+                                + bucket + " first.")
+                .toException();
+    }
+
+    /** A decoded segment of the path, and whether a router leaves it as it is. */
+    private record Segment(Bytes bytes, boolean normalised) {
+        static Segment decode(String what, String uri, int from, int end, int maxBytes) {
+            byte[] bytes = new byte[end - from];
+            int size = 0;
+            boolean normalised = true;
+            for (int i = from; i < end; size++) {
+                char c = uri.charAt(i);
+                if (c == '%') {
+                    bytes[size] = (byte) escaped(uri, i, end);
+                    // A router could take a decoded dot, slash or semicolon for a part of the path's syntax.
+                    normalised &= bytes[size] != '.' && bytes[size] != '/' && bytes[size] != ';' && bytes[size] > ' ';
+                    i += 3;
+                } else {
+                    bytes[size] = literal(c);
+                    normalised &= isUnreserved(c) || "!$&'()*+,=:@".indexOf(c) >= 0;
+                    i++;
+                }
+            }
+            if (size > maxBytes) {
+                throw Problem.of(
+                                ProblemKind.KEY_TOO_LONG,
+                                "the " + what + " has " + size + " bytes; at most " + maxBytes + " are allowed")
+                        .toException();
+            }
+            return new Segment(Bytes.of(Arrays.copyOf(bytes, size)), normalised && !isDotSegment(bytes, size));
+        }
     }
 
     private static boolean isDotSegment(byte[] bytes, int size) {
-        return bytes[0] == '.' && (size == 1 || size == 2 && bytes[1] == '.');
+        return (size == 1 || size == 2) && bytes[0] == '.' && bytes[size - 1] == '.';
     }
 
     private static byte literal(char c) {
         if (c == '/') {
-            throw Problem.of(ProblemKind.BAD_KEY, "the key contains a slash that is not percent-encoded")
-                    .toException();
+            throw Problem.of(ProblemKind.BAD_KEY, SLASH).toException();
         }
         if (c > 0xFF) {
             throw Problem.of(ProblemKind.BAD_KEY, "the key contains a character that is not percent-encoded")

@@ -87,7 +87,9 @@ public class KeyPathFilter {
             http.next();
         } else {
             String query = http.request().query();
-            String key = path.name() == null ? "" : '/' + PLACEHOLDER;
+            String key = path.name() == null
+                    ? ""
+                    : ('/' + PLACEHOLDER).repeat(path.sort() == null || path.isRange() ? 1 : 2);
             http.reroute(path.area() + path.bucket() + key + (query == null ? "" : '?' + query));
         }
     }

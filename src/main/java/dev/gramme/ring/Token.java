@@ -26,6 +26,16 @@ public record Token(long high, long low) {
         return (int) Math.unsignedMultiplyHigh(high, partitions);
     }
 
+    /** Returns a token in the partition of {@code other}, as far into it as this one lies into the ring. */
+    Token inPartitionOf(Token other, int partitions) {
+        long partition = other.partition(partitions);
+        // 2^64 = partitions * width + rest
+        long width = Long.divideUnsigned(-1, partitions);
+        long rest = Long.remainderUnsigned(-1, partitions) + 1;
+        long first = partition * width + Math.ceilDiv(partition * rest, partitions);
+        return new Token(first + Math.unsignedMultiplyHigh(high, width), low);
+    }
+
     private static MessageDigest md5() {
         try {
             return MessageDigest.getInstance("MD5");

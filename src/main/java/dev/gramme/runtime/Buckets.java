@@ -10,6 +10,9 @@ public interface Buckets {
     /** N, the number of copies of each key. It is the same in all buckets. */
     int replicas();
 
+    /** Q, on which the keys of records depend. */
+    int partitions();
+
     BucketProperties properties(String bucket);
 
     default boolean isStrong(String bucket) {

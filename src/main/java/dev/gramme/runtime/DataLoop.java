@@ -9,18 +9,25 @@ import dev.gramme.storage.PersistCallback;
 import dev.gramme.version.Now;
 import dev.gramme.wire.Failure;
 import dev.gramme.wire.Message;
+import dev.gramme.wire.MessageCodec;
+import dev.gramme.wire.PutCommand;
+import dev.gramme.wire.PutOutcome;
 import dev.gramme.wire.RequestOptions;
 import dev.gramme.wire.StateCodec;
 import io.smallrye.mutiny.Uni;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,6 +116,9 @@ final class DataLoop implements AutoCloseable {
         public void run() {
             if (client != null) {
                 clients.put(request, client);
+                if (event instanceof Event.PutTogether batch) {
+                    collect(batch, request);
+                }
             }
             List<Effect> effects = plane.handle(event, new Now(System.nanoTime(), System.currentTimeMillis()));
             for (int i = 0; i < effects.size(); i++) {
@@ -146,10 +156,37 @@ final class DataLoop implements AutoCloseable {
         });
     }
 
+    /** Lets the plane begin these puts in one event. The answer comes when all of them have theirs. */
+    Uni<List<PutOutcome>> putTogether(List<PutCommand> commands) {
+        int size = commands.size();
+        long first = lastRequest.getAndAdd(size) + 1;
+        List<Event.Put> puts = IntStream.range(0, size)
+                .mapToObj(i -> new Event.Put(first + i, commands.get(i)))
+                .toList();
+        return ask(
+                request -> new Event.PutTogether(puts),
+                (failure, detail) -> Collections.nCopies(size, new PutOutcome.Failed(failure, detail)));
+    }
+
+    /** Answers {@code request} when all puts of the batch have ended. */
+    private void collect(Event.PutTogether batch, long request) {
+        SortedMap<Long, PutOutcome> outcomes = new TreeMap<>();
+        for (Event.Put put : batch.puts()) {
+            Consumer<PutOutcome> client = outcome -> {
+                outcomes.put(put.request(), outcome);
+                if (outcomes.size() == batch.puts().size()) {
+                    answer(request, List.copyOf(outcomes.values()));
+                }
+            };
+            clients.put(put.request(), client);
+        }
+    }
+
     private static int timeoutMillis(Event asked) {
         return switch (asked) {
             case Event.Get get -> get.command().options().timeoutMillis();
             case Event.Put put -> put.command().options().timeoutMillis();
+            case Event.PutTogether batch -> timeoutMillis(batch.puts().getFirst());
             case Event.Renew renew -> renew.renewal().options().timeoutMillis();
             default -> RequestOptions.MAX_TIMEOUT_MILLIS;
         };
@@ -174,6 +211,7 @@ final class DataLoop implements AutoCloseable {
             case Event.Received(NodeId from, Message.ReplicaPut put) -> StateCodec.sizeHint(put.state());
             case Event.Received(NodeId from, Message.CoordinatePut put) ->
                 StateCodec.sizeHint(put.command().content());
+            case Event.Received(NodeId from, Message.Requests several) -> MessageCodec.sizeHint(several);
             default -> 0;
         };
     }

@@ -36,6 +36,11 @@ final class DataLoops implements RequestCoordinator {
     }
 
     @Override
+    public Uni<List<PutOutcome>> putTogether(List<PutCommand> commands) {
+        return ofKey(commands.getFirst().key()).putTogether(commands);
+    }
+
+    @Override
     public Uni<PutOutcome> renew(Renewal renewal) {
         return ofKey(renewal.key()).ask(request -> new Event.Renew(request, renewal), PutOutcome.Failed::new);
     }

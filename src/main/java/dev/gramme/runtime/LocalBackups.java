@@ -4,6 +4,7 @@ import dev.gramme.node.Event;
 import dev.gramme.node.admin.BackupReply;
 import dev.gramme.node.admin.BackupRequest;
 import dev.gramme.node.admin.RestoreOutcome;
+import dev.gramme.ring.Key;
 import dev.gramme.storage.NodeStorage;
 import dev.gramme.wire.Failure;
 import dev.gramme.wire.Message;
@@ -59,8 +60,12 @@ record LocalBackups(int partitions, DataLoops loops, NodeStorage storage) implem
         }
         Map<DataLoop, List<Message.KeyState>> byLoop = new LinkedHashMap<>();
         for (Message.KeyState each : records) {
-            byLoop.computeIfAbsent(loops.ofKey(each.key()), loop -> new ArrayList<>())
-                    .add(each);
+            // The backup may be of a cluster with another Q.
+            Key key = each.key().isRecord()
+                    ? Key.of(each.key().bucket(), each.key().fullName(), partitions)
+                    : each.key();
+            byLoop.computeIfAbsent(loops.ofKey(key), loop -> new ArrayList<>())
+                    .add(new Message.KeyState(key, each.digest(), each.state()));
         }
         if (byLoop.isEmpty()) {
             return Uni.createFrom().item(RestoreOutcome.KEPT);

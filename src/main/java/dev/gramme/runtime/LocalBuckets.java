@@ -6,7 +6,7 @@ import io.smallrye.mutiny.Uni;
 import java.util.SortedMap;
 
 /** The buckets' properties as the control plane published them last. */
-record LocalBuckets(int replicas, ControlLoop control, NodeEnvironment environment) implements Buckets {
+record LocalBuckets(int replicas, int partitions, ControlLoop control, NodeEnvironment environment) implements Buckets {
     @Override
     public BucketProperties properties(String bucket) {
         BucketProperties known = all().get(bucket);

@@ -10,6 +10,7 @@ import dev.gramme.wire.PutCommand;
 import dev.gramme.wire.PutOutcome;
 import dev.gramme.wire.Renewal;
 import io.smallrye.mutiny.Uni;
+import java.util.List;
 
 /**
  * Carries out clients' requests on keys. This node coordinates them, or finds the node that does.
@@ -21,6 +22,9 @@ public interface RequestCoordinator {
 
     /** Writes a value, or deletes what the command's context covers: a delete is a put of a tombstone. */
     Uni<PutOutcome> put(PutCommand command);
+
+    /** Writes records beneath one key, so that each owner stores them together. The outcomes are in the same order. */
+    Uni<List<PutOutcome>> putTogether(List<PutCommand> commands);
 
     /**
      * Extends the expiry of values. The outcome is {@link PutOutcome.Written} even if another client replaced or

@@ -234,7 +234,7 @@ final class RunningNode {
     }
 
     Buckets buckets() {
-        return new LocalBuckets(settings.replicas(), control, environment);
+        return new LocalBuckets(settings.replicas(), settings.partitions(), control, environment);
     }
 
     AccessKeys accessKeys() {

@@ -39,7 +39,7 @@ final class RecentDeletes {
     }
 
     private static int bytes(Key key) {
-        return KEY_BYTES + key.name().size();
+        return KEY_BYTES + key.sizeBytes();
     }
 
     /**

@@ -216,7 +216,7 @@ final class PartitionTransfer {
         for (Message.KeyState entry : page.entries()) {
             if (!entry.state().isEmpty()) {
                 keys++;
-                receivedBytes += entry.key().name().size() + StateCodec.sizeHint(entry.state());
+                receivedBytes += entry.key().sizeBytes() + StateCodec.sizeHint(entry.state());
             }
         }
         bytes += receivedBytes;

@@ -2,6 +2,7 @@ package dev.gramme.version;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /** An immutable byte string, ordered as unsigned bytes. */
 public final class Bytes implements Comparable<Bytes> {
@@ -48,6 +49,23 @@ public final class Bytes implements Comparable<Bytes> {
     public boolean startsWith(Bytes prefix) {
         int size = prefix.array.length;
         return size <= array.length && Arrays.equals(array, 0, size, prefix.array, 0, size);
+    }
+
+    /** Returns these bytes with a zero behind them. No other bytes lie between the two. */
+    public Bytes next() {
+        return new Bytes(Arrays.copyOf(array, array.length + 1));
+    }
+
+    /** Returns the first bytes behind all that begin with these; null if there are none. */
+    public @Nullable Bytes afterPrefix() {
+        for (int size = array.length; size > 0; size--) {
+            if (array[size - 1] != (byte) 0xFF) {
+                byte[] after = Arrays.copyOf(array, size);
+                after[size - 1]++;
+                return new Bytes(after);
+            }
+        }
+        return null;
     }
 
     @Override

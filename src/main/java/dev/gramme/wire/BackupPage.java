@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * (bucket, name, and state or digest), a flag false if more records follow on the next page or, for hints, if some are
  * missing, and the CRC32C of all that (4 bytes). {@link StateCodec} encodes the states, without the digests of replaced
  * values. A page has format 2 if the context of a state has separate dots, which a version vector can't express,
- * format 3 if it has long ranges of them or a state has a register, and otherwise format 1. Older programs read the
+ * format 3 if it has long ranges of them, a state has a register or a key has a sort key, and otherwise format 1. Older programs read the
  * older formats.
  *
  * @param states whether the records have states; otherwise they have only digests
@@ -44,7 +44,7 @@ public record BackupPage(boolean states, List<Message.KeyState> records, boolean
         int size = ESTIMATED_OVERHEAD_BYTES;
         for (Message.KeyState each : records) {
             size += ESTIMATED_OVERHEAD_BYTES
-                    + each.key().name().size()
+                    + each.key().sizeBytes()
                     + (states ? StateCodec.sizeHint(each.state()) : 0);
         }
         ByteWriter out = new ByteWriter(size);
@@ -69,7 +69,9 @@ public record BackupPage(boolean states, List<Message.KeyState> records, boolean
             CausalContext context = each.state().context();
             format = Math.max(
                     format,
-                    context.hasLongRanges() || each.state().register() != null
+                    context.hasLongRanges()
+                                    || each.state().register() != null
+                                    || each.key().isRecord()
                             ? FORMAT
                             : context.ranges().isEmpty() ? FORMAT_WITHOUT_DOTS : FORMAT_WITHOUT_RANGES);
         }

@@ -10,11 +10,25 @@ import dev.gramme.version.ConflictPolicy;
  * @param ttlSeconds the time to live of values whose put does not set one, 1 to {@link TimeToLive#MAX_SECONDS}; 0 if
  *     they never expire
  * @param resolvesToLatest whether reads return the latest of several siblings by default, and not all of them
+ * @param hasRecords whether records may lie beneath its keys. Once true, it stays so
  * @param time the hybrid logical time of the change; 0 for the defaults
  */
 public record BucketProperties(
-        String bucket, ConflictPolicy policy, int r, int w, int ttlSeconds, boolean resolvesToLatest, long time) {
+        String bucket,
+        ConflictPolicy policy,
+        int r,
+        int w,
+        int ttlSeconds,
+        boolean resolvesToLatest,
+        boolean hasRecords,
+        long time) {
     public static final int MAX_BUCKETS_WITH_PROPERTIES = 1_024;
+
+    /** A bucket without records. */
+    public BucketProperties(
+            String bucket, ConflictPolicy policy, int r, int w, int ttlSeconds, boolean resolvesToLatest, long time) {
+        this(bucket, policy, r, w, ttlSeconds, resolvesToLatest, false, time);
+    }
 
     /** A bucket whose reads return all siblings. */
     public BucketProperties(String bucket, ConflictPolicy policy, int r, int w, int ttlSeconds, long time) {
@@ -30,5 +44,23 @@ public record BucketProperties(
     public static BucketProperties defaults(String bucket, int replicas) {
         int quorum = Math.min(2, replicas);
         return new BucketProperties(bucket, ConflictPolicy.SIBLINGS, quorum, quorum, 0);
+    }
+
+    public BucketProperties withRecords() {
+        return new BucketProperties(bucket, policy, r, w, ttlSeconds, resolvesToLatest, true, time);
+    }
+
+    public BucketProperties at(long changed) {
+        return new BucketProperties(bucket, policy, r, w, ttlSeconds, resolvesToLatest, hasRecords, changed);
+    }
+
+    /** Returns the format of messages that every member must understand while the bucket is like this; 0 for any. */
+    public int formatForMembers() {
+        int ofPolicy = switch (policy) {
+            case MERGE -> MessageCodec.FORMAT_OF_DOCUMENTS;
+            case STRONG -> MessageCodec.FORMAT_OF_STRONG_BUCKETS;
+            case SIBLINGS, LAST_WRITE_WINS -> 0;
+        };
+        return Math.max(ofPolicy, hasRecords ? MessageCodec.FORMAT_OF_RECORDS : 0);
     }
 }

@@ -9,19 +9,14 @@ final class BucketTableAndRefusalCodec {
     /** An empty name, policy, r, w and time. */
     private static final int MIN_BUCKET_BYTES = 12;
 
+    /** The bits of a bucket's flags. */
+    private static final int RESOLVES = 1;
+
+    private static final int RECORDS = 2;
+
     private static final ConflictPolicy[] POLICIES = ConflictPolicy.values();
 
     private BucketTableAndRefusalCodec() {}
-
-    /** Whether a bucket has the property {@code resolve}, which came with format 8. */
-    static boolean hasResolve(Message.BucketTable m) {
-        return m.buckets().stream().anyMatch(BucketProperties::resolvesToLatest);
-    }
-
-    /** Whether the values of a bucket expire, which format 1 can't express. */
-    static boolean hasTimeToLive(Message.BucketTable m) {
-        return m.buckets().stream().anyMatch(bucket -> bucket.ttlSeconds() != 0);
-    }
 
     static void writeBuckets(ByteWriter out, int format, Message.BucketTable m) {
         out.count(m.buckets().size());
@@ -32,7 +27,7 @@ final class BucketTableAndRefusalCodec {
                 out.count(bucket.ttlSeconds());
             }
             if (format >= MessageCodec.FORMAT_OF_RESOLVING) {
-                out.flag(bucket.resolvesToLatest());
+                out.u8((bucket.resolvesToLatest() ? RESOLVES : 0) | (bucket.hasRecords() ? RECORDS : 0));
             }
             out.int64(bucket.time());
         }
@@ -42,14 +37,14 @@ final class BucketTableAndRefusalCodec {
         int size = in.items("buckets", MIN_BUCKET_BYTES);
         List<BucketProperties> buckets = new ArrayList<>(size);
         for (int i = 0; i < size; i++) {
+            String name = in.text("bucket");
+            ConflictPolicy policy = FieldCodec.readConstant(in, "conflict policy", POLICIES);
+            int r = in.count("r", Integer.MAX_VALUE);
+            int w = in.count("w", Integer.MAX_VALUE);
+            int ttlSeconds = format > 1 ? in.count("seconds to live", Integer.MAX_VALUE) : 0;
+            int flags = format >= MessageCodec.FORMAT_OF_RESOLVING ? in.count("flags", RESOLVES | RECORDS) : 0;
             buckets.add(new BucketProperties(
-                    in.text("bucket"),
-                    FieldCodec.readConstant(in, "conflict policy", POLICIES),
-                    in.count("r", Integer.MAX_VALUE),
-                    in.count("w", Integer.MAX_VALUE),
-                    format > 1 ? in.count("seconds to live", Integer.MAX_VALUE) : 0,
-                    format >= MessageCodec.FORMAT_OF_RESOLVING && in.flag("resolve"),
-                    in.int64("time")));
+                    name, policy, r, w, ttlSeconds, (flags & RESOLVES) != 0, (flags & RECORDS) != 0, in.int64("time")));
         }
         return new Message.BucketTable(List.copyOf(buckets));
     }

@@ -196,9 +196,10 @@ public final class ContextToken {
         Mac mac = cloneOf(prototype);
         mac.update((byte) format);
         mac.update(key.bucket().getBytes(StandardCharsets.UTF_8));
-        byte[] name = key.name().array();
+        byte[] name = key.encodedName().array();
+        byte mark = key.isRecord() ? (byte) Key.RECORD_MARK : 0;
         int size = name.length;
-        mac.update(new byte[] {0, (byte) (size >>> 24), (byte) (size >>> 16), (byte) (size >>> 8), (byte) size});
+        mac.update(new byte[] {mark, (byte) (size >>> 24), (byte) (size >>> 16), (byte) (size >>> 8), (byte) size});
         mac.update(name);
         mac.update(array, offset, length);
         return mac.doFinal();

@@ -2,10 +2,11 @@ package dev.gramme.wire;
 
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
+import dev.gramme.version.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the fields that many messages contain: keys, node ids and enum constants. */
-final class FieldCodec {
+public final class FieldCodec {
     private static final ReplicaStatus[] REPLICA_STATUSES = ReplicaStatus.values();
 
     private FieldCodec() {}
@@ -22,12 +23,18 @@ final class FieldCodec {
         return constants[ordinal];
     }
 
-    static ByteWriter writeKey(ByteWriter out, Key key) {
-        return out.text(key.bucket()).bytes(key.name());
+    public static ByteWriter writeKey(ByteWriter out, Key key) {
+        return out.text(key.encodedBucket()).bytes(key.encodedName());
     }
 
-    static Key readKey(ByteReader in) {
-        return new Key(in.text("bucket"), in.bytes("key"));
+    public static Key readKey(ByteReader in) {
+        String bucket = in.text("bucket");
+        Bytes name = in.bytes("key");
+        try {
+            return Key.decode(bucket, name);
+        } catch (IllegalArgumentException e) {
+            throw in.malformed("not the key of a record: " + bucket + ", " + name);
+        }
     }
 
     /**

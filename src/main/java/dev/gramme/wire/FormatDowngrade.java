@@ -35,7 +35,7 @@ public final class FormatDowngrade {
                     FormatDowngrade::withoutFormatSeven,
                     FormatDowngrade::withoutFormatSeven);
         }
-        if (understands < MessageCodec.FORMAT_OF_RANGES && MessageFormats.hasLongRanges(message)) {
+        if (understands < MessageCodec.FORMAT_OF_RANGES && hasLongRanges(message)) {
             return convert(
                     message,
                     VersionSet::withoutLongRanges,
@@ -45,6 +45,24 @@ public final class FormatDowngrade {
                             : outcome);
         }
         return message;
+    }
+
+    private static boolean hasLongRanges(Message message) {
+        return switch (message) {
+            case Message.CoordinatePut m -> m.command().seen().hasLongRanges();
+            case Message.CoordinatePutReply m ->
+                m.outcome() instanceof PutOutcome.Written written
+                        && written.context().hasLongRanges();
+            case Message.ReplicaPut m -> m.state().context().hasLongRanges();
+            case Message.ReplicaGetReply m -> m.state().context().hasLongRanges();
+            case Message.StatesPage m ->
+                m.entries().stream().anyMatch(entry -> entry.state().context().hasLongRanges());
+            case Message.KeyRequest m -> false;
+            case Message.PartitionRequest m -> false;
+            case Message.KeyReply m -> false;
+            case Message.Control m -> false;
+            case Message.Load m -> false;
+        };
     }
 
     private static Message convert(

@@ -1,18 +1,19 @@
 package dev.gramme.wire;
 
-import dev.gramme.version.Bytes;
+import dev.gramme.ring.FullName;
+import dev.gramme.version.VersionSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of the keys that one replica holds of a {@link KeyRange} in one partition, without those that readers do not
+ * A page of the names that one replica holds of a {@link KeyRange} in one partition, without those that readers do not
  * see there.
  *
- * @param keys in bytewise order, without duplicates
- * @param last the last key that was looked at, if others may follow it; null at the end of the range. Nothing is said
- *     of the keys behind it
+ * @param keys in the order of the range, without duplicates
+ * @param last the last name that was looked at, if others may follow it; null at the end of the range. Nothing is said
+ *     of the names behind it
  */
-public record KeyPage(List<ListedKey> keys, @Nullable Bytes last) {
+public record KeyPage(List<ListedKey> keys, @Nullable FullName last) {
     public static final KeyPage EMPTY = new KeyPage(List.of(), null);
 
     public KeyPage {
@@ -22,6 +23,21 @@ public record KeyPage(List<ListedKey> keys, @Nullable Bytes last) {
     /**
      * @param certain whether all siblings are values ({@link dev.gramme.version.Visibility#VISIBLE}); otherwise only a
      *     read tells whether the key is there
+     * @param digest of a record's state; 0 for other keys
+     * @param state of a record, if it was asked for
      */
-    public record ListedKey(Bytes name, boolean certain) {}
+    public record ListedKey(
+            FullName name,
+            boolean certain,
+            long digest,
+            @Nullable VersionSet state) {
+        public ListedKey(FullName name, boolean certain) {
+            this(name, certain, 0, null);
+        }
+    }
+
+    boolean hasRecords() {
+        return (last != null && last.isRecord())
+                || keys.stream().anyMatch(key -> key.name().isRecord());
+    }
 }

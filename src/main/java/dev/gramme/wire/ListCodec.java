@@ -1,13 +1,15 @@
 package dev.gramme.wire;
 
+import dev.gramme.ring.FullName;
 import dev.gramme.ring.Ring;
 import dev.gramme.version.Bytes;
+import dev.gramme.version.VersionSet;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes the messages of listings. */
-final class ListCodec {
+public final class ListCodec {
     /** An empty name, and a flag. */
     private static final int MIN_KEY_BYTES = 2;
     /** An empty name, and two numbers. */
@@ -22,7 +24,12 @@ final class ListCodec {
             case ListReply.Keys m -> {
                 int size = SMALL_BYTES;
                 for (KeyPage.ListedKey key : m.page().keys()) {
-                    size += MIN_KEY_BYTES + 1 + key.name().size();
+                    VersionSet state = key.state();
+                    size += MIN_KEY_BYTES
+                            + 1
+                            + Long.BYTES
+                            + key.name().sizeBytes()
+                            + (state == null ? 0 : StateCodec.sizeHint(state));
                 }
                 yield size;
             }
@@ -33,18 +40,40 @@ final class ListCodec {
     }
 
     static void writeKeys(ByteWriter out, ListRequest.Keys m) {
-        out.count(m.partition())
-                .varint(m.ring())
-                .text(m.range().bucket())
-                .bytes(m.range().prefix());
-        out.bytes(m.range().from()).count(m.maxKeys());
+        writeRange(out.count(m.partition()).varint(m.ring()), m.range()).count(m.maxKeys());
+        if (m.range().hasRecords()) {
+            out.flag(m.withStates());
+        }
     }
 
-    static ListRequest.Keys readKeys(long id, ByteReader in) {
-        int partition = readPartition(in);
-        long ring = in.varint("a ring's version");
-        KeyRange range = new KeyRange(in.text("bucket"), in.bytes("prefix"), in.bytes("key"));
-        return new ListRequest.Keys(id, partition, ring, range, in.count("keys", Integer.MAX_VALUE));
+    static ListRequest.Keys readKeys(long id, ByteReader in, int format) {
+        boolean hasRecords = format >= MessageCodec.FORMAT_OF_RECORDS;
+        return new ListRequest.Keys(
+                id,
+                readPartition(in),
+                in.varint("a ring's version"),
+                readRange(in, hasRecords),
+                in.count("keys", Integer.MAX_VALUE),
+                hasRecords && in.flag("states"));
+    }
+
+    /** Writes all but {@link KeyRange#hasRecords}. Without records, released programs read these bytes. */
+    public static ByteWriter writeRange(ByteWriter out, KeyRange range) {
+        writeName(out.text(range.bucket()).bytes(range.prefix()), range.from(), range.hasRecords());
+        return range.hasRecords() ? writeNameOrNone(out, range.to(), true).flag(range.backwards()) : out;
+    }
+
+    public static KeyRange readRange(ByteReader in, boolean hasRecords) {
+        String bucket = in.text("bucket");
+        Bytes prefix = in.bytes("prefix");
+        FullName from = readName(in, hasRecords);
+        FullName to = hasRecords ? readNameOrNone(in, true) : null;
+        boolean backwards = hasRecords && in.flag("backwards");
+        try {
+            return new KeyRange(bucket, prefix, from, to, hasRecords, backwards);
+        } catch (IllegalArgumentException e) {
+            throw in.malformed(String.valueOf(e.getMessage()));
+        }
     }
 
     static void writeBuckets(ByteWriter out, ListRequest.Buckets m) {
@@ -55,25 +84,48 @@ final class ListCodec {
         return new ListRequest.Buckets(id, readPartition(in), in.text("bucket"));
     }
 
-    static void writeKeyPage(ByteWriter out, ListReply.Keys m) {
+    static void writeKeyPage(ByteWriter out, int format, ListReply.Keys m) {
+        boolean hasRecords = format >= MessageCodec.FORMAT_OF_RECORDS;
         out.u8(m.status().ordinal()).count(m.page().keys().size());
-        m.page().keys().forEach(key -> out.bytes(key.name()).flag(key.certain()));
-        writeNameOrNone(out, m.page().last());
+        for (KeyPage.ListedKey key : m.page().keys()) {
+            writeName(out, key.name(), hasRecords).flag(key.certain());
+            if (key.name().isRecord()) {
+                VersionSet state = key.state();
+                out.int64(key.digest()).flag(state != null);
+                if (state != null) {
+                    StateCodec.write(out, state);
+                }
+            }
+        }
+        writeNameOrNone(out, m.page().last(), hasRecords);
+        if (hasRecords) {
+            out.varint(m.fence());
+        }
     }
 
-    static ListReply.Keys readKeyPage(long id, ByteReader in) {
+    static ListReply.Keys readKeyPage(long id, ByteReader in, int format) {
+        boolean hasRecords = format >= MessageCodec.FORMAT_OF_RECORDS;
         ReplicaStatus status = FieldCodec.readStatus(in);
         int size = in.items("keys", MIN_KEY_BYTES);
         List<KeyPage.ListedKey> keys = new ArrayList<>(size);
+        boolean backwards = false;
         for (int i = 0; i < size; i++) {
-            Bytes name = in.bytes("key");
-            if (i > 0 && keys.get(i - 1).name().compareTo(name) >= 0) {
-                throw in.malformed("keys out of order: " + name + " after "
-                        + keys.get(i - 1).name());
+            FullName name = readName(in, hasRecords);
+            if (i > 0) {
+                int order = name.compareTo(keys.getLast().name());
+                backwards = i == 1 ? hasRecords && order < 0 : backwards;
+                if (backwards ? order >= 0 : order <= 0) {
+                    throw in.malformed("keys out of order: " + name + " after "
+                            + keys.getLast().name());
+                }
             }
-            keys.add(new KeyPage.ListedKey(name, in.flag("certain")));
+            boolean certain = in.flag("certain");
+            long digest = name.isRecord() ? in.int64("digest") : 0;
+            VersionSet state = name.isRecord() && in.flag("state") ? StateCodec.read(in) : null;
+            keys.add(new KeyPage.ListedKey(name, certain, digest, state));
         }
-        return new ListReply.Keys(id, status, new KeyPage(keys, readNameOrNone(in)));
+        KeyPage page = new KeyPage(keys, readNameOrNone(in, hasRecords));
+        return new ListReply.Keys(id, status, page, hasRecords ? in.varint("a fence") : 0);
     }
 
     static void writeBucketPage(ByteWriter out, ListReply.Buckets m) {
@@ -115,12 +167,21 @@ final class ListCodec {
         return in.count("partition", Ring.MAX_PARTITIONS - 1);
     }
 
-    private static ByteWriter writeNameOrNone(ByteWriter out, @Nullable Bytes name) {
-        out.flag(name != null);
-        return name == null ? out : out.bytes(name);
+    private static ByteWriter writeName(ByteWriter out, FullName name, boolean withSort) {
+        out.bytes(name.key());
+        return withSort ? out.bytes(name.sort()) : out;
     }
 
-    private static @Nullable Bytes readNameOrNone(ByteReader in) {
-        return in.flag("the last key") ? in.bytes("key") : null;
+    private static FullName readName(ByteReader in, boolean withSort) {
+        return new FullName(in.bytes("key"), withSort ? in.bytes("sort key") : Bytes.EMPTY);
+    }
+
+    private static ByteWriter writeNameOrNone(ByteWriter out, @Nullable FullName name, boolean withSort) {
+        out.flag(name != null);
+        return name == null ? out : writeName(out, name, withSort);
+    }
+
+    private static @Nullable FullName readNameOrNone(ByteReader in, boolean withSort) {
+        return in.flag("the last key") ? readName(in, withSort) : null;
     }
 }

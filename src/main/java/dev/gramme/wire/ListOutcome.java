@@ -1,6 +1,6 @@
 package dev.gramme.wire;
 
-import dev.gramme.version.Bytes;
+import dev.gramme.ring.FullName;
 import dev.gramme.version.CausalContext;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -8,19 +8,19 @@ import org.jspecify.annotations.Nullable;
 /** The outcome of a {@link ListCommand}. */
 public sealed interface ListOutcome {
     /**
-     * Keys that a read would find, in bytewise order.
+     * Keys that a read would find, in the order of the range.
      *
      * @param last behind this key the next page begins, which may be none of {@code entries}; null at the end of the
      *     range
      */
-    record Keys(List<Entry> entries, @Nullable Bytes last) implements ListOutcome {
+    record Keys(List<Entry> entries, @Nullable FullName last) implements ListOutcome {
         public Keys {
             entries = List.copyOf(entries);
         }
     }
 
     /** @param value what a read has found; null if the client did not ask for values */
-    record Entry(Bytes name, GetOutcome.@Nullable Read value) {}
+    record Entry(FullName name, GetOutcome.@Nullable Read value) {}
 
     record Buckets(BucketPage page) implements ListOutcome {}
 

@@ -10,7 +10,8 @@ public sealed interface ListReply extends Message.KeyReply {
      */
     ReplicaStatus status();
 
-    record Keys(long id, ReplicaStatus status, KeyPage page) implements ListReply {}
+    /** @param fence the states of records are not older than this fence; 0 if the range has no records */
+    record Keys(long id, ReplicaStatus status, KeyPage page, long fence) implements ListReply {}
 
     record Buckets(long id, ReplicaStatus status, BucketPage page) implements ListReply {}
 

@@ -18,11 +18,16 @@ public sealed interface ListRequest extends Message.PartitionRequest {
     /** A reply without a page. */
     ListReply refusal(ReplicaStatus status);
 
-    /** Asks for keys of one bucket. */
-    record Keys(long id, int partition, long ring, KeyRange range, int maxKeys) implements ListRequest {
+    /**
+     * Asks for keys of one bucket.
+     *
+     * @param withStates whether to send the states of records, and not only their digests
+     */
+    record Keys(long id, int partition, long ring, KeyRange range, int maxKeys, boolean withStates)
+            implements ListRequest {
         @Override
         public ListReply refusal(ReplicaStatus status) {
-            return new ListReply.Keys(id, status, KeyPage.EMPTY);
+            return new ListReply.Keys(id, status, KeyPage.EMPTY, 0);
         }
     }
 

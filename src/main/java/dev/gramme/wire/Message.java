@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Message {
 
     /** A request about one key, handled by the loop that owns the key's partition. */
-    sealed interface KeyRequest extends Message permits CoordinatePut, ReplicaPut, ReplicaGet, VoteRequest {
+    sealed interface KeyRequest extends Message permits CoordinatePut, ReplicaPut, ReplicaGet, VoteRequest, Requests {
         long id();
 
         Key key();
@@ -34,7 +34,8 @@ public sealed interface Message {
                     StatesPage,
                     TreeReply,
                     PurgeReply,
-                    ListReply {
+                    ListReply,
+                    Replies {
         long id();
     }
 
@@ -67,6 +68,27 @@ public sealed interface Message {
     /** A message about the load of a node, which no loop handles. */
     sealed interface Load extends Message {
         long id();
+    }
+
+    /** Writes of records beneath one key, which the receiver stores together. */
+    record Requests(List<KeyRequest> all) implements KeyRequest {
+        @Override
+        public long id() {
+            return all.getFirst().id();
+        }
+
+        @Override
+        public Key key() {
+            return all.getFirst().key();
+        }
+    }
+
+    /** The replies to {@link Requests}. They arrive together, so that refused writes go on to the next node together. */
+    record Replies(List<KeyReply> all) implements KeyReply {
+        @Override
+        public long id() {
+            return all.getFirst().id();
+        }
     }
 
     /** Asks a node what it has to do. */

@@ -68,6 +68,9 @@ public final class MessageCodec {
     /** The first format with strong buckets. */
     public static final int FORMAT_OF_STRONG_BUCKETS = 13;
 
+    /** The first format with records beneath keys. */
+    public static final int FORMAT_OF_RECORDS = 13;
+
     /**
      * The first release sends each message in the oldest format that can express it, as this program does. So formats
      * older than that release are still in use.
@@ -114,6 +117,8 @@ public final class MessageCodec {
     private static final int LOAD_REPORT = 38;
     private static final int VOTE_REQUEST = 39;
     private static final int VOTE = 40;
+    static final int REQUESTS = 41;
+    static final int REPLIES = 42;
 
     /** Enough for nearly every message without values. */
     private static final int SMALL_MESSAGE_BYTES = 192;
@@ -159,6 +164,8 @@ public final class MessageCodec {
                 StateCodec.write(out.flag(m.unchanged()).flag(m.hinted()), m.state());
                 writeFences(out, format, m.fence(), m.purgedFence());
             }
+            case Message.Requests m -> BundleCodec.write(out.u8(REQUESTS), m.all());
+            case Message.Replies m -> BundleCodec.write(out.u8(REPLIES), m.all());
             case VoteRequest m -> StrongCodec.writeRequest(begin(out, VOTE_REQUEST, m.id()), m);
             case Vote m -> StrongCodec.writeVote(begin(out, VOTE, m.id()), m);
             case Message.PullPartition m -> {
@@ -188,7 +195,7 @@ public final class MessageCodec {
             case PurgeRequest.Commit m -> PurgeCodec.writeCommit(begin(out, PURGE_COMMIT, m.id()), m);
             case PurgeReply.Done m -> PurgeCodec.writeDone(begin(out, PURGE_DONE, m.id()), m);
             case ListRequest.Keys m -> ListCodec.writeKeys(begin(out, LIST_KEYS, m.id()), m);
-            case ListReply.Keys m -> ListCodec.writeKeyPage(begin(out, KEY_PAGE, m.id()), m);
+            case ListReply.Keys m -> ListCodec.writeKeyPage(begin(out, KEY_PAGE, m.id()), format, m);
             case ListRequest.Buckets m -> ListCodec.writeBuckets(begin(out, LIST_BUCKETS, m.id()), m);
             case ListReply.Buckets m -> ListCodec.writeBucketPage(begin(out, BUCKET_PAGE, m.id()), m);
             case ListRequest.Dots m -> ListCodec.writeDots(begin(out, ASK_DOTS, m.id()), m);
@@ -246,6 +253,8 @@ public final class MessageCodec {
             case Message.ReplicaGetReply m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
             case VoteRequest.Accept m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
             case Vote m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
+            case Message.Requests m ->
+                m.all().stream().mapToInt(MessageCodec::sizeHint).sum();
             case Message.StatesPage m -> TransferCodec.sizeHint(m);
             case Message.TreeHashes m -> RepairCodec.sizeHint(m);
             case Message.LeafDigests m -> RepairCodec.sizeHint(m);
@@ -301,6 +310,8 @@ public final class MessageCodec {
                         readId(in), FieldCodec.readKey(in), in.int64("known digest"), readStrictRing(in, format));
             case OUTDATED -> PurgeCodec.readOutdated(readId(in), in);
             case REPLICA_GET_REPLY -> readGetReply(in, format);
+            case REQUESTS -> new Message.Requests(BundleCodec.read(in, Message.KeyRequest.class));
+            case REPLIES -> new Message.Replies(BundleCodec.read(in, Message.KeyReply.class));
             case VOTE_REQUEST -> StrongCodec.readRequest(readId(in), in);
             case VOTE -> StrongCodec.readVote(readId(in), in);
             case PULL_PARTITION -> TransferCodec.readPullPartition(readId(in), in, format);
@@ -317,8 +328,8 @@ public final class MessageCodec {
             case PURGE_RAISE -> PurgeCodec.readRaise(readId(in), in);
             case PURGE_COMMIT -> PurgeCodec.readCommit(readId(in), in);
             case PURGE_DONE -> PurgeCodec.readDone(readId(in), in);
-            case LIST_KEYS -> ListCodec.readKeys(readId(in), in);
-            case KEY_PAGE -> ListCodec.readKeyPage(readId(in), in);
+            case LIST_KEYS -> ListCodec.readKeys(readId(in), in, format);
+            case KEY_PAGE -> ListCodec.readKeyPage(readId(in), in, format);
             case LIST_BUCKETS -> ListCodec.readBuckets(readId(in), in);
             case BUCKET_PAGE -> ListCodec.readBucketPage(readId(in), in);
             case ASK_DOTS -> ListCodec.readDots(readId(in), in);

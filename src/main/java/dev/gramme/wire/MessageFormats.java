@@ -1,245 +1,189 @@
 package dev.gramme.wire;
 
+import static dev.gramme.wire.MessageCodec.FORMAT_OF_DOCUMENTS;
+import static dev.gramme.wire.MessageCodec.FORMAT_OF_DOTS;
+import static dev.gramme.wire.MessageCodec.FORMAT_OF_FENCES;
+import static dev.gramme.wire.MessageCodec.FORMAT_OF_LAST_DOTS;
+import static dev.gramme.wire.MessageCodec.FORMAT_OF_LEAF_STATES;
+import static dev.gramme.wire.MessageCodec.FORMAT_OF_LISTINGS;
+import static dev.gramme.wire.MessageCodec.FORMAT_OF_LOADS;
+import static dev.gramme.wire.MessageCodec.FORMAT_OF_RANGES;
+import static dev.gramme.wire.MessageCodec.FORMAT_OF_RECORDS;
+import static dev.gramme.wire.MessageCodec.FORMAT_OF_RESOLVING;
+import static dev.gramme.wire.MessageCodec.FORMAT_OF_RUN_IDS;
+import static dev.gramme.wire.MessageCodec.FORMAT_OF_STRICT_RINGS;
+import static dev.gramme.wire.MessageCodec.FORMAT_OF_STRONG_BUCKETS;
+
 import dev.gramme.access.AccessKeyTable;
-import dev.gramme.version.ConflictPolicy;
+import dev.gramme.ring.Key;
+import dev.gramme.version.CausalContext;
 import dev.gramme.version.Version;
 import dev.gramme.version.VersionSet;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
 
 /** Determines the format of each message. The package description explains formats. */
 final class MessageFormats {
+    private static final int FIRST = 1;
+    private static final int FORMAT_OF_EXPIRY = 2;
+    private static final int FORMAT_OF_EXCHANGES = 2;
+    private static final int FORMAT_OF_LINEAGES = 2;
+    private static final int FORMAT_OF_INCOMPLETE_PARTITIONS = 3;
+
     private MessageFormats() {}
 
     /**
      * Returns the oldest format that can express {@code message}. Each type, field and enum constant that came with a
-     * later format is checked here.
+     * later format is checked here. The messages of each request come first.
      */
     static int of(Message message) {
-        if (hasLongRanges(message)) {
-            return MessageCodec.FORMAT_OF_RANGES;
-        }
-        if (message instanceof Message.Load) {
-            return MessageCodec.FORMAT_OF_LOADS;
-        }
-        if (isOfStrongBucket(message)) {
-            return MessageCodec.FORMAT_OF_STRONG_BUCKETS;
-        }
-        if (hasDocuments(message)) {
-            return MessageCodec.FORMAT_OF_DOCUMENTS;
-        }
-        AccessKeyTable accessKeys = message instanceof Message.Exchange exchange ? exchange.accessKeys() : null;
-        if (accessKeys != null && AccessKeyCodec.formatOf(accessKeys) == MessageCodec.FORMAT_OF_KEY_PREFIXES) {
-            return MessageCodec.FORMAT_OF_KEY_PREFIXES;
-        }
-        if (message instanceof Message.LeafStates) {
-            return MessageCodec.FORMAT_OF_LEAF_STATES;
-        }
-        if (message instanceof ListRequest.Dots || message instanceof ListReply.Dots) {
-            return MessageCodec.FORMAT_OF_LAST_DOTS;
-        }
-        if (message instanceof ListRequest || message instanceof ListReply) {
-            return MessageCodec.FORMAT_OF_LISTINGS;
-        }
-        if (accessKeys != null) {
-            return MessageCodec.FORMAT_OF_ACCESS_KEYS;
-        }
-        Message.BucketTable buckets = bucketsIn(message);
-        if (buckets != null && BucketTableAndRefusalCodec.hasResolve(buckets)) {
-            return MessageCodec.FORMAT_OF_RESOLVING;
-        }
-        if (needsFormatSeven(message)) {
-            return MessageCodec.FORMAT_OF_DOTS;
-        }
-        if (namesStrictRing(message)) {
-            return MessageCodec.FORMAT_OF_STRICT_RINGS;
-        }
-        if (message instanceof Message.CoordinatePut put && put.runId() != 0) {
-            return MessageCodec.FORMAT_OF_RUN_IDS;
-        }
-        if (needsFormatFour(message)) {
-            return MessageCodec.FORMAT_OF_FENCES;
-        }
-        if (needsFormatThree(message)) {
-            return 3;
-        }
-        boolean namesLineage = message instanceof Message.Exchange exchange && exchange.lineage() != 0;
-        return namesLineage || needsFormatTwo(message) ? 2 : 1;
+        return switch (message) {
+            case Message.ReplicaPut m -> max(ofKey(m.key()), ofState(m.state()), ofRing(m.ring()), ofFences(m.fence()));
+            case Message.ReplicaPutReply m -> ofStatus(m.status());
+            case Message.ReplicaGet m -> max(ofKey(m.key()), ofRing(m.ring()));
+            case Message.ReplicaGetReply m ->
+                max(ofState(m.state()), ofStatus(m.status()), ofFences(m.fence() | m.purgedFence()));
+            case Message.CoordinatePut m ->
+                max(ofPut(m.command()), when(m.runId() != 0, FORMAT_OF_RUN_IDS), ofFences(m.fence()));
+            case Message.CoordinatePutReply m -> ofOutcome(m.outcome());
+            case VoteRequest m -> FORMAT_OF_STRONG_BUCKETS;
+            case Vote m -> FORMAT_OF_STRONG_BUCKETS;
+            case Message.Requests m -> FORMAT_OF_RECORDS;
+            case Message.Replies m -> FORMAT_OF_RECORDS;
+            case Message.Exchange m -> ofExchange(m);
+            case Message.BucketTable m -> ofBuckets(m);
+            case Message.Control m -> FIRST;
+            case Message.Load m -> FORMAT_OF_LOADS;
+            case Message.PullPartition m -> ofFences(m.purgedFence());
+            case Message.PullKeys m -> FIRST;
+            case Message.StatesPage m ->
+                max(ofStates(m.entries()), ofStatus(m.status()), ofFences(m.fence() | m.purgedFence()));
+            case Message.TreeNodes m -> max(FORMAT_OF_EXCHANGES, ofFences(m.purgedFence()));
+            case Message.TreeHashes m -> max(FORMAT_OF_EXCHANGES, ofStatus(m.status()), ofFences(m.purgedFence()));
+            case Message.LeafDigests m -> max(FORMAT_OF_EXCHANGES, ofStatus(m.status()));
+            case Message.LeafStates m -> FORMAT_OF_LEAF_STATES;
+            case Message.RepairRequest m -> FORMAT_OF_EXCHANGES;
+            case Message.Outdated m -> FORMAT_OF_FENCES;
+            case PurgeRequest m -> FORMAT_OF_FENCES;
+            case PurgeReply m -> FORMAT_OF_FENCES;
+            case ListRequest.Keys m -> m.range().hasRecords() ? FORMAT_OF_RECORDS : FORMAT_OF_LISTINGS;
+            case ListReply.Keys m -> m.fence() != 0 || m.page().hasRecords() ? FORMAT_OF_RECORDS : FORMAT_OF_LISTINGS;
+            case ListRequest.Buckets m -> FORMAT_OF_LISTINGS;
+            case ListReply.Buckets m -> FORMAT_OF_LISTINGS;
+            case ListRequest.Dots m -> FORMAT_OF_LAST_DOTS;
+            case ListReply.Dots m -> FORMAT_OF_LAST_DOTS;
+        };
     }
 
-    private static Message.@Nullable BucketTable bucketsIn(Message message) {
-        if (message instanceof Message.Exchange exchange) {
-            return exchange.buckets();
-        }
-        return message instanceof Message.BucketTable table ? table : null;
+    private static int when(boolean isNeeded, int format) {
+        return isNeeded ? format : FIRST;
+    }
+
+    private static int max(int a, int b) {
+        return Math.max(a, b);
+    }
+
+    private static int max(int a, int b, int c) {
+        return max(max(a, b), c);
+    }
+
+    private static int max(int a, int b, int c, int d) {
+        return max(max(a, b), c, d);
+    }
+
+    private static int ofKey(Key key) {
+        return when(key.isRecord(), FORMAT_OF_RECORDS);
+    }
+
+    private static int ofRing(long strictRing) {
+        return when(strictRing != 0, FORMAT_OF_STRICT_RINGS);
+    }
+
+    private static int ofFences(long fences) {
+        return when(fences != 0, FORMAT_OF_FENCES);
+    }
+
+    private static int ofStatus(ReplicaStatus status) {
+        return status == ReplicaStatus.OUTDATED
+                ? FORMAT_OF_FENCES
+                : when(status == ReplicaStatus.LACKING, FORMAT_OF_INCOMPLETE_PARTITIONS);
+    }
+
+    private static int ofContext(CausalContext context) {
+        return context.hasLongRanges()
+                ? FORMAT_OF_RANGES
+                : when(!context.ranges().isEmpty(), FORMAT_OF_DOTS);
     }
 
     /**
-     * Whether the message has a document that merges itself, a change of one, or a bucket of them. A member with an
-     * older program must get none: it would show its clients the encoded documents, and store changes as values.
+     * A member with an older program must get no document: it would show its clients the encoding, and store changes as
+     * values. Nor must it get a key of a strong bucket, in which it would take plain writes.
      */
-    private static boolean hasDocuments(Message message) {
-        return switch (message) {
-            case Message.CoordinatePut m ->
-                m.command().content().isOfDocument() || m.command().found() != null;
-            case Message.CoordinatePutReply m ->
-                m.outcome() instanceof PutOutcome.Failed failed && failed.failure() == Failure.CHANGE_REFUSED;
-            case Message.ReplicaPut m -> hasDocuments(m.state());
-            case Message.ReplicaGetReply m -> hasDocuments(m.state());
-            case Message.StatesPage m -> m.entries().stream().anyMatch(entry -> hasDocuments(entry.state()));
-            case Message.KeyRequest m -> false;
-            case Message.PartitionRequest m -> false;
-            case Message.KeyReply m -> false;
-            case Message.Control m -> hasPolicy(bucketsIn(m), ConflictPolicy.MERGE);
-            case Message.Load m -> false;
-        };
-    }
-
-    private static boolean hasDocuments(VersionSet state) {
+    private static int ofState(VersionSet state) {
         for (Version sibling : state.siblings()) {
             if (sibling.content().isOfDocument()) {
-                return true;
+                return FORMAT_OF_DOCUMENTS;
             }
         }
-        return false;
+        return max(
+                when(state.register() != null, FORMAT_OF_STRONG_BUCKETS),
+                when(state.context().hasLongRanges(), FORMAT_OF_RANGES),
+                StateCodec.needsFormatSeven(state)
+                        ? FORMAT_OF_DOTS
+                        : when(StateCodec.hasExpiry(state), FORMAT_OF_EXPIRY));
     }
 
-    /** A member with an older program must get no such message: it would take plain writes in the bucket. */
-    private static boolean isOfStrongBucket(Message message) {
-        return switch (message) {
-            case VoteRequest m -> true;
-            case Vote m -> true;
-            case Message.CoordinatePut m -> m.command().terms() != null;
-            case Message.CoordinatePutReply m ->
-                switch (m.outcome()) {
-                    case PutOutcome.Written written -> written.shown() != null;
-                    case PutOutcome.Failed failed -> failed.failure() == Failure.CONDITION_FAILED;
-                    case PutOutcome.Indeterminate unknown -> false;
-                };
-            case Message.ReplicaPut m -> m.state().register() != null;
-            case Message.ReplicaGetReply m -> m.state().register() != null;
-            case Message.StatesPage m ->
-                m.entries().stream().anyMatch(entry -> entry.state().register() != null);
-            case Message.KeyRequest m -> false;
-            case Message.PartitionRequest m -> false;
-            case Message.KeyReply m -> false;
-            case Message.Control m -> hasPolicy(bucketsIn(m), ConflictPolicy.STRONG);
-            case Message.Load m -> false;
+    private static int ofStates(List<Message.KeyState> entries) {
+        int format = FIRST;
+        for (Message.KeyState entry : entries) {
+            format = max(format, ofKey(entry.key()), ofState(entry.state()));
+        }
+        return format;
+    }
+
+    private static int ofPut(PutCommand put) {
+        boolean expires = put.options().ttlSeconds() != TimeToLive.BUCKET_DEFAULT
+                || put.content().expiresMillis() != 0;
+        return max(
+                max(ofKey(put.key()), ofContext(put.seen())),
+                when(put.terms() != null, FORMAT_OF_STRONG_BUCKETS),
+                when(put.content().isOfDocument() || put.found() != null, FORMAT_OF_DOCUMENTS),
+                put.requestTime() != 0 ? FORMAT_OF_DOTS : when(expires, FORMAT_OF_EXPIRY));
+    }
+
+    private static int ofOutcome(PutOutcome outcome) {
+        return switch (outcome) {
+            case PutOutcome.Written written ->
+                max(
+                        when(written.shown() != null, FORMAT_OF_STRONG_BUCKETS),
+                        ofContext(written.context()),
+                        when(written.expiresMillis() != 0, FORMAT_OF_EXPIRY));
+            case PutOutcome.Failed failed ->
+                max(
+                        when(failed.failure() == Failure.CONDITION_FAILED, FORMAT_OF_STRONG_BUCKETS),
+                        when(failed.failure() == Failure.CHANGE_REFUSED, FORMAT_OF_DOCUMENTS),
+                        when(failed.failure() == Failure.IDEMPOTENCY_KEY_REUSED, FORMAT_OF_DOTS));
+            case PutOutcome.Indeterminate unknown -> FIRST;
         };
     }
 
-    private static boolean hasPolicy(Message.@Nullable BucketTable table, ConflictPolicy policy) {
-        return table != null && table.buckets().stream().anyMatch(bucket -> bucket.policy() == policy);
+    private static int ofExchange(Message.Exchange exchange) {
+        AccessKeyTable accessKeys = exchange.accessKeys();
+        Message.BucketTable buckets = exchange.buckets();
+        return max(
+                accessKeys == null ? FIRST : AccessKeyCodec.formatOf(accessKeys),
+                buckets == null ? FIRST : ofBuckets(buckets),
+                when(exchange.lineage() != 0, FORMAT_OF_LINEAGES));
     }
 
-    private static boolean namesStrictRing(Message message) {
-        return (message instanceof Message.ReplicaGet get && get.ring() != 0)
-                || (message instanceof Message.ReplicaPut put && put.ring() != 0);
-    }
-
-    static boolean hasLongRanges(Message message) {
-        return switch (message) {
-            case Message.CoordinatePut m -> m.command().seen().hasLongRanges();
-            case Message.CoordinatePutReply m ->
-                m.outcome() instanceof PutOutcome.Written written
-                        && written.context().hasLongRanges();
-            case Message.ReplicaPut m -> m.state().context().hasLongRanges();
-            case Message.ReplicaGetReply m -> m.state().context().hasLongRanges();
-            case Message.StatesPage m ->
-                m.entries().stream().anyMatch(entry -> entry.state().context().hasLongRanges());
-            case Message.KeyRequest m -> false;
-            case Message.PartitionRequest m -> false;
-            case Message.KeyReply m -> false;
-            case Message.Control m -> false;
-            case Message.Load m -> false;
-        };
-    }
-
-    private static boolean needsFormatSeven(Message message) {
-        return switch (message) {
-            case Message.CoordinatePut m ->
-                m.command().requestTime() != 0 || !m.command().seen().ranges().isEmpty();
-            case Message.CoordinatePutReply m ->
-                switch (m.outcome()) {
-                    case PutOutcome.Written written ->
-                        !written.context().ranges().isEmpty();
-                    case PutOutcome.Failed failed -> failed.failure() == Failure.IDEMPOTENCY_KEY_REUSED;
-                    case PutOutcome.Indeterminate unknown -> false;
-                };
-            case Message.ReplicaPut m -> StateCodec.needsFormatSeven(m.state());
-            case Message.ReplicaGetReply m -> StateCodec.needsFormatSeven(m.state());
-            case Message.StatesPage m ->
-                m.entries().stream().anyMatch(entry -> StateCodec.needsFormatSeven(entry.state()));
-            case Message.KeyRequest m -> false;
-            case Message.PartitionRequest m -> false;
-            case Message.KeyReply m -> false;
-            case Message.Control m -> false;
-            case Message.Load m -> false;
-        };
-    }
-
-    /** Whether the message carries a fence, or belongs to a purge round. */
-    private static boolean needsFormatFour(Message message) {
-        return switch (message) {
-            case Message.CoordinatePut m -> m.fence() != 0;
-            case Message.ReplicaPut m -> m.fence() != 0;
-            case Message.ReplicaPutReply m -> m.status() == ReplicaStatus.OUTDATED;
-            case Message.ReplicaGetReply m ->
-                (m.fence() | m.purgedFence()) != 0 || m.status() == ReplicaStatus.OUTDATED;
-            case Message.PullPartition m -> m.purgedFence() != 0;
-            case Message.StatesPage m -> (m.fence() | m.purgedFence()) != 0 || m.status() == ReplicaStatus.OUTDATED;
-            case Message.TreeNodes m -> m.purgedFence() != 0;
-            case Message.TreeHashes m -> m.purgedFence() != 0 || m.status() == ReplicaStatus.OUTDATED;
-            case Message.LeafDigests m -> m.status() == ReplicaStatus.OUTDATED;
-            case Message.Outdated m -> true;
-            case PurgeReply m -> true;
-            case PurgeRequest m -> true;
-            case Message.KeyRequest m -> false;
-            case Message.KeyReply m -> false;
-            case Message.RepairRequest m -> false;
-            case Message.TransferRequest m -> false;
-            case ListRequest m -> false;
-            case Message.Control m -> false;
-            case Message.Load m -> false;
-        };
-    }
-
-    /** Whether the sender says that its partition is incomplete. */
-    private static boolean needsFormatThree(Message message) {
-        return switch (message) {
-            case Message.ReplicaGetReply m -> m.status() == ReplicaStatus.LACKING;
-            case Message.ReplicaPutReply m -> m.status() == ReplicaStatus.LACKING;
-            case Message.StatesPage m -> m.status() == ReplicaStatus.LACKING;
-            case Message.TreeReply m -> m.status() == ReplicaStatus.LACKING;
-            case Message.KeyReply m -> false;
-            case Message.KeyRequest m -> false;
-            case Message.PartitionRequest m -> false;
-            case Message.Control m -> false;
-            case Message.Load m -> false;
-        };
-    }
-
-    /** Whether the message contains the expiry of a value or of a bucket, or belongs to anti-entropy. */
-    private static boolean needsFormatTwo(Message message) {
-        return switch (message) {
-            case Message.CoordinatePut m ->
-                m.command().options().ttlSeconds() != TimeToLive.BUCKET_DEFAULT
-                        || m.command().content().expiresMillis() != 0;
-            case Message.CoordinatePutReply m ->
-                m.outcome() instanceof PutOutcome.Written written && written.expiresMillis() != 0;
-            case Message.ReplicaPut m -> StateCodec.hasExpiry(m.state());
-            case Message.ReplicaGetReply m -> StateCodec.hasExpiry(m.state());
-            case Message.StatesPage m -> m.entries().stream().anyMatch(entry -> StateCodec.hasExpiry(entry.state()));
-            case Message.BucketTable m -> BucketTableAndRefusalCodec.hasTimeToLive(m);
-            case Message.Exchange m -> m.buckets() != null && BucketTableAndRefusalCodec.hasTimeToLive(m.buckets());
-            case Message.KeyRequest m -> false;
-            case Message.TreeReply m -> true;
-            case Message.RepairRequest m -> true;
-            case Message.KeyReply m -> false;
-            case Message.TransferRequest m -> false;
-            case PurgeRequest m -> false;
-            case ListRequest m -> false;
-            case Message.Control m -> false;
-            case Message.Load m -> false;
-        };
+    private static int ofBuckets(Message.BucketTable table) {
+        int format = FIRST;
+        for (BucketProperties bucket : table.buckets()) {
+            format = max(
+                    format,
+                    bucket.formatForMembers(),
+                    when(bucket.resolvesToLatest(), FORMAT_OF_RESOLVING),
+                    when(bucket.ttlSeconds() != 0, FORMAT_OF_EXPIRY));
+        }
+        return format;
     }
 }

@@ -15,9 +15,7 @@ final class PurgeCodec {
     static int sizeHint(List<KeyDigest> keys) {
         int size = SMALL_BYTES;
         for (KeyDigest each : keys) {
-            size += MIN_ENTRY_BYTES
-                    + each.key().bucket().length()
-                    + each.key().name().size();
+            size += MIN_ENTRY_BYTES + each.key().bucket().length() + each.key().sizeBytes();
         }
         return size;
     }

@@ -69,9 +69,12 @@ public record PutCommand(
         return new PutCommand(key, otherSeen, seenTime, content, options, requestTime, found, terms);
     }
 
+    public PutCommand withOptions(RequestOptions other) {
+        return new PutCommand(key, seen, seenTime, content, other, requestTime, found, terms);
+    }
+
     public PutCommand withTimeoutMillis(int millis) {
-        return new PutCommand(
-                key, seen, seenTime, content, options.withTimeoutMillis(millis), requestTime, found, terms);
+        return withOptions(options.withTimeoutMillis(millis));
     }
 
     /** @param expiresMillis 0 for never */

@@ -29,7 +29,7 @@ final class RepairCodec {
             for (KeyDigest entry : leaf.entries()) {
                 size += MIN_ENTRY_BYTES
                         + entry.key().bucket().length()
-                        + entry.key().name().size();
+                        + entry.key().sizeBytes();
             }
         }
         return size;

@@ -42,4 +42,8 @@ public record RequestOptions(
     public RequestOptions withTtlSeconds(int seconds) {
         return new RequestOptions(r, w, strict, timeoutMillis, seconds, preferred);
     }
+
+    public RequestOptions withoutPreferred() {
+        return new RequestOptions(r, w, strict, timeoutMillis, ttlSeconds, null);
+    }
 }

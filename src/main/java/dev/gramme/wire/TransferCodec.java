@@ -20,7 +20,7 @@ final class TransferCodec {
     static int sizeHint(Message.StatesPage page) {
         int size = SMALL_BYTES;
         for (Message.KeyState entry : page.entries()) {
-            size += SMALL_BYTES + entry.key().name().size() + StateCodec.sizeHint(entry.state());
+            size += SMALL_BYTES + entry.key().sizeBytes() + StateCodec.sizeHint(entry.state());
         }
         return size;
     }

@@ -126,7 +126,7 @@ public final class LargeCluster implements AutoCloseable {
             default -> {
                 String name = path.substring(path.lastIndexOf('/') + 1);
                 yield path.startsWith("/v1/buckets/")
-                        ? new Bucket(name, "siblings", "siblings", REPLICAS, 2, 2, 0, Bucket.EVENTUAL)
+                        ? new Bucket(name, "siblings", "siblings", REPLICAS, 2, 2, 0, Bucket.EVENTUAL, false)
                         : path.startsWith("/v1/deletes/")
                                 ? new DeleteList(name, List.of())
                                 : path.startsWith("/v1/kv/")
@@ -251,7 +251,7 @@ public final class LargeCluster implements AutoCloseable {
         int first = query.startsWith("cursor=") ? Integer.parseInt(query.substring("cursor=".length())) : 0;
         int next = first + 50;
         List<KeyList.ListedKey> page = IntStream.range(first, Math.min(next, KEYS))
-                .mapToObj(number -> new KeyList.ListedKey("key-%07d".formatted(number), null, null, null))
+                .mapToObj(number -> new KeyList.ListedKey("key-%07d".formatted(number), null, null, null, null, null))
                 .toList();
         return new KeyList(bucket, page, next < KEYS ? "/v1/kv/" + bucket + "?cursor=" + next : null, null);
     }

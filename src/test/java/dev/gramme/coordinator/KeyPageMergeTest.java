@@ -3,9 +3,11 @@ package dev.gramme.coordinator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.gramme.ring.FullName;
 import dev.gramme.version.Bytes;
 import dev.gramme.wire.KeyPage;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -15,32 +17,37 @@ class KeyPageMergeTest {
     private static KeyPage page(@Nullable String last, String... keys) {
         return new KeyPage(
                 Arrays.stream(keys)
-                        .map(key -> new KeyPage.ListedKey(Bytes.utf8(key.replace("?", "")), !key.endsWith("?")))
+                        .map(key -> new KeyPage.ListedKey(
+                                FullName.of(Bytes.utf8(key.replace("?", ""))), !key.endsWith("?")))
                         .toList(),
-                last == null ? null : Bytes.utf8(last));
+                last == null ? null : FullName.of(Bytes.utf8(last)));
+    }
+
+    private static KeyPage merge(List<KeyPage> pages, int maxKeys) {
+        return KeyPageMerge.merge(pages, Comparator.naturalOrder(), maxKeys);
     }
 
     @Test
     void only_keys_of_which_all_replicas_are_certain_are_certain() {
-        KeyPage merged = KeyPageMerge.merge(List.of(page(null, "a", "b", "c"), page(null, "a", "c?", "d")), 10);
+        KeyPage merged = merge(List.of(page(null, "a", "b", "c"), page(null, "a", "c?", "d")), 10);
         assertEquals(page(null, "a", "b?", "c?", "d?"), merged);
     }
 
     @Test
     void the_shortest_page_that_was_cut_ends_the_merged_one() {
-        KeyPage merged = KeyPageMerge.merge(List.of(page("m", "a", "k"), page("c", "a", "b"), page(null, "z")), 10);
+        KeyPage merged = merge(List.of(page("m", "a", "k"), page("c", "a", "b"), page(null, "z")), 10);
         assertEquals(page("c", "a?", "b?"), merged);
     }
 
     @Test
     void a_page_that_was_cut_behind_deleted_keys_still_moves_on() {
-        assertEquals(page("f"), KeyPageMerge.merge(List.of(page("f"), page(null, "x")), 10));
+        assertEquals(page("f"), merge(List.of(page("f"), page(null, "x")), 10));
     }
 
     @Test
     void the_limit_cuts_what_two_replicas_have_together() {
-        KeyPage merged = KeyPageMerge.merge(List.of(page(null, "a", "c"), page(null, "b", "d")), 2);
+        KeyPage merged = merge(List.of(page(null, "a", "c"), page(null, "b", "d")), 2);
         assertEquals(page("b", "a?", "b?"), merged);
-        assertNull(KeyPageMerge.merge(List.of(page(null, "a", "b")), 2).last());
+        assertNull(merge(List.of(page(null, "a", "b")), 2).last());
     }
 }

@@ -128,7 +128,7 @@ final class SharedStore {
                         .filter(keys.range()::contains)
                         .filter(key -> !read(key).visible().values().isEmpty())
                         .sorted(Comparator.comparing(Key::name))
-                        .map(key -> new ListOutcome.Entry(key.name(), read(key)))
+                        .map(key -> new ListOutcome.Entry(key.fullName(), read(key)))
                         .toList();
                 boolean isCut = entries.size() > keys.limit();
                 List<ListOutcome.Entry> page = isCut ? entries.subList(0, keys.limit()) : entries;

@@ -1,14 +1,15 @@
 package dev.gramme.generators;
 
 import dev.gramme.replica.ReplicaStore;
+import dev.gramme.ring.FullName;
 import dev.gramme.ring.Key;
-import dev.gramme.version.Bytes;
 import dev.gramme.version.VersionSet;
 import dev.gramme.version.Visibility;
 import dev.gramme.wire.BucketPage;
 import dev.gramme.wire.KeyPage;
 import dev.gramme.wire.KeyRange;
 import dev.gramme.wire.StateCodec;
+import dev.gramme.wire.StateDigest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,22 +61,29 @@ public final class StatePages {
     }
 
     /** A page of the keys in a range, as {@link ReplicaStore#list} returns it. */
-    public static KeyPage list(SortedMap<Key, VersionSet> keys, KeyRange range, int maxKeys, long wallMillis) {
-        SortedMap<Bytes, Visibility> inOrder = new TreeMap<>();
+    public static KeyPage list(
+            SortedMap<Key, VersionSet> keys, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
+        SortedMap<FullName, VersionSet> inOrder = new TreeMap<>(range.order());
         keys.forEach((key, state) -> {
             if (range.contains(key)) {
-                inOrder.put(key.name(), Visibility.of(state, wallMillis));
+                inOrder.put(key.fullName(), state);
             }
         });
         List<KeyPage.ListedKey> listed = new ArrayList<>();
-        Bytes last = null;
-        for (Map.Entry<Bytes, Visibility> entry : inOrder.entrySet()) {
+        FullName last = null;
+        for (Map.Entry<FullName, VersionSet> entry : inOrder.entrySet()) {
             if (listed.size() == maxKeys) {
                 return new KeyPage(listed, last);
             }
             last = entry.getKey();
-            if (entry.getValue() != Visibility.HIDDEN) {
-                listed.add(new KeyPage.ListedKey(last, entry.getValue() == Visibility.VISIBLE));
+            VersionSet state = entry.getValue();
+            Visibility visibility = Visibility.of(state, wallMillis);
+            if (visibility != Visibility.HIDDEN) {
+                listed.add(new KeyPage.ListedKey(
+                        last,
+                        visibility == Visibility.VISIBLE,
+                        last.isRecord() ? StateDigest.of(state) : 0,
+                        last.isRecord() && withStates ? state : null));
             }
         }
         return new KeyPage(listed, null);

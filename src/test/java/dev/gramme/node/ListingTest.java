@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.core.Mutation;
 import dev.gramme.document.Change;
 import dev.gramme.ring.ClusterView;
+import dev.gramme.ring.FullName;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
 import dev.gramme.ring.Topology;
@@ -55,7 +56,7 @@ class ListingTest {
     }
 
     private static List<String> names(ListOutcome.Keys page) {
-        return page.entries().stream().map(entry -> entry.name().text()).toList();
+        return page.entries().stream().map(entry -> entry.name().toString()).toList();
     }
 
     /** Gives this owner another state, as if it had missed writes. */
@@ -131,11 +132,11 @@ class ListingTest {
                     page.entries().forEach(entry -> {
                         assertNotNull(entry.value());
                         assertEquals(
-                                List.of("value of " + entry.name().text()),
+                                List.of("value of " + entry.name().toString()),
                                 MiniCluster.texts(entry.value().visible()));
                     });
                     found.addAll(names(page));
-                    Bytes last = page.last();
+                    FullName last = page.last();
                     next = last == null
                             ? null
                             : new ListCommand.Keys(p, next.range().behind(last), limit, true, STRICT);

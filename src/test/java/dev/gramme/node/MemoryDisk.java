@@ -118,14 +118,14 @@ public final class MemoryDisk implements ReplicaStore, DotSource {
     }
 
     @Override
-    public KeyPage list(int partition, KeyRange range, int maxKeys, long wallMillis) {
+    public KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
         if (isBuildingIndex) {
             throw new IndexNotReadyException("being built by the test");
         }
         if (broken) {
             throw new StoreBrokenException("broken by the test");
         }
-        return StatePages.list(partition(partition), range, maxKeys, wallMillis);
+        return StatePages.list(partition(partition), range, maxKeys, withStates, wallMillis);
     }
 
     @Override

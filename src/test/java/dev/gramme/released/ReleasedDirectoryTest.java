@@ -78,9 +78,9 @@ class ReleasedDirectoryTest {
         Set<Key> listed = new TreeSet<>();
         for (String bucket : buckets) {
             KeyRange range = KeyRange.all(bucket);
-            KeyPage page = storage.store().list(partition, range, Integer.MAX_VALUE, NOW);
+            KeyPage page = storage.store().list(partition, range, Integer.MAX_VALUE, false, NOW);
             assertThat(page.last()).isNull();
-            page.keys().forEach(key -> listed.add(new Key(bucket, key.name())));
+            page.keys().forEach(key -> listed.add(new Key(bucket, key.name().key())));
         }
         return listed;
     }

@@ -107,6 +107,7 @@ public class MemoryNode
     public static final long ROOT = 0xBEEL;
 
     private final SortedMap<Key, VersionSet> store = new TreeMap<>();
+    private final List<List<Key>> putsTogether = new ArrayList<>();
     private final SortedMap<String, BucketProperties> buckets = new TreeMap<>();
     private final SortedMap<NodeId, Liveness> liveness = new TreeMap<>();
     private final HybridLogicalClock clock = new HybridLogicalClock();
@@ -422,6 +423,24 @@ public class MemoryNode
                                         : new GetOutcome.Read(shown, readAt(), id(), 2, held, 0));
     }
 
+    @Override
+    public Uni<List<PutOutcome>> putTogether(List<PutCommand> commands) {
+        synchronized (this) {
+            putsTogether.add(commands.stream().map(PutCommand::key).toList());
+        }
+        return Uni.join().all(commands.stream().map(this::put).toList()).andFailFast();
+    }
+
+    /** The keys of each call of {@link #putTogether}. */
+    public synchronized List<List<Key>> putsTogether() {
+        return List.copyOf(putsTogether);
+    }
+
+    @Override
+    public int partitions() {
+        return ring.partitions();
+    }
+
     /** Lists one key a page, so that tests see how pages are put together. */
     @Override
     public synchronized Uni<ListOutcome> list(ListCommand command) {
@@ -450,10 +469,10 @@ public class MemoryNode
     }
 
     private ListOutcome keys(ListCommand.Keys command, SortedMap<Key, VersionSet> partition) {
-        KeyPage page = StatePages.list(partition, command.range(), 1, readAt());
+        KeyPage page = StatePages.list(partition, command.range(), 1, false, readAt());
         List<ListOutcome.Entry> entries = page.keys().stream()
                 .map(key -> {
-                    VersionSet state = stored(new Key(command.range().bucket(), key.name()));
+                    VersionSet state = stored(Key.of(command.range().bucket(), key.name(), partitions()));
                     ConflictPolicy policy = properties(command.range().bucket()).policy();
                     GetOutcome.Read read = new GetOutcome.Read(DocumentState.resolve(state, policy), readAt(), id(), 2);
                     return new ListOutcome.Entry(key.name(), command.values() ? read : null);

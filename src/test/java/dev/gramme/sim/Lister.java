@@ -1,5 +1,6 @@
 package dev.gramme.sim;
 
+import dev.gramme.ring.FullName;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
@@ -103,7 +104,7 @@ final class Lister {
                 .run(reply -> process.list(command, reply));
     }
 
-    private void goOn(Listing listing, int partition, KeyRange range, @Nullable Bytes last) {
+    private void goOn(Listing listing, int partition, KeyRange range, @Nullable FullName last) {
         if (finished && !listing.last()) {
             return;
         }

@@ -25,6 +25,7 @@ import dev.gramme.wire.PutCommand;
 import dev.gramme.wire.PutOutcome;
 import dev.gramme.wire.Renewal;
 import io.smallrye.mutiny.Uni;
+import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -66,6 +67,16 @@ final class RestCoordinator implements RequestCoordinator, Buckets, CausalContex
                     written = outcome instanceof PutOutcome.Written done ? done : null;
                     reply.complete(outcome);
                 }));
+    }
+
+    @Override
+    public Uni<List<PutOutcome>> putTogether(List<PutCommand> commands) {
+        throw new UnsupportedOperationException("it serves one write");
+    }
+
+    @Override
+    public int partitions() {
+        return cluster.partitions();
     }
 
     @Override

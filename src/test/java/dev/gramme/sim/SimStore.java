@@ -46,8 +46,8 @@ public record SimStore(SimNode node) implements ReplicaStore {
     }
 
     @Override
-    public KeyPage list(int partition, KeyRange range, int maxKeys, long wallMillis) {
-        return StatePages.list(visible().partition(partition), range, maxKeys, wallMillis);
+    public KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
+        return StatePages.list(visible().partition(partition), range, maxKeys, withStates, wallMillis);
     }
 
     @Override

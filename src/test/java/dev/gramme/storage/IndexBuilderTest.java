@@ -56,7 +56,7 @@ class IndexBuilderTest {
     }
 
     private static KeyPage list(NodeStorage storage, int partition) {
-        return storage.store().list(partition, KeyRange.all("b"), 10, 1);
+        return storage.store().list(partition, KeyRange.all("b"), 10, false, 1);
     }
 
     @Test

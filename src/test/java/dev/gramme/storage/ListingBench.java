@@ -2,9 +2,9 @@ package dev.gramme.storage;
 
 import dev.gramme.core.Mutation;
 import dev.gramme.figures.Medians;
+import dev.gramme.ring.FullName;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
-import dev.gramme.version.Bytes;
 import dev.gramme.version.Dot;
 import dev.gramme.wire.KeyPage;
 import dev.gramme.wire.KeyRange;
@@ -102,8 +102,8 @@ final class ListingBench {
         int listed = 0;
         for (int partition = 0; partition < filled; partition++) {
             KeyRange range = KeyRange.all("listed");
-            for (Bytes last = Bytes.EMPTY; last != null; ) {
-                KeyPage page = storage.store().list(partition, range, 1_000, System.currentTimeMillis());
+            for (FullName last = FullName.FIRST; last != null; ) {
+                KeyPage page = storage.store().list(partition, range, 1_000, false, System.currentTimeMillis());
                 listed += page.keys().size();
                 last = page.last();
                 range = last == null ? range : range.behind(last);

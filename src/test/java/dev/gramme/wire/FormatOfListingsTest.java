@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.ring.FullName;
 import dev.gramme.version.Bytes;
 import java.util.HexFormat;
 import java.util.List;
@@ -19,13 +20,18 @@ class FormatOfListingsTest {
     static Stream<Arguments> messages() {
         Bytes a = Bytes.utf8("a");
         Bytes b = Bytes.utf8("b");
-        KeyPage keys = new KeyPage(List.of(new KeyPage.ListedKey(a, true), new KeyPage.ListedKey(b, false)), b);
+        KeyPage keys = new KeyPage(
+                List.of(new KeyPage.ListedKey(FullName.of(a), true), new KeyPage.ListedKey(FullName.of(b), false)),
+                FullName.of(b));
         BucketPage buckets = new BucketPage(List.of(new BucketPage.BucketSize("b", 3, 200)), true);
         return Stream.of(
                 Arguments.of(
-                        new ListRequest.Keys(1, 2, 3, new KeyRange("b", a, b), 4), "0a 1e 01 02 03 0162 0161 0162 04"),
-                Arguments.of(new ListRequest.Keys(1, 2, 0, KeyRange.all("b"), 4), "0a 1e 01 02 00 0162 00 00 04"),
-                Arguments.of(new ListReply.Keys(1, ReplicaStatus.OK, keys), "0a 1f 01 00 02 0161 01 0162 00 01 0162"),
+                        new ListRequest.Keys(1, 2, 3, new KeyRange("b", a, b), 4, false),
+                        "0a 1e 01 02 03 0162 0161 0162 04"),
+                Arguments.of(
+                        new ListRequest.Keys(1, 2, 0, KeyRange.all("b"), 4, false), "0a 1e 01 02 00 0162 00 00 04"),
+                Arguments.of(
+                        new ListReply.Keys(1, ReplicaStatus.OK, keys, 0), "0a 1f 01 00 02 0161 01 0162 00 01 0162"),
                 Arguments.of(new ListRequest.Buckets(1, 2, "b"), "0a 20 01 02 0162"),
                 Arguments.of(
                         new ListReply.Buckets(1, ReplicaStatus.LACKING, buckets), "0a 21 01 05 01 0162 03 c801 01"));

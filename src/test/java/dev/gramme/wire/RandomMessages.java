@@ -4,6 +4,7 @@ import dev.gramme.access.AccessKey;
 import dev.gramme.access.AccessKeyTable;
 import dev.gramme.access.Grant;
 import dev.gramme.access.Right;
+import dev.gramme.ring.FullName;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
 import dev.gramme.ring.Phase;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates random messages of every type, with small and extreme values, from a seed. */
 final class RandomMessages {
-    static final int TYPES = 39;
+    static final int TYPES = 41;
 
     private final RandomGenerator random;
 
@@ -104,8 +105,12 @@ final class RandomMessages {
             case 24 -> new PurgeRequest.Raise(number(), count() % 64, number(), number(), number(), number());
             case 25 -> new PurgeRequest.Commit(number(), count() % 64, number(), number(), leaf().entries());
             case 26 -> new PurgeReply.Done(number(), status(), number(), random.nextBoolean());
-            case 27 -> new ListRequest.Keys(number(), count() % 64, fence(), range(), count());
-            case 28 -> new ListReply.Keys(number(), status(), keyPage());
+            case 27 -> {
+                KeyRange range = range();
+                yield new ListRequest.Keys(
+                        number(), count() % 64, fence(), range, count(), range.hasRecords() && random.nextBoolean());
+            }
+            case 28 -> new ListReply.Keys(number(), status(), keyPage(), fence());
             case 29 -> new ListRequest.Buckets(number(), count() % 64, text());
             case 30 ->
                 new ListReply.Buckets(
@@ -130,6 +135,18 @@ final class RandomMessages {
                     case 1 -> new VoteRequest.Prepare(number(), key(), number(), ballot(), number());
                     default -> new VoteRequest.Accept(number(), key(), number(), strongState());
                 };
+            case 38 -> {
+                Key first = recordKey();
+                Key second = Key.of(
+                        first.bucket(), new FullName(first.name(), first.sort().next()), 8);
+                yield new Message.Requests(List.of(
+                        new Message.ReplicaPut(number(), first, state(), nodeOrNone(), fence()),
+                        new Message.ReplicaPut(number(), second, state(), null, 0)));
+            }
+            case 39 ->
+                new Message.Replies(List.of(
+                        new Message.ReplicaPutReply(number(), status()),
+                        new Message.ReplicaPutReply(number(), status())));
             case 37 ->
                 new Vote(
                         number(),
@@ -162,18 +179,31 @@ final class RandomMessages {
     }
 
     private KeyRange range() {
-        return new KeyRange(text(), bytes(5), bytes(9));
+        return switch (random.nextInt(4)) {
+            case 0 -> new KeyRange(text(), bytes(5), name(), null, true, false);
+            case 1 ->
+                KeyRange.ofRecords(
+                        text(), bytes(5), bytes(3), random.nextBoolean() ? null : bytes(3), random.nextBoolean());
+            default -> new KeyRange(text(), bytes(5), bytes(9));
+        };
+    }
+
+    private FullName name() {
+        return new FullName(bytes(9), random.nextInt(4) == 0 ? bytes(3) : Bytes.EMPTY);
     }
 
     private KeyPage keyPage() {
-        TreeSet<Bytes> names = new TreeSet<>();
+        TreeSet<FullName> names = new TreeSet<>();
         for (int i = random.nextInt(4); i > 0; i--) {
-            names.add(bytes(9));
+            names.add(name());
         }
         List<KeyPage.ListedKey> keys = names.stream()
-                .map(name -> new KeyPage.ListedKey(name, random.nextBoolean()))
+                .map(name -> name.isRecord()
+                        ? new KeyPage.ListedKey(
+                                name, random.nextBoolean(), number(), random.nextBoolean() ? null : state())
+                        : new KeyPage.ListedKey(name, random.nextBoolean()))
                 .toList();
-        return new KeyPage(keys, random.nextBoolean() ? null : bytes(9));
+        return new KeyPage(keys, random.nextBoolean() ? null : name());
     }
 
     private long fence() {
@@ -195,7 +225,11 @@ final class RandomMessages {
     }
 
     Key key() {
-        return new Key("bucket-" + random.nextInt(10), bytes(20));
+        return random.nextInt(16) == 0 ? recordKey() : new Key("bucket-" + random.nextInt(10), bytes(20));
+    }
+
+    private Key recordKey() {
+        return Key.of("bucket-" + random.nextInt(10), new FullName(bytes(9), bytes(9).next()), 1 + random.nextInt(999));
     }
 
     VersionSet state() {
@@ -347,6 +381,7 @@ final class RandomMessages {
                     count(),
                     random.nextBoolean() ? 0 : count(),
                     random.nextInt(4) == 0,
+                    random.nextInt(8) == 0,
                     number()));
         }
         return new Message.BucketTable(buckets);

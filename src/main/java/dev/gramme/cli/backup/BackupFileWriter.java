@@ -60,7 +60,7 @@ final class BackupFileWriter implements Closeable {
             writePage(false);
         }
         page.add(record);
-        pageBytes += bytes + record.key().name().size();
+        pageBytes += bytes + record.key().sizeBytes();
         records++;
         leaves.add(record, partitions);
     }

@@ -113,7 +113,8 @@ final class RestoreTarget {
                         Math.min(overview.replicas(), bucket.w()),
                         bucket.ttlSeconds(),
                         // The conflict policy says it too.
-                        null);
+                        null,
+                        bucket.records() ? true : null);
                 try {
                     nodes.put("/v1/buckets/" + KeyArguments.encodeBucket(bucket.bucket()), properties, Bucket.class);
                 } catch (RestClient.RequestFailedException e) {

@@ -73,8 +73,9 @@ public final class SetBucketCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        BucketChange change = new BucketChange(null, conflictPolicy, resolve, null, read, write, ttl, consistency);
-        if (change.equals(new BucketChange(null, null, null, null, null, null, null, null))) {
+        BucketChange change =
+                new BucketChange(null, conflictPolicy, resolve, null, read, write, ttl, consistency, null);
+        if (change.equals(new BucketChange(null, null, null, null, null, null, null, null, null))) {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(), "Nothing to change. Name at least one property.");
         }

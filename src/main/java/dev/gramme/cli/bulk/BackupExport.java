@@ -47,10 +47,12 @@ final class BackupExport {
         if (name.length < prefix.length || !Arrays.equals(name, 0, prefix.length, prefix, 0, prefix.length)) {
             return;
         }
-        KeyName named = KeyName.of(key.bucket(), name);
+        KeyName named = KeyName.of(key.bucket(), name, key.sort().array());
         batch.add(new KeyList.ListedKey(
                 named.key(),
                 named.keyBase64(),
+                named.sort(),
+                named.sortBase64(),
                 null,
                 siblings.stream().map(BackupExport::sibling).toList()));
         if (batch.size() == BATCH_KEYS) {

@@ -51,6 +51,7 @@ public final class Routes {
     }
 
     private static final String KEY = "/{key}";
+    private static final String SORT = "/{sort}";
     /** Segments: version, area and bucket. */
     private static final int KEPT_BEFORE_KEY = 3;
 
@@ -67,6 +68,7 @@ public final class Routes {
         key = declare(
                 "/v1/kv/{bucket}/{key}",
                 Map.of("GET", Need.READ, "PUT", Need.WRITE, "PATCH", Need.WRITE, "DELETE", Need.WRITE));
+        declare(key.path() + SORT, key.needs());
         bucket = declare(
                 "/v1/kv/{bucket}", Map.of("GET", Need.READ_SOME, "POST", Need.WRITE, "DELETE", Need.WRITE_SOME));
         declare("/v1/deletes/{bucket}", Map.of("GET", Need.READ_SOME));
@@ -74,6 +76,7 @@ public final class Routes {
         // Each operation needs the right that it would need alone: see BatchResource.
         declare("/v1/batch", Map.of("POST", Need.ANY_KEY));
         explain = declare("/v1/explain/{bucket}/{key}", Map.of("GET", Need.READ));
+        declare(explain.path() + SORT, explain.needs());
         declare("/v1/buckets", Map.of("GET", Need.READ));
         declare("/v1/buckets/{bucket}", Map.of("GET", Need.READ_SOME, "PUT", Need.ADMIN));
 
@@ -147,7 +150,7 @@ public final class Routes {
      */
     public String withoutKey(String path) {
         Route route = of(path);
-        if (route != null && !route.path().endsWith(KEY)) {
+        if (route != null && !route.path().contains(KEY)) {
             return path;
         }
         int end = 0;

@@ -18,6 +18,7 @@ import dev.gramme.version.Bytes;
 import dev.gramme.wire.BundledAnswer;
 import dev.gramme.wire.ByteReader;
 import dev.gramme.wire.ByteWriter;
+import dev.gramme.wire.FieldCodec;
 import dev.gramme.wire.LeafRanges;
 import dev.gramme.wire.MalformedException;
 import dev.gramme.wire.Message;
@@ -200,7 +201,7 @@ final class BackupPages {
         }
         try {
             ByteReader in = new ByteReader(Bytes.of(Base64.getUrlDecoder().decode(cursor)));
-            Key key = new Key(in.text("bucket"), in.bytes("key"));
+            Key key = FieldCodec.readKey(in);
             in.end("a page's position");
             return key;
         } catch (MalformedException | IllegalArgumentException e) {
@@ -209,8 +210,8 @@ final class BackupPages {
     }
 
     private static String cursor(Key key) {
-        ByteWriter out = new ByteWriter(key.name().size() + key.bucket().length() + 8);
-        out.text(key.bucket()).bytes(key.name());
+        ByteWriter out = new ByteWriter(key.sizeBytes() + key.bucket().length() + 8);
+        FieldCodec.writeKey(out, key);
         return Base64.getUrlEncoder()
                 .withoutPadding()
                 .encodeToString(out.toBytes().array());

@@ -15,6 +15,7 @@ import dev.gramme.rest.RequestRunner;
 import dev.gramme.rest.RestLimits;
 import dev.gramme.ring.Key;
 import dev.gramme.runtime.Backups;
+import dev.gramme.runtime.Buckets;
 import dev.gramme.version.Bytes;
 import dev.gramme.wire.BackupPage;
 import dev.gramme.wire.MalformedException;
@@ -49,11 +50,13 @@ public class RestoreResource {
     private static final String ANY = "any";
 
     private final Backups backups;
+    private final Buckets buckets;
     private final RequestRunner requestRunner;
     private final RestLimits limits;
 
-    public RestoreResource(Backups backups, RequestRunner requestRunner, RestLimits limits) {
+    public RestoreResource(Backups backups, Buckets buckets, RequestRunner requestRunner, RestLimits limits) {
         this.backups = backups;
+        this.buckets = buckets;
         this.requestRunner = requestRunner;
         this.limits = limits;
     }
@@ -124,6 +127,13 @@ public class RestoreResource {
         if (key.name().size() < 1 || key.name().size() > limits.keyBytes()) {
             throw invalid(
                     which + "the key has " + key.name().size() + " bytes; 1 to " + limits.keyBytes() + " are allowed");
+        }
+        if (key.sort().size() > limits.keyBytes()) {
+            throw invalid(which + "the sort key has " + key.sort().size() + " bytes; at most " + limits.keyBytes()
+                    + " are allowed");
+        }
+        if (key.isRecord() && !buckets.properties(key.bucket()).hasRecords()) {
+            throw KeyPath.noRecords(ProblemKind.BUCKET_REFUSED, key.bucket(), which + "the key has a sort key");
         }
         try {
             KeyPath.checkBucketName(key.bucket());

@@ -30,7 +30,11 @@ final class BatchAnswer {
         if (name.key() != null) {
             json.put("key", name.key());
         }
-        return json.put("keyBase64", name.keyBase64());
+        json.put("keyBase64", name.keyBase64());
+        if (name.sort() != null) {
+            json.put("sort", name.sort());
+        }
+        return name.sortBase64() == null ? json : json.put("sortBase64", name.sortBase64());
     }
 
     static JsonObject of(Reply reply) {

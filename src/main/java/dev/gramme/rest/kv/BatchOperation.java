@@ -5,7 +5,9 @@ import dev.gramme.rest.KeyPath;
 import dev.gramme.rest.Problem;
 import dev.gramme.rest.ProblemException;
 import dev.gramme.rest.ProblemKind;
+import dev.gramme.ring.FullName;
 import dev.gramme.ring.Key;
+import dev.gramme.runtime.Buckets;
 import dev.gramme.version.Bytes;
 import dev.gramme.wire.TimeToLive;
 import io.vertx.core.MultiMap;
@@ -51,7 +53,7 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
             IdempotencyKeys.HEADER);
 
     private static final String FIELDS =
-            "op, bucket, key or keyBase64, text, json or base64, contentType, contentEncoding, metadata, ttl or"
+            "op, bucket, key or keyBase64, sort or sortBase64, text, json or base64, contentType, contentEncoding, metadata, ttl or"
                     + " expires, context, ifMatch, ifNoneMatch, idempotencyKey and resolve";
 
     /**
@@ -61,14 +63,20 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
      * @throws ProblemException if a field is missing, unknown or not valid
      */
     static BatchOperation parse(
-            JsonObject json, @Nullable String query, String uri, int maxKeyBytes, @Nullable Client client) {
+            JsonObject json,
+            @Nullable String query,
+            String uri,
+            Buckets buckets,
+            int maxKeyBytes,
+            @Nullable Client client) {
         MultiMap headers = MultiMap.caseInsensitiveMultiMap();
         Bytes value = null;
         for (Map.Entry<String, Object> field : json) {
             String name = field.getKey();
             Object content = field.getValue();
             switch (name) {
-                case "op", "bucket", "key", "keyBase64", "expires", "resolve" -> text(name, content);
+                case "op", "bucket", "key", "keyBase64", "sort", "sortBase64", "expires", "resolve" ->
+                    text(name, content);
                 case "metadata" -> metadata(content, headers);
                 case "text", "json", "base64" -> {
                     if (value != null) {
@@ -92,7 +100,7 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
         if (value != null && !headers.contains(HttpHeaders.CONTENT_TYPE)) {
             headers.set(HttpHeaders.CONTENT_TYPE, defaultType(json));
         }
-        Key key = key(json, maxKeyBytes);
+        Key key = key(json, buckets, maxKeyBytes);
         KvRequest request = new KvRequest(
                 key,
                 headers,
@@ -161,26 +169,40 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
         throw invalid("expires must be in the next ten years, not " + text);
     }
 
-    private static Key key(JsonObject json, int maxKeyBytes) {
+    private static Key key(JsonObject json, Buckets buckets, int maxKeyBytes) {
         String bucket = json.getString("bucket");
-        String text = json.getString("key");
-        String base64 = json.getString("keyBase64");
-        if (bucket == null || (text == null && base64 == null)) {
+        Bytes name = bucket == null ? null : part(json, "key", "key", maxKeyBytes);
+        if (bucket == null || name == null) {
             throw invalid("an operation needs a bucket, and a key or keyBase64");
         }
+        KeyPath.checkBucketName(bucket);
+        Bytes sort = part(json, "sort", "sort key", maxKeyBytes);
+        if (sort != null && !buckets.properties(bucket).hasRecords()) {
+            throw KeyPath.noRecords(ProblemKind.BAD_KEY, bucket, "the operation has a sort key");
+        }
+        return sort == null ? new Key(bucket, name) : Key.of(bucket, new FullName(name, sort), buckets.partitions());
+    }
+
+    /** Returns a part of the name, which is given as text or in Base64; null if it is not. */
+    private static @Nullable Bytes part(JsonObject json, String field, String what, int maxBytes) {
+        String text = json.getString(field);
+        String base64 = json.getString(field + "Base64");
+        if (text == null && base64 == null) {
+            return null;
+        }
         // Answers name a key both ways, and may be sent back as they are.
-        Bytes name = base64 == null ? Bytes.utf8(String.valueOf(text)) : bytes("keyBase64", base64);
-        if (text != null && !name.equals(Bytes.utf8(text))) {
-            throw invalid("key and keyBase64 name different keys");
+        Bytes part = base64 == null ? Bytes.utf8(String.valueOf(text)) : bytes(field + "Base64", base64);
+        if (text != null && !part.equals(Bytes.utf8(text))) {
+            throw invalid(field + " and " + field + "Base64 name different keys");
         }
-        if (name.isEmpty()) {
-            throw Problem.of(ProblemKind.BAD_KEY, "the key is empty").toException();
+        if (part.isEmpty()) {
+            throw Problem.of(ProblemKind.BAD_KEY, "the " + what + " is empty").toException();
         }
-        if (name.size() > maxKeyBytes) {
-            String detail = "the key has " + name.size() + " bytes; at most " + maxKeyBytes + " are allowed";
+        if (part.size() > maxBytes) {
+            String detail = "the " + what + " has " + part.size() + " bytes; at most " + maxBytes + " are allowed";
             throw Problem.of(ProblemKind.KEY_TOO_LONG, detail).toException();
         }
-        return new Key(KeyPath.checkBucketName(bucket), name);
+        return part;
     }
 
     private static Bytes value(String field, @Nullable Object content) {

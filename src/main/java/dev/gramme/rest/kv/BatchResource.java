@@ -17,6 +17,7 @@ import dev.gramme.rest.RequestRunner;
 import dev.gramme.rest.RestLimits;
 import dev.gramme.ring.Key;
 import dev.gramme.runtime.Buckets;
+import dev.gramme.runtime.RequestCoordinator;
 import dev.gramme.version.Bytes;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
@@ -41,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out many operations in one request. Each has an answer of its own, as if it had come alone; nothing isolates
- * them from each other or from other clients.
+ * them from each other or from other clients. But each owner stores the writes of one key's records together.
  */
 @Path("/v1/batch")
 @Produces(MediaType.WILDCARD)
@@ -55,6 +56,9 @@ public class BatchResource {
      * hold up the requests of others.
      */
     private static final int QUICK_BYTES = 256 << 10;
+    /** The values of one key's records. They travel between nodes in one message. */
+    private static final int MAX_TOGETHER_BYTES = 8 << 20;
+
     /** The values in an answer, before they become JSON. */
     private static final int MAX_ANSWER_BYTES = 32 << 20;
     /**
@@ -68,7 +72,7 @@ public class BatchResource {
     private final RequestRunner requestRunner;
     private final KvReads reads;
     private final KvWrites writes;
-    private final DocumentWrites documents;
+    private final RequestCoordinator coordinator;
     private final IdempotencyKeys idempotencyKeys;
     private final RestLimits limits;
     private final Buckets buckets;
@@ -78,7 +82,7 @@ public class BatchResource {
             RequestRunner requestRunner,
             KvReads reads,
             KvWrites writes,
-            DocumentWrites documents,
+            RequestCoordinator coordinator,
             IdempotencyKeys idempotencyKeys,
             RestLimits limits,
             Buckets buckets,
@@ -86,7 +90,7 @@ public class BatchResource {
         this.requestRunner = requestRunner;
         this.reads = reads;
         this.writes = writes;
-        this.documents = documents;
+        this.coordinator = coordinator;
         this.idempotencyKeys = idempotencyKeys;
         this.limits = limits;
         this.buckets = buckets;
@@ -155,7 +159,7 @@ public class BatchResource {
             for (int i = 0; i < answers.length; i++) {
                 try {
                     BatchOperation operation = BatchOperation.parse(
-                            body.operations().get(i), http.request().query(), uri, limits.keyBytes(), client);
+                            body.operations().get(i), http.request().query(), uri, buckets, limits.keyBytes(), client);
                     checkRights(operation);
                     if (idempotencyKey != null) {
                         operation.setIdempotencyKey(idempotencyKey + '/' + i);
@@ -197,11 +201,45 @@ public class BatchResource {
 
         /** Operations on one key run in the order given, others at the same time. */
         Uni<Batch> run() {
+            Iterator<List<List<Step>>> groups = groups().iterator();
             if (client != null) {
                 client.addOperations(answers.length);
             }
-            Iterator<List<Step>> keys = steps.values().iterator();
-            return Uni.createFrom().emitter(emitter -> beginMore(keys, emitter));
+            return Uni.createFrom().emitter(emitter -> beginMore(groups, emitter));
+        }
+
+        /** Returns the steps of each key. Those of records that are stored together are in the same group. */
+        private List<List<List<Step>>> groups() {
+            List<List<List<Step>>> groups = new ArrayList<>(steps.size());
+            Map<Key, List<List<Step>>> beneath = new LinkedHashMap<>();
+            steps.forEach((key, ofKey) -> {
+                boolean isWritten =
+                        ofKey.stream().anyMatch(step -> step.operation().kind() != BatchOperation.Kind.GET);
+                // The owners agree on each record of a strong bucket alone.
+                if (key.isRecord() && isWritten && !buckets.isStrong(key.bucket())) {
+                    beneath.computeIfAbsent(new Key(key.bucket(), key.name()), first -> new ArrayList<>())
+                            .add(ofKey);
+                } else {
+                    groups.add(List.of(ofKey));
+                }
+            });
+            beneath.values().forEach(this::checkSize);
+            groups.addAll(beneath.values());
+            return groups;
+        }
+
+        private void checkSize(List<List<Step>> records) {
+            long bytes = records.stream()
+                    .flatMap(List::stream)
+                    .mapToLong(step -> step.operation().value().size())
+                    .sum();
+            if (records.size() > 1 && bytes > MAX_TOGETHER_BYTES) {
+                String detail = "the records of one key have " + bytes + " bytes; at most " + MAX_TOGETHER_BYTES
+                        + " can be stored together";
+                throw Problem.of(ProblemKind.BATCH_TOO_LARGE, detail)
+                        .withOutcome(Problem.FAILED)
+                        .toException();
+            }
         }
 
         Reply answer() {
@@ -209,16 +247,17 @@ public class BatchResource {
         }
 
         /** Begins operations until enough are under way. Each that ends calls this again. */
-        private synchronized void beginMore(Iterator<List<Step>> keys, UniEmitter<? super Batch> emitter) {
+        private synchronized void beginMore(Iterator<List<List<Step>>> groups, UniEmitter<? super Batch> emitter) {
             if (isBeginning) {
                 return; // An operation that ended at once. The loop below goes on.
             }
             isBeginning = true;
-            while (underWay < atOnce && keys.hasNext()) {
-                underWay++;
-                run(keys.next()).subscribe().with(ended -> {
-                    ended();
-                    beginMore(keys, emitter);
+            while (underWay < atOnce && groups.hasNext()) {
+                List<List<Step>> group = groups.next();
+                underWay += group.size();
+                runTogether(group).subscribe().with(ended -> {
+                    ended(group.size());
+                    beginMore(groups, emitter);
                 });
             }
             isBeginning = false;
@@ -227,25 +266,39 @@ public class BatchResource {
             }
         }
 
-        private synchronized void ended() {
-            underWay--;
+        private synchronized void ended(int keys) {
+            underWay -= keys;
         }
 
-        private Uni<Void> run(List<Step> ofOneKey) {
+        private Uni<Void> runTogether(List<List<Step>> group) {
+            if (group.size() == 1) {
+                return run(group.getFirst(), writes);
+            }
+            GatheredPuts gathered = new GatheredPuts(coordinator, group.size());
+            KvWrites together = writes.through(gathered);
+            return Uni.combine()
+                    .all()
+                    .unis(group.stream()
+                            .map(ofRecord -> run(ofRecord, together).invoke(gathered::recordDone))
+                            .toList())
+                    .discardItems();
+        }
+
+        private Uni<Void> run(List<Step> ofOneKey, KvWrites writes) {
             return ofOneKey.size() == 1
-                    ? run(ofOneKey.getFirst())
+                    ? run(ofOneKey.getFirst(), writes)
                     : Multi.createFrom()
                             .iterable(ofOneKey)
                             .onItem()
-                            .transformToUniAndConcatenate(this::run)
+                            .transformToUniAndConcatenate(step -> run(step, writes))
                             .onItem()
                             .ignoreAsUni();
         }
 
-        private Uni<Void> run(Step step) {
+        private Uni<Void> run(Step step, KvWrites writes) {
             BatchOperation operation = step.operation();
             return Uni.createFrom()
-                    .deferred(() -> start(operation))
+                    .deferred(() -> start(operation, writes))
                     .onFailure()
                     .recoverWithItem(failure -> ProblemReply.of(failure, uri))
                     .invoke(reply -> answers[step.index()] =
@@ -253,11 +306,11 @@ public class BatchResource {
                     .replaceWithVoid();
         }
 
-        private Uni<Reply> start(BatchOperation operation) {
+        private Uni<Reply> start(BatchOperation operation, KvWrites writes) {
             return switch (operation.kind()) {
                 case GET -> get(operation.request());
-                case PUT -> put(operation);
-                case PATCH -> patch(operation);
+                case PUT -> put(operation, writes);
+                case PATCH -> patch(operation, writes.documents());
                 case DELETE -> writes.delete(operation.request());
             };
         }
@@ -273,13 +326,13 @@ public class BatchResource {
             });
         }
 
-        private Uni<Reply> put(BatchOperation operation) {
+        private Uni<Reply> put(BatchOperation operation, KvWrites writes) {
             Bytes value = value(operation);
             Bytes key = idempotencyKeys.of(operation.request().headers().get(IdempotencyKeys.HEADER));
             return writes.put(operation.request(), key, () -> Uni.createFrom().item(value), KvWrites.noContent());
         }
 
-        private Uni<Reply> patch(BatchOperation operation) {
+        private Uni<Reply> patch(BatchOperation operation, DocumentWrites documents) {
             String bucket = operation.request().key().bucket();
             if (!documents.canPatch(operation.request().key())) {
                 throw Problem.of(

@@ -89,6 +89,10 @@ public class BucketResource {
                     .chain(wanted -> wanted.policy() == ConflictPolicy.STRONG && current.policy() != wanted.policy()
                             ? strongBuckets.begin(wanted)
                             : buckets.set(wanted))
+                    // The client's next request, with a sort key, may go to another member.
+                    .call(set -> set.hasRecords() && !current.hasRecords()
+                            ? strongBuckets.uninformedMembers()
+                            : Uni.createFrom().voidItem())
                     .map(set -> Reply.json(200, json(set)))
                     .onFailure(IllegalArgumentException.class)
                     .transform(failure -> JsonBody.invalid(String.valueOf(failure.getMessage())));
@@ -105,6 +109,14 @@ public class BucketResource {
         if (policy != ConflictPolicy.SIBLINGS && current.bucket().equals(BackgroundDeletes.RECORDS.bucket())) {
             throw JsonBody.invalid(current.bucket() + " must keep siblings: each is a background delete");
         }
+        if (current.hasRecords() && !wanted.records()) {
+            throw Problem.of(
+                            ProblemKind.BUCKET_REFUSED,
+                            "the bucket " + current.bucket() + " has records, and keeps that property")
+                    .withHint("To remove the records, delete them.")
+                    .withOutcome(Problem.FAILED)
+                    .toException();
+        }
         int r = quorum("r", wanted.r());
         int w = quorum("w", wanted.w());
         // Only listings use these in a strong bucket, and they must meet every write.
@@ -116,6 +128,7 @@ public class BucketResource {
                 policy == ConflictPolicy.STRONG ? majority : w,
                 ttl(wanted.ttlSeconds()),
                 latest(wanted.resolve()),
+                wanted.records(),
                 current.time());
     }
 
@@ -180,6 +193,7 @@ public class BucketResource {
                 properties.r(),
                 properties.w(),
                 properties.ttlSeconds(),
-                properties.policy() == ConflictPolicy.STRONG ? Bucket.STRONG : Bucket.EVENTUAL);
+                properties.policy() == ConflictPolicy.STRONG ? Bucket.STRONG : Bucket.EVENTUAL,
+                properties.hasRecords());
     }
 }

@@ -10,6 +10,7 @@ import dev.gramme.deletion.DeleteAnswer;
 import dev.gramme.rest.AuditLog;
 import dev.gramme.rest.Client;
 import dev.gramme.rest.ForwardedPrefix;
+import dev.gramme.rest.KeyPath;
 import dev.gramme.rest.KeyPathFilter;
 import dev.gramme.rest.Problem;
 import dev.gramme.rest.ProblemException;
@@ -17,6 +18,7 @@ import dev.gramme.rest.ProblemKind;
 import dev.gramme.rest.ProblemReply;
 import dev.gramme.rest.Reply;
 import dev.gramme.rest.RestLimits;
+import dev.gramme.ring.FullName;
 import dev.gramme.runtime.Buckets;
 import dev.gramme.runtime.BulkDeletes;
 import dev.gramme.runtime.RingAdmin;
@@ -30,6 +32,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Begins background deletes, shows how far they have got, and cancels them. */
@@ -41,6 +44,9 @@ public class BulkDeleteRequests {
     private static final String HOW = "DELETE /v1/kv/BUCKET?prefix=TEXT deletes the keys that begin with TEXT, and"
             + " ?all=true the whole bucket. To delete one key, name it in the path.";
 
+    private static final String HOW_FOR_RECORDS =
+            "DELETE /v1/kv/BUCKET/KEY/?from=A&to=B deletes a range of records, ?prefix=TEXT those that begin with TEXT, and ?all=true all records of the key.";
+    private static final List<String> BOUNDS = List.of("from", "to", "prefix");
     private static final List<CharSequence> CONDITIONS =
             List.of(ContextHeader.NAME, HttpHeaders.IF_MATCH, HttpHeaders.IF_NONE_MATCH);
 
@@ -68,7 +74,8 @@ public class BulkDeleteRequests {
 
     Uni<Reply> begin(RoutingContext http) {
         auditLog.logWhenAnswered(http);
-        String bucket = KeyPathFilter.of(http).bucket();
+        KeyPath path = KeyPathFilter.of(http);
+        String bucket = path.bucket();
         if (bucket.equals(BackgroundDeletes.RECORDS.bucket())) {
             throw invalid("the cluster keeps its background deletes in the bucket " + bucket);
         }
@@ -79,15 +86,17 @@ public class BulkDeleteRequests {
                         .toException();
             }
         }
-        Bytes prefix = prefix(http.request().query(), limits.keyBytes());
-        Client.check(http, bucket, prefix, Right.WRITE, Right.READ);
+        String query = http.request().query();
+        KeyRange range = path.isRange()
+                ? records(query, bucket, path.keyOfRecords(buckets))
+                : new KeyRange(bucket, prefix(query, limits.keyBytes()), Bytes.EMPTY).in(buckets.properties(bucket));
+        Client.check(http, bucket, range.prefix(), Right.WRITE, Right.READ);
         Bytes idempotencyKey = idempotencyKeys.of(http.request().getHeader(IdempotencyKeys.HEADER));
         int r = BackgroundDeletes.ownersToAsk(
                 buckets.replicas(),
                 buckets.properties(bucket).w(),
                 ring.view().ring().members().size());
-        return deletes.begin(
-                        IdempotencyKeys.nameFor(bucket, idempotencyKey), new KeyRange(bucket, prefix, Bytes.EMPTY), r)
+        return deletes.begin(IdempotencyKeys.nameFor(bucket, idempotencyKey), range, r)
                 .map(answer -> reply(http, answer, bucket, 202, idempotencyKey));
     }
 
@@ -170,15 +179,23 @@ public class BulkDeleteRequests {
         KeyRange range = delete.range();
         byte[] prefix = range.prefix().array();
         String text = KeyName.textOf(prefix);
-        int partitions = ring.view().ring().partitions();
+        String base64 = text == null ? Base64.getEncoder().encodeToString(prefix) : null;
+        FullName to = range.to();
+        Bytes from = range.from().sort();
+        int first = range.firstPartition(buckets.partitions());
+        int partitions = range.endPartition(buckets.partitions()) - first;
         return new DeleteStatus(
                 ForwardedPrefix.before(PATH + range.bucket() + '/' + delete.id(), http),
                 range.bucket(),
-                text,
-                text == null ? Base64.getEncoder().encodeToString(prefix) : null,
+                to == null ? text : null,
+                to == null ? base64 : null,
+                to == null ? null : text,
+                to == null ? null : base64,
+                from.compareTo(Bytes.EMPTY.next()) > 0 ? RangeParameters.encode(from) : null,
+                to != null && to.isRecord() ? RangeParameters.encode(to.sort()) : null,
                 delete.state().name().toLowerCase(Locale.ROOT),
                 delete.deleted(),
-                Math.min(1, (double) delete.partition() / partitions),
+                Math.min(1, (double) (delete.partition() - first) / partitions),
                 Instant.ofEpochMilli(delete.began().wallMillis()).toString(),
                 delete.problem().isEmpty() ? null : delete.problem());
     }
@@ -197,16 +214,41 @@ public class BulkDeleteRequests {
         if (!query.startsWith("prefix=") || query.indexOf('&') >= 0) {
             throw invalid("a delete of many keys takes one parameter, prefix or all=true, not '" + query + "'");
         }
-        Bytes prefix = ListQuery.bytes("prefix", query.substring("prefix=".length()), maxKeyBytes);
+        Bytes prefix = new RangeParameters(query, Set.of("prefix"), maxKeyBytes).bytes("prefix");
         if (prefix.isEmpty()) {
             throw invalid("the prefix is empty, so all keys begin with it");
         }
         return prefix;
     }
 
+    /** As for a bucket, all records are deleted only if the client says so. */
+    private KeyRange records(@Nullable String query, String bucket, Bytes key) {
+
+        RangeParameters given = new RangeParameters(query, Set.copyOf(BOUNDS), limits.keyBytes());
+        boolean isAll = "all=true".equals(query);
+        if (!isAll && !given.others().isEmpty()) {
+            throw invalid(
+                    "a delete of records takes from, to and prefix, or all=true alone, not '" + query + "'",
+                    HOW_FOR_RECORDS);
+        }
+        for (String bound : BOUNDS) {
+            if ("".equals(given.text(bound))) {
+                throw invalid(bound + " is empty, so it would spare no record", HOW_FOR_RECORDS);
+            }
+        }
+        if (!isAll && BOUNDS.stream().allMatch(bound -> given.text(bound) == null)) {
+            throw invalid("the request does not say which records to delete", HOW_FOR_RECORDS);
+        }
+        return given.records(bucket, key, false);
+    }
+
     private static ProblemException invalid(String detail) {
+        return invalid(detail, HOW);
+    }
+
+    private static ProblemException invalid(String detail, String hint) {
         return Problem.of(ProblemKind.BAD_PARAMETER, detail)
-                .withHint(HOW)
+                .withHint(hint)
                 .withOutcome(Problem.FAILED)
                 .toException();
     }

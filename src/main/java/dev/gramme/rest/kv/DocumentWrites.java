@@ -66,6 +66,11 @@ public class DocumentWrites {
         this.idempotencyKeys = idempotencyKeys;
     }
 
+    /** The same writes through another coordinator. */
+    DocumentWrites through(RequestCoordinator other) {
+        return new DocumentWrites(other, buckets, contexts, limits, idempotencyKeys);
+    }
+
     /** Whether the key's bucket merges documents. */
     boolean isFor(Key key) {
         return buckets.properties(key.bucket()).policy() == ConflictPolicy.MERGE;

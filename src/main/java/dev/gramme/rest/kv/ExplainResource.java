@@ -7,6 +7,7 @@ import dev.gramme.rest.MeasuredOperation;
 import dev.gramme.rest.Reply;
 import dev.gramme.rest.RequestRunner;
 import dev.gramme.ring.Key;
+import dev.gramme.runtime.Buckets;
 import dev.gramme.runtime.RequestCoordinator;
 import dev.gramme.version.ConflictPolicy;
 import dev.gramme.version.Content;
@@ -29,8 +30,10 @@ import java.util.Map;
 public class ExplainResource {
     private final RequestCoordinator coordinator;
     private final RequestRunner requestRunner;
+    private final Buckets buckets;
 
-    public ExplainResource(RequestCoordinator coordinator, RequestRunner requestRunner) {
+    public ExplainResource(RequestCoordinator coordinator, RequestRunner requestRunner, Buckets buckets) {
+        this.buckets = buckets;
         this.coordinator = coordinator;
         this.requestRunner = requestRunner;
     }
@@ -38,9 +41,15 @@ public class ExplainResource {
     @GET
     public Uni<Reply> explain(@Context RoutingContext http) {
         return requestRunner.run(MeasuredOperation.EXPLAIN, http, () -> {
-            Key key = KeyPathFilter.of(http).key();
+            Key key = KeyPathFilter.of(http).key(buckets);
             return coordinator.explain(key).map(explanation -> Reply.json(200, json(explanation)));
         });
+    }
+
+    @GET
+    @Path("{sort}")
+    public Uni<Reply> explainRecord(@Context RoutingContext http) {
+        return explain(http);
     }
 
     private static Explanation json(dev.gramme.node.admin.Explanation explanation) {

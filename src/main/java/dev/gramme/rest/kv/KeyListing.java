@@ -1,8 +1,8 @@
 package dev.gramme.rest.kv;
 
 import dev.gramme.rest.ProblemReply;
+import dev.gramme.ring.FullName;
 import dev.gramme.runtime.RequestCoordinator;
-import dev.gramme.version.Bytes;
 import dev.gramme.wire.ListCommand;
 import dev.gramme.wire.ListOutcome;
 import dev.gramme.wire.StateCodec;
@@ -128,7 +128,7 @@ final class KeyListing {
                     ? 0
                     : StateCodec.sizeHint(entry.value().versions());
         }
-        Bytes last = page.last();
+        FullName last = page.last();
         position = last == null ? position.at(partition + 1) : position.behind(partition, last);
         return last == null;
     }

@@ -10,6 +10,7 @@ import dev.gramme.rest.RequestBody;
 import dev.gramme.rest.RequestRunner;
 import dev.gramme.rest.RestLimits;
 import dev.gramme.ring.Key;
+import dev.gramme.runtime.Buckets;
 import dev.gramme.version.Bytes;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.http.HttpMethod;
@@ -24,11 +25,16 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 
-/** Reads, writes, renews and deletes the values of keys, and lists or deletes the keys of a bucket. */
+/**
+ * Reads, writes, renews and deletes the values of keys and records. Lists or deletes the keys of a bucket, and the records of a key.
+ */
 @Path("/v1/kv/{bucket}")
 @Produces(MediaType.WILDCARD)
 public class KvResource {
+    private static final String RECORD = "{key}/{sort}";
+
     private final RequestRunner requestRunner;
+    private final Buckets buckets;
     private final KvReads reads;
     private final KvWrites writes;
     private final DocumentWrites documents;
@@ -39,6 +45,7 @@ public class KvResource {
 
     public KvResource(
             RequestRunner requestRunner,
+            Buckets buckets,
             KvReads reads,
             KvWrites writes,
             DocumentWrites documents,
@@ -47,6 +54,7 @@ public class KvResource {
             IdempotencyKeys idempotencyKeys,
             RestLimits limits) {
         this.requestRunner = requestRunner;
+        this.buckets = buckets;
         this.reads = reads;
         this.writes = writes;
         this.documents = documents;
@@ -67,10 +75,14 @@ public class KvResource {
         return requestRunner.run(MeasuredOperation.BULK_DELETE, http, () -> bulkDeletes.begin(http));
     }
 
-    /** Answers {@code HEAD} too; the framework leaves the body out. */
+    /** Answers {@code HEAD} too; the framework leaves the body out. It also sends a path here that ends with a slash. */
     @GET
     @Path("{key}")
     public Uni<Reply> get(@Context RoutingContext http) {
+        KeyPath path = KeyPathFilter.find(http);
+        if (path != null && path.isRange()) {
+            return list(http);
+        }
         boolean head = http.request().method() == HttpMethod.HEAD;
         return requestRunner.run(
                 head ? MeasuredOperation.HEAD : MeasuredOperation.GET, http, () -> reads.get(request(http)));
@@ -102,7 +114,34 @@ public class KvResource {
     @DELETE
     @Path("{key}")
     public Uni<Reply> delete(@Context RoutingContext http) {
-        return requestRunner.run(MeasuredOperation.DELETE, http, () -> writes.delete(request(http)));
+        KeyPath path = KeyPathFilter.find(http);
+        return path != null && path.isRange()
+                ? deleteMany(http)
+                : requestRunner.run(MeasuredOperation.DELETE, http, () -> writes.delete(request(http)));
+    }
+
+    @GET
+    @Path(RECORD)
+    public Uni<Reply> getRecord(@Context RoutingContext http) {
+        return get(http);
+    }
+
+    @PATCH
+    @Path(RECORD)
+    public Uni<Reply> patchRecord(@Context RoutingContext http) {
+        return patch(http);
+    }
+
+    @PUT
+    @Path(RECORD)
+    public Uni<Reply> putRecord(@Context RoutingContext http) {
+        return put(http);
+    }
+
+    @DELETE
+    @Path(RECORD)
+    public Uni<Reply> deleteRecord(@Context RoutingContext http) {
+        return delete(http);
     }
 
     @POST
@@ -117,8 +156,8 @@ public class KvResource {
         });
     }
 
-    private static KvRequest request(RoutingContext http) {
-        return KvRequest.of(http, KeyPathFilter.of(http).key());
+    private KvRequest request(RoutingContext http) {
+        return KvRequest.of(http, KeyPathFilter.of(http).key(buckets));
     }
 
     /** Reads the value to write. */

@@ -53,6 +53,15 @@ public class KvWrites {
         this.documents = documents;
     }
 
+    /** The same writes through another coordinator. */
+    KvWrites through(RequestCoordinator other) {
+        return new KvWrites(other, buckets, contexts, limits, idempotencyKeys, documents.through(other));
+    }
+
+    DocumentWrites documents() {
+        return documents;
+    }
+
     /**
      * Writes a value. Everything else is checked before the value is read, so that a client whose request can't succeed
      * need not send it.

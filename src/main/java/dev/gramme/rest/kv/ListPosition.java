@@ -2,10 +2,12 @@ package dev.gramme.rest.kv;
 
 import dev.gramme.rest.Problem;
 import dev.gramme.rest.ProblemKind;
+import dev.gramme.ring.FullName;
 import dev.gramme.version.Bytes;
 import dev.gramme.wire.ByteReader;
 import dev.gramme.wire.ByteWriter;
 import dev.gramme.wire.KeyRange;
+import dev.gramme.wire.ListCodec;
 import dev.gramme.wire.MalformedException;
 import dev.gramme.wire.RequestOptions;
 import java.nio.charset.StandardCharsets;
@@ -21,27 +23,35 @@ import java.util.zip.CRC32C;
  * @param next the part of {@code range} to go on with, in {@code partition}
  */
 record ListPosition(
-        KeyRange range, int limit, boolean values, RequestOptions options, int partition, int end, Bytes next) {
+        KeyRange range, int limit, boolean values, RequestOptions options, int partition, int end, KeyRange next) {
     /** Another encoding gets another number. */
     private static final int FORMAT = 1;
 
+    private static final int FORMAT_OF_RECORDS = 2;
+
     private static final int CHECKSUM_BYTES = 4;
+
+    /** @param partitions Q */
+    static ListPosition first(KeyRange range, int limit, boolean values, RequestOptions options, int partitions) {
+        return new ListPosition(
+                range, limit, values, options, range.firstPartition(partitions), range.endPartition(partitions), range);
+    }
 
     /** The keys to list in a partition that is not before this position. */
     KeyRange rangeIn(int other) {
-        return other == partition ? new KeyRange(range.bucket(), range.prefix(), next) : range;
+        return other == partition ? next : range;
     }
 
-    ListPosition behind(int listed, Bytes last) {
-        return at(listed, end, range.behind(last).from());
+    ListPosition behind(int listed, FullName last) {
+        return at(listed, end, range.behind(last));
     }
 
     ListPosition at(int first) {
-        return at(first, end, range.from());
+        return at(first, end, range);
     }
 
-    private ListPosition at(int first, int last, Bytes from) {
-        return new ListPosition(range, limit, values, options, first, last, from);
+    private ListPosition at(int first, int last, KeyRange rest) {
+        return new ListPosition(range, limit, values, options, first, last, rest);
     }
 
     boolean isAtEnd() {
@@ -51,14 +61,26 @@ record ListPosition(
     /** One of {@code parts} listings that together make up this one. */
     ListPosition part(int number, int parts) {
         int partitions = end - partition;
-        return at(partition + number * partitions / parts, partition + (number + 1) * partitions / parts, range.from());
+        return at(partition + number * partitions / parts, partition + (number + 1) * partitions / parts, range);
     }
 
     String encode() {
-        ByteWriter out = new ByteWriter(64 + next.size());
-        out.u8(FORMAT).bytes(range.prefix()).bytes(range.from()).count(limit).flag(values);
+        ByteWriter out = new ByteWriter(128);
+        if (!range.hasRecords()) {
+            out.u8(FORMAT).bytes(range.prefix()).bytes(range.from().key());
+        } else {
+            // The records of one key lie in one partition, so what is left of them is all that counts.
+            ListCodec.writeRange(out.u8(FORMAT_OF_RECORDS), range.isOfOneKey() ? next : range);
+        }
+        out.count(limit).flag(values);
         out.count(options.r()).flag(options.strict()).count(options.timeoutMillis());
-        out.count(partition).count(end).bytes(next);
+        out.count(partition).count(end);
+        if (!range.isOfOneKey()) {
+            out.bytes(next.from().key());
+            if (range.hasRecords()) {
+                out.bytes(next.from().sort());
+            }
+        }
         byte[] body = out.toBytes().array();
         out.int32(checksum(range.bucket(), body, body.length));
         return Base64.getUrlEncoder()
@@ -88,10 +110,14 @@ record ListPosition(
     }
 
     private static ListPosition read(ByteReader in, String bucket, int partitions) {
-        if (in.u8("format") != FORMAT) {
-            throw in.malformed("another format");
+        KeyRange range = switch (in.u8("format")) {
+            case FORMAT -> new KeyRange(bucket, in.bytes("prefix"), in.bytes("key"));
+            case FORMAT_OF_RECORDS -> ListCodec.readRange(in, true);
+            default -> throw in.malformed("another format");
+        };
+        if (!range.bucket().equals(bucket)) {
+            throw in.malformed("another bucket");
         }
-        KeyRange range = new KeyRange(bucket, in.bytes("prefix"), in.bytes("key"));
         int limit = Math.max(1, in.count("limit", ListQuery.MAX_LIMIT));
         boolean values = in.flag("values");
         int r = in.count("r", Integer.MAX_VALUE);
@@ -99,8 +125,11 @@ record ListPosition(
         int timeoutMillis = in.count("timeout", RequestOptions.MAX_TIMEOUT_MILLIS);
         RequestOptions options = new RequestOptions(r, 0, strict, timeoutMillis, null);
         int partition = in.count("partition", partitions);
-        return new ListPosition(
-                range, limit, values, options, partition, in.count("partition", partitions), in.bytes("key"));
+        int end = in.count("partition", partitions);
+        KeyRange next = range.isOfOneKey()
+                ? range
+                : range.from(new FullName(in.bytes("key"), range.hasRecords() ? in.bytes("sort key") : Bytes.EMPTY));
+        return new ListPosition(range, limit, values, options, partition, end, next);
     }
 
     private static int checksum(String bucket, byte[] bytes, int size) {

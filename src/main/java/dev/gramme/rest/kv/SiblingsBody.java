@@ -38,7 +38,7 @@ final class SiblingsBody {
 
     /** The key is always there in Base64, and also as text if it is UTF-8. */
     static KeyName named(Key key) {
-        return KeyName.of(key.bucket(), key.name().array());
+        return KeyName.of(key.bucket(), key.name().array(), key.sort().array());
     }
 
     static Siblings.Sibling json(Version version) {
@@ -59,33 +59,8 @@ final class SiblingsBody {
         return Instant.ofEpochMilli(HybridLogicalClock.millis(version.time()));
     }
 
-    /**
-     * Whether the client accepts {@code multipart/mixed} by name and prefers it to JSON or likes both the same.
-     * Wildcards mean JSON.
-     */
     static boolean wantsMultipart(@Nullable String accept) {
-        double multipart = accept == null ? 0 : weight(accept, MULTIPART);
-        return multipart > 0 && accept != null && multipart >= weight(accept, "application/json");
-    }
-
-    private static double weight(String accept, String type) {
-        for (String range : accept.split(",")) {
-            String[] parts = range.split(";", -1);
-            if (parts[0].strip().equalsIgnoreCase(type)) {
-                for (int i = 1; i < parts.length; i++) {
-                    String parameter = parts[i].strip();
-                    if (parameter.startsWith("q=")) {
-                        return quality(parameter.substring(2));
-                    }
-                }
-                return 1;
-            }
-        }
-        return 0;
-    }
-
-    private static double quality(String text) {
-        return text.matches("[01](\\.[0-9]{0,3})?") ? Double.parseDouble(text) : 0;
+        return AcceptHeader.prefers(accept, MULTIPART);
     }
 
     private static byte[] multipart(List<Version> siblings, String boundary) {

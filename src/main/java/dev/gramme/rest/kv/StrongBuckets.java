@@ -7,8 +7,6 @@ import dev.gramme.ring.NodeId;
 import dev.gramme.runtime.AccessKeys;
 import dev.gramme.runtime.Buckets;
 import dev.gramme.runtime.RequestCoordinator;
-import dev.gramme.runtime.RingAdmin;
-import dev.gramme.version.Bytes;
 import dev.gramme.wire.BucketProperties;
 import dev.gramme.wire.KeyRange;
 import dev.gramme.wire.RequestOptions;
@@ -21,13 +19,13 @@ import java.util.List;
 public class StrongBuckets {
     private final Buckets buckets;
     private final RequestCoordinator coordinator;
-    private final RingAdmin ring;
+
     private final AccessKeys accessKeys;
 
-    public StrongBuckets(Buckets buckets, RequestCoordinator coordinator, RingAdmin ring, AccessKeys accessKeys) {
+    public StrongBuckets(Buckets buckets, RequestCoordinator coordinator, AccessKeys accessKeys) {
         this.buckets = buckets;
         this.coordinator = coordinator;
-        this.ring = ring;
+
         this.accessKeys = accessKeys;
     }
 
@@ -62,17 +60,16 @@ public class StrongBuckets {
                 }));
     }
 
-    /** Members compare their buckets together with their access keys. */
-    private Uni<List<NodeId>> uninformedMembers() {
+    /** Tells all members that are up of the buckets, and returns the others. They compare them with their access keys. */
+    Uni<List<NodeId>> uninformedMembers() {
         return accessKeys.compare(true).map(KeyComparison::others);
     }
 
     private ListPosition everyKeyOf(String bucket) {
         RequestOptions allOwners =
                 new RequestOptions(buckets.replicas(), 0, true, RequestOptions.DEFAULT_TIMEOUT_MILLIS, null);
-        int partitions = ring.view().ring().partitions();
-        return new ListPosition(
-                new KeyRange(bucket, Bytes.EMPTY, Bytes.EMPTY), 1, false, allOwners, 0, partitions, Bytes.EMPTY);
+        return ListPosition.first(
+                KeyRange.all(bucket).in(buckets.properties(bucket)), 1, false, allOwners, buckets.partitions());
     }
 
     private Uni<Void> refuseUnlessEmpty(ListPosition from) {

@@ -58,8 +58,9 @@ public final class QuarkusProperties {
                 Settings.EVENT_LOOPS,
                 eventLoops > 0 ? eventLoops : Math.max(2, Runtime.getRuntime().availableProcessors()));
         // Gramme's own limits come first, and say what is wrong. Percent-encoding makes three bytes of one.
-        makeRoom("quarkus.http.limits.max-header-size", Settings.LIMITS_METADATA_BYTES, LEAST_HEADER_BYTES);
-        makeRoom("quarkus.http.limits.max-initial-line-length", Settings.LIMITS_KEY_BYTES, LEAST_LINE_BYTES);
+        makeRoom("quarkus.http.limits.max-header-size", Settings.LIMITS_METADATA_BYTES, 1, LEAST_HEADER_BYTES);
+        // A page of records names a key, and two sort keys.
+        makeRoom("quarkus.http.limits.max-initial-line-length", Settings.LIMITS_KEY_BYTES, 3, LEAST_LINE_BYTES);
         // A stopping node at first still takes requests, but closes each connection after its response. Then it waits
         // for the requests under way.
         Duration all = config.get(Settings.DRAIN_TIMEOUT);
@@ -69,9 +70,9 @@ public final class QuarkusProperties {
     }
 
     /** Sets a limit of the HTTP server, unless the user has. */
-    private void makeRoom(String property, Setting<MemorySize> limit, int least) {
+    private void makeRoom(String property, Setting<MemorySize> limit, int times, int least) {
         if (!isSet(property) && !properties.containsKey(property)) {
-            long bytes = 3 * config.get(limit).asLongValue() + least / 2;
+            long bytes = 3L * times * config.get(limit).asLongValue() + least / 2;
             properties.put(property, Long.toString(Math.clamp(bytes, least, Integer.MAX_VALUE)));
         }
     }

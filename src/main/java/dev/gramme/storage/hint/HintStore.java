@@ -129,7 +129,7 @@ public final class HintStore implements Hints {
     }
 
     private void put(HintId id, @Nullable VersionSet state) {
-        MemtableEntry entry = new MemtableEntry(id.partition(), id.key().name().size() + 64, state);
+        MemtableEntry entry = new MemtableEntry(id.partition(), id.key().sizeBytes() + 64, state);
         MemtableEntry before = recent.put(id, entry);
         count(entry.bytes - (before == null ? 0 : before.bytes), before == null ? 1 : 0);
     }

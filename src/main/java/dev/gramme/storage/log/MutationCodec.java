@@ -3,9 +3,9 @@ package dev.gramme.storage.log;
 import dev.gramme.core.Mutation;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
-import dev.gramme.version.Bytes;
 import dev.gramme.wire.ByteReader;
 import dev.gramme.wire.ByteWriter;
+import dev.gramme.wire.FieldCodec;
 import dev.gramme.wire.KeyDigest;
 import dev.gramme.wire.StateCodec;
 import java.util.ArrayList;
@@ -49,16 +49,16 @@ public final class MutationCodec {
 
     private static int stateSize(Mutation mutation) {
         return switch (mutation) {
-            case Mutation.SetState set -> set.key().name().size() + StateCodec.sizeHint(set.state());
-            case Mutation.SetHint hint -> hint.key().name().size() + StateCodec.sizeHint(hint.state());
-            case Mutation.DropHint drop -> drop.key().name().size();
+            case Mutation.SetState set -> set.key().sizeBytes() + StateCodec.sizeHint(set.state());
+            case Mutation.SetHint hint -> hint.key().sizeBytes() + StateCodec.sizeHint(hint.state());
+            case Mutation.DropHint drop -> drop.key().sizeBytes();
             case Mutation.DropPartition drop -> 0;
             case Mutation.QuarantinePartition quarantine -> 0;
             case Mutation.Barrier barrier -> 0;
             case Mutation.PromiseFence promise -> 0;
             case Mutation.Purge purge ->
                 purge.keys().stream()
-                        .mapToInt(purged -> 80 + purged.key().name().size())
+                        .mapToInt(purged -> 80 + purged.key().sizeBytes())
                         .sum();
         };
     }
@@ -88,7 +88,7 @@ public final class MutationCodec {
                 out.u8(PURGE).count(purge.partition()).varint(purge.purgedFence());
                 out.count(purge.keys().size());
                 for (KeyDigest purged : purge.keys()) {
-                    out.text(purged.key().bucket()).bytes(purged.key().name());
+                    FieldCodec.writeKey(out, purged.key());
                     out.int64(purged.digest());
                 }
             }
@@ -97,7 +97,7 @@ public final class MutationCodec {
 
     private static void start(ByteWriter out, int kind, Mutation.KeyMutation mutation) {
         out.u8(kind).count(mutation.partition());
-        out.text(mutation.key().bucket()).bytes(mutation.key().name());
+        FieldCodec.writeKey(out, mutation.key());
     }
 
     /** @throws dev.gramme.wire.MalformedException if these bytes encode no mutation */
@@ -119,7 +119,7 @@ public final class MutationCodec {
         if (kind == PROMISE) {
             return new Mutation.PromiseFence(partition, in.varint("a promised fence"));
         }
-        Key key = key(in);
+        Key key = FieldCodec.readKey(in);
         if (kind == SET_STATE) {
             return new Mutation.SetState(partition, key, StateCodec.read(in));
         }
@@ -137,15 +137,9 @@ public final class MutationCodec {
         int size = in.items("purged keys", LEAST_PURGED_BYTES);
         List<KeyDigest> keys = new ArrayList<>(size);
         for (int i = 0; i < size; i++) {
-            keys.add(new KeyDigest(key(in), in.int64("a digest")));
+            keys.add(new KeyDigest(FieldCodec.readKey(in), in.int64("a digest")));
         }
         return new Mutation.Purge(partition, purgedFence, keys);
-    }
-
-    private static Key key(ByteReader in) {
-        String bucket = in.text("a bucket");
-        Bytes name = in.bytes("a key");
-        return new Key(bucket, name);
     }
 
     private static NodeId owner(ByteReader in) {

@@ -34,15 +34,17 @@ final class BucketSizeScan implements LayeredRead<BucketPage> {
     }
 
     private final String after;
+    private final int partitions;
     private final TreeMap<String, Recent> recent = new TreeMap<>();
     private long bytesRead;
 
-    private BucketSizeScan(String after) {
+    private BucketSizeScan(String after, int partitions) {
+        this.partitions = partitions;
         this.after = after;
     }
 
-    static BucketSizeScan of(ConcurrentNavigableMap<Key, MemtableEntry> memtable, String after) {
-        BucketSizeScan scan = new BucketSizeScan(after);
+    static BucketSizeScan of(ConcurrentNavigableMap<Key, MemtableEntry> memtable, String after, int partitions) {
+        BucketSizeScan scan = new BucketSizeScan(after, partitions);
         memtable.forEach((key, entry) -> {
             if (key.bucket().compareTo(after) > 0) {
                 Recent bucket = scan.recent.computeIfAbsent(key.bucket(), b -> new Recent());
@@ -82,15 +84,14 @@ final class BucketSizeScan implements LayeredRead<BucketPage> {
     }
 
     private @Nullable String next(@Nullable PartitionFile file, String last) {
-        String newest = recent.higherKey(last);
-        byte[] first = file == null
-                ? null
-                : file.index().entries(IndexKeys.afterBucket(last)).next();
-        if (first == null) {
-            return newest;
+        String next = recent.higherKey(last);
+        if (file != null) {
+            for (NamesByPosition names : NamesByPosition.of(file, partitions)) {
+                Key first = names.key(names.position(IndexKeys.afterBucket(last)));
+                next = first != null && (next == null || first.bucket().compareTo(next) < 0) ? first.bucket() : next;
+            }
         }
-        String stored = IndexKeys.key(first).bucket();
-        return newest == null || stored.compareTo(newest) < 0 ? stored : newest;
+        return next;
     }
 
     /** Adds up what the samples of one bucket say. */
@@ -114,17 +115,20 @@ final class BucketSizeScan implements LayeredRead<BucketPage> {
     }
 
     private BucketPage.BucketSize size(String bucket, @Nullable PartitionFile file) {
-        Samples stored = new Samples();
         double keys = 0;
+        List<Samples> all = new ArrayList<>();
         if (file != null) {
-            KeyIndex index = file.index();
-            long first = index.position(IndexKeys.prefix(bucket, Bytes.EMPTY));
-            long count = index.position(IndexKeys.afterBucket(bucket)) - first;
-            long step = Math.max(1, count / SAMPLES);
-            for (long at = 0; at < count && (at == 0 || bytesRead < SAMPLED_BYTES); at += step) {
-                sample(index.key(first + at), file, stored);
+            for (NamesByPosition names : NamesByPosition.of(file, partitions)) {
+                Samples stored = new Samples();
+                long first = names.position(IndexKeys.prefix(bucket, Bytes.EMPTY));
+                long count = names.position(IndexKeys.afterBucket(bucket)) - first;
+                long step = Math.max(1, count / SAMPLES);
+                for (long at = 0; at < count && (at == 0 || bytesRead < SAMPLED_BYTES); at += step) {
+                    sample(names.key(first + at), file, stored);
+                }
+                keys += stored.share(count);
+                all.add(stored);
             }
-            keys = stored.share(count);
         }
         Recent newest = recent.get(bucket);
         Samples written = new Samples();
@@ -139,8 +143,11 @@ final class BucketSizeScan implements LayeredRead<BucketPage> {
             }
             keys += written.share(newest.count) - replaced.share(newest.count);
         }
-        long sampled = stored.withValue + written.withValue;
-        long bytes = sampled == 0 ? 0 : (stored.bytes + written.bytes) / sampled;
+        all.add(written);
+        long sampled = all.stream().mapToLong(samples -> samples.withValue).sum();
+        long bytes = sampled == 0
+                ? 0
+                : all.stream().mapToLong(samples -> samples.bytes).sum() / sampled;
         long rounded = Math.max(0, Math.round(keys));
         return new BucketPage.BucketSize(bucket, rounded, rounded * bytes);
     }

@@ -2,11 +2,11 @@ package dev.gramme.storage.partition;
 
 import dev.gramme.replica.IndexNotReadyException;
 import dev.gramme.replica.StoreBrokenException;
-import dev.gramme.ring.Key;
 import dev.gramme.storage.record.IndexKeys;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordCursor;
 import dev.gramme.storage.record.RecordFile;
+import dev.gramme.storage.record.RecordKeys;
 import dev.gramme.version.VersionSet;
 import dev.gramme.version.Visibility;
 import dev.gramme.wire.KeyRange;
@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds the keys of one partition by bucket and name, in bytewise order, while the records themselves lie in the order
  * of their tokens. The index is a map of its own in the partition's file, and is committed together with the records.
+ *
+ * <p>Keys with a sort key have no entry, because the {@link SortedRecords} are in this order already.
  *
  * <p>An entry holds the {@link Visibility} of the key's state, so that a listing reads no records. It changes only when
  * a key appears, is deleted, written again or purged: to overwrite a value costs nothing here.
@@ -111,7 +113,9 @@ public final class KeyIndex {
                 visibility = Visibility.of(state);
                 cost += StateCodec.sizeHint(state);
             }
-            put(record, visibility);
+            if (!RecordKeys.hasSortKey(record)) {
+                put(record, visibility);
+            }
             cost += record.length + ENTRY_COST_BYTES;
             last = record;
         }
@@ -141,7 +145,7 @@ public final class KeyIndex {
         public byte @Nullable [] next() {
             try {
                 byte[] key = cursor.hasNext() ? cursor.next() : null;
-                return key != null && startsWith(key, prefix) ? key : null;
+                return key != null && IndexKeys.startsWith(key, prefix) ? key : null;
             } catch (RuntimeException damaged) {
                 throw unreadable(damaged);
             }
@@ -158,10 +162,6 @@ public final class KeyIndex {
         }
     }
 
-    private static boolean startsWith(byte[] key, byte[] prefix) {
-        return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
-    }
-
     private StoreBrokenException unreadable(RuntimeException damaged) {
         return new StoreBrokenException(
                 "the index in " + file.file() + " can't be read: " + damaged.getMessage(), damaged);
@@ -173,38 +173,17 @@ public final class KeyIndex {
         }
     }
 
-    /**
-     * How many entries come before {@code key}.
-     *
-     * @throws IndexNotReadyException while the index is being built
-     */
-    long position(byte[] key) {
+    /** @throws IndexNotReadyException while the index is being built */
+    MVMap<byte[], byte[]> wholeMap() {
         requireWhole();
-        try {
-            long position = entries.getKeyIndex(key);
-            return position >= 0 ? position : -position - 1;
-        } catch (RuntimeException damaged) {
-            throw unreadable(damaged);
-        }
-    }
-
-    /** The key at a position; null behind the last one. */
-    @Nullable
-    Key key(long position) {
-        try {
-            byte[] key = position < size() ? entries.getKey(position) : null;
-            return key == null ? null : IndexKeys.key(key);
-        } catch (RuntimeException damaged) {
-            throw unreadable(damaged);
-        }
+        return entries;
     }
 
     /** @throws IndexNotReadyException while the index is being built */
     Entries entries(KeyRange range) {
         requireWhole();
-        byte[] prefix = IndexKeys.prefix(range.bucket(), range.prefix());
-        byte[] first = IndexKeys.prefix(range.bucket(), range.from());
-        return entriesFrom(Arrays.compareUnsigned(first, prefix) > 0 ? first : prefix, prefix);
+        return entriesFrom(
+                IndexKeys.of(range.bucket(), range.start()), IndexKeys.prefix(range.bucket(), range.prefix()));
     }
 
     /**

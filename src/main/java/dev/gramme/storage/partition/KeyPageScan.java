@@ -1,130 +1,184 @@
 package dev.gramme.storage.partition;
 
 import dev.gramme.replica.ReplicaStore;
+import dev.gramme.ring.FullName;
 import dev.gramme.ring.Key;
 import dev.gramme.storage.record.IndexKeys;
 import dev.gramme.storage.record.MemtableEntry;
+import dev.gramme.storage.record.RecordCursor;
 import dev.gramme.storage.record.RecordKeys;
-import dev.gramme.version.Bytes;
 import dev.gramme.version.VersionSet;
 import dev.gramme.version.Visibility;
 import dev.gramme.wire.KeyPage;
 import dev.gramme.wire.KeyRange;
 import dev.gramme.wire.StateCodec;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one page of a bucket's keys in bytewise order, from a partition's memtable and the index in its file.
- *
- * <p>The memtable lies in the order of tokens. So the scan looks at all of it, which is never much, unless it holds
- * nothing of the bucket, and copies the first keys of the range. The page ends where this copy does.
+ * Reads one page of a range of names. It walks side by side over the memtable's names, the index of the partition's
+ * file, and its sorted records. The page ends where the copy of the memtable does.
  */
 final class KeyPageScan implements LayeredRead<KeyPage> {
-    /** Keys copied from the memtable: about as many as a page can look at. */
-    private static final int MAX_RECENT = 4_096;
     /** A page ends when it has looked at this much. */
     private static final int PAGE_BYTES = 128 << 10;
     /** Each key counts as at least this much. */
     private static final int KEY_BYTES = 32;
 
-    private final KeyRange range;
-    private final int maxKeys;
-    private final long wallMillis;
-    private final TreeMap<Bytes, MemtableEntry> recent = new TreeMap<>();
-    private boolean isRecentCut;
+    /**
+     * A name that the scan has come to.
+     *
+     * @param visibility at all times
+     * @param state reads the state, but only until the walk goes on
+     */
+    private record Found(FullName name, Visibility visibility, long digest, Supplier<@Nullable VersionSet> state) {}
 
-    private final List<KeyPage.ListedKey> listed = new ArrayList<>();
-    private @Nullable Bytes last;
-    private long bytes;
+    /** One of the sources of names. */
+    private static final class Walk {
+        private final Supplier<@Nullable Found> following;
+        private @Nullable Found current;
 
-    private KeyPageScan(KeyRange range, int maxKeys, long wallMillis) {
-        this.range = range;
-        this.maxKeys = maxKeys;
-        this.wallMillis = wallMillis;
-    }
-
-    /** Copies the range's first keys from the memtable. */
-    static KeyPageScan of(PartitionMemtable.Layer memtable, KeyRange range, int maxKeys, long wallMillis) {
-        KeyPageScan scan = new KeyPageScan(range, maxKeys, wallMillis);
-        if (memtable.buckets().containsKey(range.bucket())) {
-            memtable.states().forEach(scan::copy);
+        Walk(Supplier<@Nullable Found> following) {
+            this.following = following;
+            this.current = following.get();
         }
-        return scan;
-    }
 
-    private void copy(Key key, MemtableEntry entry) {
-        if (range.contains(key)) {
-            recent.put(key.name(), entry);
-            if (recent.size() > MAX_RECENT) {
-                recent.pollLastEntry();
-                isRecentCut = true;
+        void pass(FullName name) {
+            if (current != null && current.name.equals(name)) {
+                current = following.get();
             }
         }
+    }
+
+    private final RecentNames recent;
+    private final KeyRange range;
+    private final int maxKeys;
+    private final boolean withStates;
+    private final long wallMillis;
+
+    /** @param withStates whether the page has the states of its records */
+    KeyPageScan(RecentNames recent, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
+        this.recent = recent;
+        this.range = range;
+        this.maxKeys = maxKeys;
+        this.withStates = withStates;
+        this.wallMillis = wallMillis;
     }
 
     @Override
     public KeyPage withoutFile() {
-        return merge(null);
+        return merge(List.of(overMemtable()));
     }
 
     @Override
     public KeyPage withFile(PartitionFile file) {
-        return merge(file);
+        List<Walk> walks = new ArrayList<>(List.of(overMemtable()));
+        if (!range.isOfOneKey()) {
+            walks.add(overIndex(file));
+        }
+        RecordCursor sorted = range.hasRecords()
+                ? file.sorted().cursor(IndexKeys.of(range.bucket(), range.start()), range.backwards())
+                : null;
+        if (sorted != null) {
+            walks.add(overSorted(sorted));
+        }
+        return merge(walks);
     }
 
-    private KeyPage merge(@Nullable PartitionFile file) {
-        // The file may be read twice, if it had to be opened anew.
-        listed.clear();
-        last = null;
-        bytes = 0;
-        int nameAt = IndexKeys.prefix(range.bucket(), Bytes.EMPTY).length;
-        KeyIndex.Entries stored = file == null ? null : file.index().entries(range);
-        Bytes next = next(stored, nameAt);
-        Map.Entry<Bytes, MemtableEntry> newest = recent.firstEntry();
-        while (newest != null || (next != null && !isRecentCut)) {
-            if (listed.size() >= maxKeys || bytes >= PAGE_BYTES) {
+    private Walk overMemtable() {
+        Iterator<Map.Entry<FullName, MemtableEntry>> entries = recent.iterator();
+        return new Walk(() -> {
+            if (!entries.hasNext()) {
+                return null;
+            }
+            Map.Entry<FullName, MemtableEntry> next = entries.next();
+            MemtableEntry entry = next.getValue();
+            return new Found(next.getKey(), entry.visibility, entry.digest, () -> entry.state);
+        });
+    }
+
+    private Walk overIndex(PartitionFile file) {
+        KeyIndex.Entries entries = file.index().entries(range);
+        return new Walk(() -> {
+            byte[] key = entries.next();
+            if (key == null) {
+                return null;
+            }
+            FullName name = IndexKeys.name(key);
+            return new Found(
+                    name, entries.visibility(), 0, () -> file.read(RecordKeys.of(new Key(range.bucket(), name.key()))));
+        });
+    }
+
+    private Walk overSorted(RecordCursor cursor) {
+        byte[] prefix = IndexKeys.prefix(range.bucket(), range.prefix());
+        byte[] excluded = range.backwards() ? IndexKeys.of(range.bucket(), range.start()) : null;
+        return new Walk(() -> {
+            byte[] key = cursor.next();
+            key = key != null && Arrays.equals(key, excluded) ? cursor.next() : key;
+            FullName name = key != null && IndexKeys.startsWith(key, prefix) ? IndexKeys.name(key) : null;
+            if (name == null || !range.contains(name)) {
+                return null;
+            }
+            Visibility visibility = Objects.requireNonNullElse(cursor.visibility(), Visibility.UNCERTAIN);
+            return new Found(name, visibility, cursor.digest(), cursor::state);
+        });
+    }
+
+    /** @param walks the first one counts if several have the same name */
+    private KeyPage merge(List<Walk> walks) {
+        List<KeyPage.ListedKey> listed = new ArrayList<>();
+        FullName last = null;
+        long bytes = 0;
+        for (Found next = first(walks); next != null; next = first(walks)) {
+            if (listed.size() >= maxKeys || bytes >= PAGE_BYTES || recent.endsBefore(next.name)) {
                 return new KeyPage(listed, last);
             }
-            int order = newest == null ? 1 : next == null ? -1 : newest.getKey().compareTo(next);
-            if (newest != null && order <= 0) {
-                add(newest.getKey(), visibility(newest.getValue().state));
-                newest = recent.higherEntry(newest.getKey());
-            } else if (file != null && stored != null && next != null) {
-                add(next, visibility(next, stored.visibility(), file));
+            bytes += add(next, listed);
+            last = next.name;
+            for (Walk walk : walks) {
+                walk.pass(last);
             }
-            next = order >= 0 ? next(stored, nameAt) : next;
         }
-        return new KeyPage(listed, isRecentCut ? last : null);
+        return new KeyPage(listed, recent.isCut() ? last : null);
     }
 
-    private static @Nullable Bytes next(KeyIndex.@Nullable Entries stored, int nameAt) {
-        byte[] key = stored == null ? null : stored.next();
-        return key == null ? null : IndexKeys.name(key, nameAt);
-    }
-
-    private Visibility visibility(@Nullable VersionSet state) {
-        return state == null ? Visibility.HIDDEN : Visibility.of(state, wallMillis);
-    }
-
-    /** The visibility now. Only where the index does not tell does this read the record. */
-    private Visibility visibility(Bytes name, Visibility indexed, PartitionFile file) {
-        if (indexed != Visibility.UNCERTAIN) {
-            return indexed;
+    private @Nullable Found first(List<Walk> walks) {
+        Found first = null;
+        for (Walk walk : walks) {
+            if (walk.current != null && (first == null || range.order().compare(walk.current.name, first.name) < 0)) {
+                first = walk.current;
+            }
         }
-        VersionSet state = file.read(RecordKeys.of(new Key(range.bucket(), name)));
-        bytes += ReplicaStore.LEAST_ENTRY_BYTES + (state == null ? 0 : StateCodec.sizeHint(state));
-        return visibility(state);
+        return first;
     }
 
-    private void add(Bytes name, Visibility visibility) {
+    /** Lists the name if readers may see it now. Returns what that has cost. */
+    private int add(Found found, List<KeyPage.ListedKey> listed) {
+        boolean isRecord = found.name.isRecord();
+        boolean isStateWanted = withStates && isRecord && found.visibility != Visibility.HIDDEN;
+        Visibility visibility = found.visibility;
+        int bytes = KEY_BYTES + found.name.sizeBytes();
+        VersionSet state = null;
+        if (isStateWanted || visibility == Visibility.UNCERTAIN) {
+            state = found.state.get();
+            visibility = state == null ? Visibility.HIDDEN : Visibility.of(state, wallMillis);
+            // The state of a record lies beside its name, and any other one elsewhere in the file.
+            bytes += (isRecord ? 0 : ReplicaStore.LEAST_ENTRY_BYTES) + (state == null ? 0 : StateCodec.sizeHint(state));
+        }
         if (visibility != Visibility.HIDDEN) {
-            listed.add(new KeyPage.ListedKey(name, visibility == Visibility.VISIBLE));
+            listed.add(new KeyPage.ListedKey(
+                    found.name,
+                    visibility == Visibility.VISIBLE,
+                    isRecord ? found.digest : 0,
+                    isStateWanted ? state : null));
         }
-        bytes += KEY_BYTES + name.size();
-        last = name;
+        return bytes;
     }
 }

@@ -2,11 +2,13 @@ package dev.gramme.storage.partition;
 
 import dev.gramme.replica.StoreBrokenException;
 import dev.gramme.ring.Key;
+import dev.gramme.storage.record.IndexKeys;
 import dev.gramme.storage.record.MarkedVersions;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordCursor;
 import dev.gramme.storage.record.RecordFile;
 import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.record.SortedRecords;
 import dev.gramme.storage.record.StoreCopy;
 import dev.gramme.storage.record.WriteBuffers;
 import dev.gramme.version.VersionSet;
@@ -77,7 +79,7 @@ public final class PartitionFile {
     /** The key's state; null if there is none. */
     @Nullable
     public VersionSet read(byte[] key) {
-        return file.read(key);
+        return RecordKeys.hasSortKey(key) ? file.sorted().read(IndexKeys.ofRecord(key)) : file.read(key);
     }
 
     /** The digest of the key's state; 0 if there is none. */
@@ -94,9 +96,11 @@ public final class PartitionFile {
      */
     void put(Key key, MemtableEntry entry) {
         byte[] record = RecordKeys.of(key);
-        RecordFile.Replaced before = file.put(record, entry);
+        RecordFile.Replaced before = key.isRecord() ? file.putSorted(record, entry) : file.put(record, entry);
         leaves.change(key.token(), before.digest(), entry.digest);
-        index.change(record, before, entry);
+        if (!key.isRecord()) {
+            index.change(record, before, entry);
+        }
     }
 
     /** @see RecordFile#force */
@@ -107,6 +111,10 @@ public final class PartitionFile {
     /** @see RecordFile#countOnFrom */
     void countOnFrom(RecordFile.Extent replaced) {
         file.countOnFrom(replaced);
+    }
+
+    SortedRecords sorted() {
+        return file.sorted();
     }
 
     KeyIndex index() {

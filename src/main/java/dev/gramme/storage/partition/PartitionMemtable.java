@@ -52,17 +52,24 @@ public final class PartitionMemtable {
     }
 
     /**
-     * @param buckets the number of states of each bucket; a listing of any other need not look at the states
+     * @param sorted those of the states that have a sort key, in the order of their names
+     * @param buckets the number of other states of each bucket; a listing of any other need not look at the states
      * @param drop hides the file and the layers below; null if readers see the file through this layer
      * @param highestPurgedFence only grows
      */
     record Layer(
             ConcurrentSkipListMap<Key, MemtableEntry> states,
+            ConcurrentSkipListMap<Key, MemtableEntry> sorted,
             ConcurrentHashMap<String, Integer> buckets,
             @Nullable Drop drop,
             AtomicLong highestPurgedFence) {
         Layer(@Nullable Drop drop, long purgedFence) {
-            this(new ConcurrentSkipListMap<>(), new ConcurrentHashMap<>(), drop, new AtomicLong(purgedFence));
+            this(
+                    new ConcurrentSkipListMap<>(),
+                    new ConcurrentSkipListMap<>(Key.BY_NAME),
+                    new ConcurrentHashMap<>(),
+                    drop,
+                    new AtomicLong(purgedFence));
         }
 
         long purgedFence() {
@@ -133,7 +140,9 @@ public final class PartitionMemtable {
 
     private void put(Layer layer, Key key, MemtableEntry entry) {
         MemtableEntry before = layer.states.put(key, entry);
-        if (before == null) {
+        if (key.isRecord()) {
+            layer.sorted.put(key, entry);
+        } else if (before == null) {
             layer.count(key, 1);
         }
         count(entry.bytes - (before == null ? 0 : before.bytes));
@@ -147,7 +156,11 @@ public final class PartitionMemtable {
     void remove(Layer layer, Map<Key, MemtableEntry> written) {
         written.forEach((key, entry) -> {
             if (layer.states.remove(key, entry)) {
-                layer.count(key, -1);
+                if (key.isRecord()) {
+                    layer.sorted.remove(key, entry);
+                } else {
+                    layer.count(key, -1);
+                }
                 count(-entry.bytes);
             }
         });
@@ -252,7 +265,7 @@ public final class PartitionMemtable {
         if (layer.drop != null) {
             forgetBelow(layer.drop);
         }
-        top = new Layer(layer.states, layer.buckets, null, layer.highestPurgedFence);
+        top = new Layer(layer.states, layer.sorted, layer.buckets, null, layer.highestPurgedFence);
         return true;
     }
 }

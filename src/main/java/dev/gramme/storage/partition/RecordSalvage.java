@@ -137,7 +137,7 @@ final class RecordSalvage {
                         || MerkleTree.leafOf(key.token(), partitions) != leaf) {
                     break;
                 }
-                MemtableEntry entry = new MemtableEntry(partition, key.name().size(), cursor.state());
+                MemtableEntry entry = new MemtableEntry(partition, key.sizeBytes(), cursor.state());
                 // A state that was altered in memory, before it was written, has a right checksum.
                 if (entry.digest == cursor.digest()) {
                     whole.put(key, entry);

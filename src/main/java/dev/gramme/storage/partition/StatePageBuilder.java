@@ -54,7 +54,7 @@ final class StatePageBuilder implements PartitionScan.PageBuilder<Page> {
 
     private void add(Key key, VersionSet state) {
         entries.add(new Entry(key, state));
-        bytes += Math.max(minEntryBytes, key.name().size() + StateCodec.sizeHint(state));
+        bytes += Math.max(minEntryBytes, key.sizeBytes() + StateCodec.sizeHint(state));
     }
 
     @Override

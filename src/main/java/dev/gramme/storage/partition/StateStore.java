@@ -142,7 +142,7 @@ public final class StateStore implements ReplicaStore {
             cache.setAbsent(key);
             return absent(partition);
         }
-        cache.put(key, new MemtableEntry(partition, key.name().size(), stored));
+        cache.put(key, new MemtableEntry(partition, key.sizeBytes(), stored));
         return stored;
     }
 
@@ -198,13 +198,20 @@ public final class StateStore implements ReplicaStore {
     }
 
     @Override
-    public KeyPage list(int partition, KeyRange range, int maxKeys, long wallMillis) {
-        return read(partition, layer -> KeyPageScan.of(layer, range, maxKeys, wallMillis));
+    public KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
+        return read(
+                partition,
+                layer -> new KeyPageScan(
+                        RecentNames.of(layer, range, maxKeys, memtables.length),
+                        range,
+                        maxKeys,
+                        withStates,
+                        wallMillis));
     }
 
     @Override
     public BucketPage buckets(int partition, String after) {
-        return read(partition, layer -> BucketSizeScan.of(layer.states(), after));
+        return read(partition, layer -> BucketSizeScan.of(layer.states(), after, memtables.length));
     }
 
     /** @param begin copies what the read needs of the memtable */
@@ -265,7 +272,7 @@ public final class StateStore implements ReplicaStore {
 
     /** @param drop in the same log record, if there is one: if it is undone, so is this */
     public void set(int partition, Key key, VersionSet state, @Nullable Drop drop) {
-        MemtableEntry entry = new MemtableEntry(partition, key.name().size(), state);
+        MemtableEntry entry = new MemtableEntry(partition, key.sizeBytes(), state);
         trees.beforeChange(partition, key, entry.digest);
         if (drop == null) {
             memtables[partition].set(key, entry);
@@ -286,8 +293,7 @@ public final class StateStore implements ReplicaStore {
             if (isUnchanged(partition, purged)) {
                 Key key = purged.key();
                 trees.beforeChange(partition, key, 0);
-                memtables[partition].set(
-                        key, new MemtableEntry(partition, key.name().size(), null));
+                memtables[partition].set(key, new MemtableEntry(partition, key.sizeBytes(), null));
                 cache(partition).remove(key);
             }
         }

@@ -1,27 +1,49 @@
 package dev.gramme.storage.record;
 
+import dev.gramme.replica.StoreBrokenException;
+import dev.gramme.ring.FullName;
 import dev.gramme.ring.Key;
 import dev.gramme.version.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Encodes bucket and key as the keys of a partition's index, which are in bytewise order: the bucket, a zero, the name
- * of the key with each zero in it written as 0 255, and then 0 1.
- *
- * <p>The 0 1 leaves room for records beneath one key: their names would follow it, and so they would come after the
- * key and before the next one.
+ * Encodes the keys of those maps of a partition's file that are in the order of names: the bucket, a zero, and the
+ * {@linkplain FullName#joined joined name}.
  */
 public final class IndexKeys {
-    private static final byte ESCAPED_ZERO = (byte) 0xFF;
-    private static final byte[] END = {0, 1};
-    private static final byte[] NOTHING = {};
+    /** What follows the key in a joined name. */
+    private static final int END_OF_KEY_BYTES = 2;
 
     private IndexKeys() {}
 
+    public static byte[] of(String bucket, FullName name) {
+        byte[] start = bucket.getBytes(StandardCharsets.UTF_8);
+        return join(start, 0, start.length, name.joined().array(), 0);
+    }
+
     /** @param record a key of {@link RecordKeys} */
     public static byte[] ofRecord(byte[] record) {
-        return encode(record, RecordKeys.TOKEN_BYTES, END);
+        int bucketEnd = RecordKeys.indexOfZero(record, RecordKeys.TOKEN_BYTES);
+        for (int i = RecordKeys.TOKEN_BYTES; i < bucketEnd; i++) {
+            if (record[i] == Key.RECORD_MARK) {
+                // The name is joined already.
+                return join(record, RecordKeys.TOKEN_BYTES, i, record, bucketEnd + 1);
+            }
+        }
+        if (bucketEnd < 0) {
+            throw new StoreBrokenException("a partition's file has a malformed key of " + record.length + " bytes");
+        }
+        FullName name = FullName.of(Bytes.of(Arrays.copyOfRange(record, bucketEnd + 1, record.length)));
+        return join(record, RecordKeys.TOKEN_BYTES, bucketEnd, name.joined().array(), 0);
+    }
+
+    private static byte[] join(byte[] bucket, int bucketFrom, int bucketEnd, byte[] name, int nameFrom) {
+        int nameAt = bucketEnd - bucketFrom + 1;
+        byte[] key = new byte[nameAt + name.length - nameFrom];
+        System.arraycopy(bucket, bucketFrom, key, 0, nameAt - 1);
+        System.arraycopy(name, nameFrom, key, nameAt, name.length - nameFrom);
+        return key;
     }
 
     /** The first index key that can lie in a later bucket. */
@@ -36,60 +58,32 @@ public final class IndexKeys {
      * that belongs to a smaller name.
      */
     public static byte[] prefix(String bucket, Bytes prefix) {
-        return encode(join(bucket, prefix), 0, NOTHING);
+        byte[] key = of(bucket, FullName.of(prefix));
+        return Arrays.copyOf(key, key.length - END_OF_KEY_BYTES);
     }
 
-    private static byte[] join(String bucket, Bytes name) {
-        byte[] start = bucket.getBytes(StandardCharsets.UTF_8);
-        byte[] joined = Arrays.copyOf(start, start.length + 1 + name.size());
-        System.arraycopy(name.array(), 0, joined, start.length + 1, name.size());
-        return joined;
-    }
-
-    /** @param from where the bucket begins in {@code source}, with a zero and the name behind it */
-    private static byte[] encode(byte[] source, int from, byte[] end) {
-        int zeros = -1;
-        for (int i = from; i < source.length; i++) {
-            zeros += source[i] == 0 ? 1 : 0;
+    /** @throws StoreBrokenException if these bytes are no index key */
+    public static FullName name(byte[] indexKey) {
+        try {
+            return FullName.split(indexKey, RecordKeys.indexOfZero(indexKey, 0) + 1);
+        } catch (IllegalArgumentException notAName) {
+            throw new StoreBrokenException(
+                    "a partition's file has the malformed name " + RecordFormat.hex(indexKey), notAName);
         }
-        byte[] key = new byte[source.length - from + zeros + end.length];
-        int size = 0;
-        boolean isName = false;
-        for (int i = from; i < source.length; i++) {
-            key[size++] = source[i];
-            if (source[i] == 0) {
-                if (isName) {
-                    key[size++] = ESCAPED_ZERO;
-                }
-                isName = true;
-            }
-        }
-        System.arraycopy(end, 0, key, size, end.length);
-        return key;
     }
 
     /**
-     * The name in an index key.
+     * The key that an index key stands for.
      *
-     * @param from where it begins
+     * @param partitions Q
      */
-    public static Bytes name(byte[] key, int from) {
-        int end = key.length - END.length;
-        byte[] name = new byte[Math.max(0, end - from)];
-        int size = 0;
-        for (int i = from; i < end; i++) {
-            name[size++] = key[i];
-            i += key[i] == 0 ? 1 : 0;
-        }
-        return Bytes.of(size == name.length ? name : Arrays.copyOf(name, size));
+    public static Key key(byte[] indexKey, int partitions) {
+        FullName name = name(indexKey);
+        return Key.of(
+                new String(indexKey, 0, RecordKeys.indexOfZero(indexKey, 0), StandardCharsets.UTF_8), name, partitions);
     }
 
-    /** The key that an index key stands for. */
-    public static Key key(byte[] indexKey) {
-        int bucketBytes = 0;
-        while (bucketBytes < indexKey.length && indexKey[bucketBytes] != 0) {
-            bucketBytes++;
-        }
-        return new Key(new String(indexKey, 0, bucketBytes, StandardCharsets.UTF_8), name(indexKey, bucketBytes + 1));
+    public static boolean startsWith(byte[] key, byte[] prefix) {
+        return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
     }
 }

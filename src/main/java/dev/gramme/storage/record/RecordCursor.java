@@ -3,6 +3,8 @@ package dev.gramme.storage.record;
 import dev.gramme.replica.StoreBrokenException;
 import dev.gramme.version.VersionSet;
 import dev.gramme.version.Visibility;
+import java.nio.file.Path;
+import java.util.function.BiFunction;
 import org.h2.mvstore.Cursor;
 import org.jspecify.annotations.Nullable;
 
@@ -11,10 +13,13 @@ import org.jspecify.annotations.Nullable;
  * meanwhile.
  */
 public final class RecordCursor {
-    private final RecordFile file;
+    private final Path file;
     private final Cursor<byte[], byte[]> records;
+    private final BiFunction<byte[], byte[], VersionSet> decoder;
 
-    RecordCursor(RecordFile file, Cursor<byte[], byte[]> records) {
+    /** @param decoder takes a key and its record */
+    RecordCursor(Path file, Cursor<byte[], byte[]> records, BiFunction<byte[], byte[], VersionSet> decoder) {
+        this.decoder = decoder;
         this.file = file;
         this.records = records;
     }
@@ -25,23 +30,23 @@ public final class RecordCursor {
             return records.hasNext() ? records.next() : null;
         } catch (RuntimeException damaged) {
             throw new StoreBrokenException(
-                    "the file " + file.file() + " can't be read any further: " + damaged.getMessage(), damaged);
+                    "the file " + file + " can't be read any further: " + damaged.getMessage(), damaged);
         }
     }
 
     /** The state of the key that {@link #next} returned last. */
     public VersionSet state() {
-        return file.decode(records.getKey(), records.getValue());
+        return decoder.apply(records.getKey(), records.getValue());
     }
 
     /** The digest of that state. */
     public long digest() {
-        return RecordFormat.digest(file.file(), records.getKey(), records.getValue());
+        return RecordFormat.digest(file, records.getKey(), records.getValue());
     }
 
     /** The visibility of that state at all times; null if the record does not tell. */
     @Nullable
     public Visibility visibility() {
-        return RecordFormat.visibility(file.file(), records.getKey(), records.getValue());
+        return RecordFormat.visibility(file, records.getKey(), records.getValue());
     }
 }

@@ -3,8 +3,6 @@ package dev.gramme.storage.record;
 import dev.gramme.replica.StoreBrokenException;
 import dev.gramme.version.VersionSet;
 import dev.gramme.version.Visibility;
-import dev.gramme.wire.ByteReader;
-import dev.gramme.wire.ByteWriter;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.function.Supplier;
@@ -13,10 +11,7 @@ import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One MVStore file that maps keys to states. One thread writes, many may read meanwhile. Large states have a map of
- * their own: so pages stay small, and changing a key does not rewrite its neighbour's megabyte.
- */
+/** One MVStore file that maps keys to states. One thread writes, many may read meanwhile. */
 public final class RecordFile {
     /** States of this size and above are stored apart. */
     static final int LARGE_BYTES = 4 << 10;
@@ -27,31 +22,22 @@ public final class RecordFile {
      */
     static final int PAGE_BYTES = 1 << 10;
 
-    /**
-     * The first key of the map of large states, with an empty value. The root page stays in memory while the store is
-     * open. With this entry a large state is never alone in the root, so 256 open stores do not each keep a megabyte.
-     */
-    private static final byte[] FIRST_ID = new byte[Long.BYTES];
-
     private final Path file;
     private final MVStore store;
     private final WriteBuffers buffers;
-    private final MVMap<byte[], byte[]> records;
-    private final MVMap<byte[], byte[]> largeStates;
+    private final RecordMap records;
+    private final SortedRecords sorted;
     /** The version of the file that this one has replaced; 0 if there was none. */
     private volatile int copiedVersion;
-
-    private long nextId;
 
     private RecordFile(Path file, MVStore store, String map, WriteBuffers buffers) {
         this.file = file;
         this.store = store;
         this.buffers = buffers;
-        this.records = map(map);
-        this.largeStates = map("big");
+        LargeStates largeStates = new LargeStates(map("big"));
+        this.records = new RecordMap(file, map(map), largeStates);
+        this.sorted = new SortedRecords(this, largeStates);
         this.copiedVersion = store.getStoreVersion();
-        byte[] last = largeStates.lastKey();
-        this.nextId = last == null ? 1 : new ByteReader(last, 0, last.length).int64("the id of a large state") + 1;
     }
 
     /**
@@ -189,20 +175,20 @@ public final class RecordFile {
     /** The key's state; null if there is none. */
     @Nullable
     public VersionSet read(byte[] key) {
-        byte[] record = record(key);
+        byte[] record = records.get(key);
         return record == null ? null : decode(key, record);
     }
 
     /** The digest of the key's state; 0 if there is none. */
     public long digest(byte[] key) {
-        byte[] record = record(key);
+        byte[] record = records.get(key);
         return record == null ? 0 : RecordFormat.digest(file, key, record);
     }
 
     /** The visibility of the key's state at all times; null if there is no record. */
     @Nullable
     public Visibility visibility(byte[] key) {
-        byte[] record = record(key);
+        byte[] record = records.get(key);
         if (record == null) {
             return null;
         }
@@ -210,56 +196,26 @@ public final class RecordFile {
         return known != null ? known : Visibility.of(decode(key, record));
     }
 
-    private byte @Nullable [] record(byte[] key) {
-        try {
-            return records.get(key);
-        } catch (RuntimeException damaged) {
-            throw unreadable(key, damaged);
-        }
-    }
-
-    VersionSet decode(byte[] key, byte[] record) {
-        byte[] id = RecordFormat.largeStateId(record);
-        byte[] large = null;
-        if (id != null) {
-            try {
-                large = largeStates.get(id);
-            } catch (RuntimeException damaged) {
-                throw unreadable(key, damaged);
-            }
-            if (large == null) {
-                throw unreadable(key, new IllegalStateException("its large state is missing"));
-            }
-        }
-        return RecordFormat.decode(file, key, record, large);
-    }
-
-    private StoreBrokenException unreadable(byte[] key, RuntimeException damaged) {
-        return new StoreBrokenException(
-                "the file " + file + " can't be read at key " + RecordFormat.hex(key) + ": " + damaged.getMessage(),
-                damaged);
+    private VersionSet decode(byte[] key, byte[] record) {
+        return RecordFormat.isHeader(record) ? sorted.behind(key, record) : records.decode(key, record);
     }
 
     /** A cursor before the first key that is {@code first} or follows it. */
     public RecordCursor cursor(byte[] first) {
-        try {
-            return new RecordCursor(this, records.cursor(first));
-        } catch (RuntimeException damaged) {
-            throw unreadable(first, damaged);
-        }
+        return new RecordCursor(file, records.cursor(first, false), this::decode);
     }
 
     public boolean contains(byte[] key) {
-        try {
-            return records.containsKey(key);
-        } catch (RuntimeException damaged) {
-            throw unreadable(key, damaged);
-        }
+        return records.get(key) != null;
     }
 
     /** The keys in order, from {@code first} on. */
     public Iterator<byte[]> keysFrom(byte[] first) {
-        return records.keyIterator(first);
+        return records.entries().keyIterator(first);
+    }
+
+    public SortedRecords sorted() {
+        return sorted;
     }
 
     /**
@@ -267,38 +223,13 @@ public final class RecordFile {
      * {@link #commit}.
      */
     public Replaced put(byte[] key, MemtableEntry entry) {
-        byte[] before = records.get(key);
-        Replaced replaced = Replaced.NOTHING;
-        if (before != null) {
-            replaced = new Replaced(RecordFormat.digest(file, key, before), RecordFormat.visibility(file, key, before));
-            removeLargeState(before);
-        }
-        VersionSet state = entry.state;
-        if (state == null) {
-            records.remove(key);
-        } else {
-            records.put(key, encode(key, entry, RecordFormat.encode(state)));
-        }
-        return replaced;
+        return records.put(key, entry);
     }
 
-    private byte[] encode(byte[] key, MemtableEntry entry, byte[] state) {
-        if (state.length < LARGE_BYTES) {
-            return RecordFormat.inline(key, entry, state);
-        }
-        if (nextId == 1) {
-            largeStates.put(FIRST_ID, new byte[0]);
-        }
-        byte[] id = new ByteWriter(8).int64(nextId++).toBytes().array();
-        largeStates.put(id, state);
-        return RecordFormat.large(key, entry, state, id);
-    }
-
-    private void removeLargeState(byte[] record) {
-        byte[] id = RecordFormat.largeStateId(record);
-        if (id != null) {
-            largeStates.remove(id);
-        }
+    /** The same for a key with a sort key. */
+    public Replaced putSorted(byte[] key, MemtableEntry entry) {
+        sorted.put(IndexKeys.ofRecord(key), entry);
+        return records.replace(key, entry.state == null ? null : RecordFormat.header(key, entry));
     }
 
     /**
@@ -322,7 +253,7 @@ public final class RecordFile {
     public Extent extent() {
         return new Extent(
                 copiedVersion + store.getCurrentVersion(),
-                records.sizeAsLong(),
+                records.entries().sizeAsLong(),
                 StoreFile.lastBlock(store.getFileStore()));
     }
 

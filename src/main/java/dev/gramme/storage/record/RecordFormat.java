@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The bytes of a record: format (1 byte), kind (1), CRC32C over key, digest and state (4), the state's
  * {@linkplain dev.gramme.wire.StateDigest digest} (8), and then the state itself. A large state is stored apart, and
- * the record ends with its id (8) instead.
+ * the record ends with its id (8) instead. A record that ends after the digest is a header: its state lies among the {@link
+ * SortedRecords}.
  *
  * <p>The lowest bit of the kind tells whether the state is stored apart. The others are the state's {@link Visibility},
  * counted from 1; they are 0 in the records of programs before directory format 11.
@@ -47,6 +48,20 @@ public final class RecordFormat {
     /** @param id under which {@code state} is stored */
     static byte[] large(byte[] key, MemtableEntry entry, byte[] state, byte[] id) {
         return record(LARGE, key, entry, state, id);
+    }
+
+    static byte[] header(byte[] key, MemtableEntry entry) {
+        return inline(key, entry, new byte[0]);
+    }
+
+    static boolean isHeader(byte[] record) {
+        return record.length == HEADER_BYTES;
+    }
+
+    /** Whether both tell the same about the state. */
+    static boolean isHeaderOf(Path file, byte[] key, byte[] header, byte[] record) {
+        return digest(file, key, header) == digest(file, key, record)
+                && visibility(file, key, header) == visibility(file, key, record);
     }
 
     private static byte[] record(int large, byte[] key, MemtableEntry entry, byte[] state, byte[] rest) {

@@ -22,8 +22,8 @@ public final class RecordKeys {
 
     /** The first 8 bytes of the token, the bucket, a zero, the name. */
     public static byte[] of(Key key) {
-        byte[] bucket = key.bucket().getBytes(StandardCharsets.UTF_8);
-        byte[] name = key.name().array();
+        byte[] bucket = key.encodedBucket().getBytes(StandardCharsets.UTF_8);
+        byte[] name = key.encodedName().array();
         return ByteBuffer.allocate(TOKEN_BYTES + bucket.length + 1 + name.length)
                 .putLong(key.token().high())
                 .put(bucket)
@@ -52,9 +52,23 @@ public final class RecordKeys {
     /** Reads a bucket, a zero and a name. The caller knows that the zero is there. */
     private static Key bucketAndName(byte[] bytes, int start) {
         int bucketEnd = indexOfZero(bytes, start);
-        return new Key(
-                new String(bytes, start, bucketEnd - start, StandardCharsets.UTF_8),
-                Bytes.of(Arrays.copyOfRange(bytes, bucketEnd + 1, bytes.length)));
+        try {
+            return Key.decode(
+                    new String(bytes, start, bucketEnd - start, StandardCharsets.UTF_8),
+                    Bytes.of(Arrays.copyOfRange(bytes, bucketEnd + 1, bytes.length)));
+        } catch (IllegalArgumentException notAKey) {
+            throw new StoreBrokenException("a file has a malformed key of " + bytes.length + " bytes", notAKey);
+        }
+    }
+
+    /** Whether these bytes of {@link #of(Key)} have a sort key. */
+    public static boolean hasSortKey(byte[] bytes) {
+        for (int i = TOKEN_BYTES; i < bytes.length && bytes[i] != 0; i++) {
+            if (bytes[i] == Key.RECORD_MARK) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -96,7 +110,7 @@ public final class RecordKeys {
         }
     }
 
-    private static int indexOfZero(byte[] bytes, int from) {
+    static int indexOfZero(byte[] bytes, int from) {
         for (int i = from; i < bytes.length; i++) {
             if (bytes[i] == 0) {
                 return i;
@@ -117,11 +131,7 @@ public final class RecordKeys {
                 return byOwner;
             }
             int byPartition = Integer.compare(partition, other.partition);
-            if (byPartition != 0) {
-                return byPartition;
-            }
-            int byBucket = key.bucket().compareTo(other.key.bucket());
-            return byBucket != 0 ? byBucket : key.name().compareTo(other.key.name());
+            return byPartition != 0 ? byPartition : key.compareEncoded(other.key);
         }
     }
 }

@@ -1,10 +1,14 @@
 package dev.gramme.storage.scrub;
 
+import dev.gramme.replica.StoreBrokenException;
+import dev.gramme.ring.Key;
 import dev.gramme.storage.partition.KeyIndex;
 import dev.gramme.storage.record.IndexKeys;
 import dev.gramme.storage.record.ReadOnlyStoreFile;
 import dev.gramme.storage.record.RecordFile;
+import dev.gramme.storage.record.RecordFormat;
 import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.version.Visibility;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,8 +23,14 @@ final class IndexCheck {
     /** Read at any rate to compare, in each slice. */
     private static final int COMPARED_BYTES = 256 << 10;
 
+    private final int partitions;
     private byte[] next = {};
     private boolean done;
+
+    /** @param partitions Q */
+    IndexCheck(int partitions) {
+        this.partitions = partitions;
+    }
 
     /** Whether the whole index was read. */
     boolean isDone() {
@@ -40,8 +50,9 @@ final class IndexCheck {
             done = true;
             return null;
         }
-        if (index.size() != file.extent().records()) {
-            return "has " + file.extent().records() + " records, and " + index.size() + " in its index";
+        long records = file.extent().records() - file.sorted().size();
+        if (index.size() != records) {
+            return "has " + records + " records, and " + index.size() + " in its index";
         }
         long compared = 0;
         long start = bytes.bytesRead();
@@ -53,13 +64,23 @@ final class IndexCheck {
                 return null;
             }
             if (compared <= before - start - compared + COMPARED_BYTES) {
-                if (file.visibility(RecordKeys.of(IndexKeys.key(key))) != entries.visibility()) {
-                    return "has an index that does not match the record of " + IndexKeys.key(key);
+                if (!isRight(key, entries.visibility(), file)) {
+                    return "has an index that does not match its records at " + RecordFormat.hex(key);
                 }
                 compared += bytes.bytesRead() - before;
             }
         }
         done = true;
         return null;
+    }
+
+    private boolean isRight(byte[] indexKey, Visibility indexed, RecordFile file) {
+        Key key;
+        try {
+            key = IndexKeys.key(indexKey, partitions);
+        } catch (StoreBrokenException malformed) {
+            return false;
+        }
+        return file.visibility(RecordKeys.of(key)) == indexed;
     }
 }

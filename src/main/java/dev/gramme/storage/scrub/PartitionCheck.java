@@ -37,7 +37,7 @@ final class PartitionCheck implements ScrubTask {
     private final Path path;
     private final int partition;
     private final int partitions;
-    private final IndexCheck indexCheck = new IndexCheck();
+    private final IndexCheck indexCheck;
     /** Where the next slice begins; {@link MerkleTree#LEAVES} when all records are read. */
     private int firstLeaf;
 
@@ -47,6 +47,7 @@ final class PartitionCheck implements ScrubTask {
         this.path = path;
         this.partition = partition;
         this.partitions = partitions;
+        this.indexCheck = new IndexCheck(partitions);
     }
 
     @Override

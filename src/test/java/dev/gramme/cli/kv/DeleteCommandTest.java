@@ -36,8 +36,8 @@ class DeleteCommandTest {
     }
 
     private static Reply status(String state) {
-        DeleteStatus status =
-                new DeleteStatus(LINK, "carts", "a", null, state, 1_234, 0.5, "2026-12-20T00:00:00Z", null);
+        DeleteStatus status = new DeleteStatus(
+                LINK, "carts", "a", null, null, null, null, null, state, 1_234, 0.5, "2026-12-20T00:00:00Z", null);
         return Reply.json(new String(Json.write(status), StandardCharsets.UTF_8));
     }
 

@@ -196,7 +196,8 @@ final class KeyHistory {
                 endedNanos = Math.max(endedNanos, put.attempts().getLast().answeredNanos());
             }
         }
-        List<ListOutcome.Entry> entries = Collections.nCopies(listing.times(), new ListOutcome.Entry(key.name(), null));
+        List<ListOutcome.Entry> entries =
+                Collections.nCopies(listing.times(), new ListOutcome.Entry(key.fullName(), null));
         history.add(new ListedPage(
                 all.indexOf(listing),
                 listing.isFinal(),

@@ -16,7 +16,7 @@ class BatchBodyTest {
             BatchBody body = BatchBody.parse(Bytes.utf8(form.formatted(put)));
             assertEquals(
                     value,
-                    BatchOperation.parse(body.operations().getFirst(), null, "", 100, null)
+                    BatchOperation.parse(body.operations().getFirst(), null, "", new FixedBuckets(3, 8), 100, null)
                             .value()
                             .text());
         }

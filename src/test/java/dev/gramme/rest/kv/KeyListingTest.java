@@ -47,7 +47,7 @@ class KeyListingTest {
     }
 
     private static ListQuery query(String query) {
-        return ListQuery.parse(query, "b", PARTITIONS, 3, 1_024);
+        return ListQuery.parse(query, "b", null, new FixedBuckets(3, PARTITIONS), 1_024);
     }
 
     /** Reads all pages, as a client that follows the links. */
@@ -57,7 +57,7 @@ class KeyListingTest {
         while (!position.isAtEnd()) {
             KeyListing page = new KeyListing(node, position).read().await().indefinitely();
             assertTrue(page.entries().size() <= position.limit());
-            page.entries().forEach(entry -> keys.add(entry.name().text()));
+            page.entries().forEach(entry -> keys.add(entry.name().toString()));
             position = ListPosition.decode(page.position().encode(), "b", PARTITIONS);
         }
         assertEquals(keys.size(), new TreeSet<>(keys).size(), () -> "some keys are listed twice: " + keys);
@@ -104,7 +104,9 @@ class KeyListingTest {
         }
         assertThrows(ProblemException.class, () -> query("cursor=" + cursor + "&limit=3"));
         assertThrows(ProblemException.class, () -> query("cursor=" + cursor + "AAAA"));
-        assertThrows(ProblemException.class, () -> ListQuery.parse("cursor=" + cursor, "c", PARTITIONS, 3, 1_024));
+        assertThrows(
+                ProblemException.class,
+                () -> ListQuery.parse("cursor=" + cursor, "c", null, new FixedBuckets(3, PARTITIONS), 1_024));
     }
 
     @Test

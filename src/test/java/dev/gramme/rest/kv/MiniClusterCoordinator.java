@@ -13,6 +13,7 @@ import dev.gramme.wire.PutCommand;
 import dev.gramme.wire.PutOutcome;
 import dev.gramme.wire.Renewal;
 import io.smallrye.mutiny.Uni;
+import java.util.List;
 
 /** Lets the classes of the REST API send their requests to one node of a {@link MiniCluster}. */
 final class MiniClusterCoordinator implements RequestCoordinator {
@@ -36,6 +37,11 @@ final class MiniClusterCoordinator implements RequestCoordinator {
     @Override
     public Uni<PutOutcome> put(PutCommand command) {
         return Uni.createFrom().item(cluster.put(node, command));
+    }
+
+    @Override
+    public Uni<List<PutOutcome>> putTogether(List<PutCommand> commands) {
+        throw new UnsupportedOperationException();
     }
 
     @Override

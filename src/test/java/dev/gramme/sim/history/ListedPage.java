@@ -1,8 +1,8 @@
 package dev.gramme.sim.history;
 
+import dev.gramme.ring.FullName;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
-import dev.gramme.version.Bytes;
 import dev.gramme.wire.KeyRange;
 import dev.gramme.wire.ListOutcome;
 
@@ -28,14 +28,14 @@ public record ListedPage(
         ListOutcome.Keys page) {
     /** Returns whether the page must show the key if it has a value. */
     boolean covers(Key key) {
-        Bytes end = page.last();
+        FullName end = page.last();
         return range.contains(key)
                 && key.token().partition(partitions) == partition
-                && (end == null || key.name().compareTo(end) <= 0);
+                && (end == null || range.order().compare(key.fullName(), end) <= 0);
     }
 
     boolean shows(Key key) {
-        return page.entries().stream().anyMatch(entry -> entry.name().equals(key.name()));
+        return page.entries().stream().anyMatch(entry -> entry.name().equals(key.fullName()));
     }
 
     /** Returns a get that would have to see at least as much as this page. */

@@ -20,7 +20,7 @@ public final class ListingsAreComplete implements Checker {
         SortedSet<Key> shownAtLast = new TreeSet<>();
         for (ListedPage page : history.listedPages()) {
             page.page().entries().forEach(entry -> {
-                Key key = new Key(page.range().bucket(), entry.name());
+                Key key = Key.of(page.range().bucket(), entry.name(), page.partitions());
                 if (!shown.computeIfAbsent(page.listing(), listing -> new TreeSet<>())
                                 .add(key)
                         || !page.covers(key)) {

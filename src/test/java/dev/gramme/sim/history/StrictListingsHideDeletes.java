@@ -16,7 +16,7 @@ public final class StrictListingsHideDeletes implements Checker {
         for (ListedPage page : history.listedPages()) {
             if (page.strict()) {
                 page.page().entries().forEach(entry -> {
-                    Key key = new Key(page.range().bucket(), entry.name());
+                    Key key = Key.of(page.range().bucket(), entry.name(), page.partitions());
                     BitSet deleted = deletedVersions(key, page, history);
                     if (!deleted.isEmpty() && !hasOtherValue(key, deleted, page, history)) {
                         found.add(page.describe() + " shows " + key + ", all of whose values were deleted before");

@@ -27,8 +27,8 @@ class DelegatingStore implements ReplicaStore {
     }
 
     @Override
-    public KeyPage list(int partition, KeyRange range, int maxKeys, long wallMillis) {
-        return store.list(partition, range, maxKeys, wallMillis);
+    public KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
+        return store.list(partition, range, maxKeys, withStates, wallMillis);
     }
 
     @Override

@@ -2,9 +2,9 @@ package dev.gramme.sim.mutants;
 
 import dev.gramme.node.Event;
 import dev.gramme.replica.ReplicaStore;
+import dev.gramme.ring.FullName;
 import dev.gramme.ring.NodeId;
 import dev.gramme.sim.Tampering;
-import dev.gramme.version.Bytes;
 import dev.gramme.wire.KeyPage;
 import dev.gramme.wire.KeyRange;
 import dev.gramme.wire.ListCommand;
@@ -35,11 +35,11 @@ final class ListingMutants {
         public ReplicaStore store(NodeId self, ReplicaStore store) {
             return new DelegatingStore(store) {
                 @Override
-                public KeyPage list(int partition, KeyRange range, int maxKeys, long wallMillis) {
-                    TreeSet<Bytes> names = new TreeSet<>();
+                public KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
+                    TreeSet<FullName> names = new TreeSet<>(range.order());
                     store.scan(partition, null, Integer.MAX_VALUE).entries().stream()
                             .filter(entry -> range.contains(entry.key()))
-                            .forEach(entry -> names.add(entry.key().name()));
+                            .forEach(entry -> names.add(entry.key().fullName()));
                     return new KeyPage(
                             names.stream()
                                     .map(name -> new KeyPage.ListedKey(name, true))
@@ -56,9 +56,11 @@ final class ListingMutants {
         public ReplicaStore store(NodeId self, ReplicaStore store) {
             return new DelegatingStore(store) {
                 @Override
-                public KeyPage list(int partition, KeyRange range, int maxKeys, long wallMillis) {
+                public KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
                     return new KeyPage(
-                            super.list(partition, range, maxKeys, wallMillis).keys(), null);
+                            super.list(partition, range, maxKeys, withStates, wallMillis)
+                                    .keys(),
+                            null);
                 }
             };
         }

@@ -8,6 +8,9 @@ import static dev.gramme.storage.Fixture.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.core.Mutation;
+import dev.gramme.generators.StatePages;
+import dev.gramme.replica.ReplicaStore;
+import dev.gramme.ring.FullName;
 import dev.gramme.ring.Key;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.NodeStorage;
@@ -17,7 +20,6 @@ import dev.gramme.version.Content;
 import dev.gramme.version.Dot;
 import dev.gramme.version.Version;
 import dev.gramme.version.VersionSet;
-import dev.gramme.version.Visibility;
 import dev.gramme.wire.BucketPage;
 import dev.gramme.wire.KeyDigest;
 import dev.gramme.wire.KeyPage;
@@ -28,11 +30,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A listing shows the visible keys of a bucket in bytewise order, whatever of them a checkpoint has stored. */
+/** A listing shows the visible keys and records of a bucket in bytewise order, whatever of them a checkpoint has stored. */
 class KeyListingTest {
     private static final long NOW = 1_000_000;
     private static final String[] BUCKETS = {"a", "ab", "b"};
@@ -41,7 +44,7 @@ class KeyListingTest {
     private Path directory;
 
     /** The states that were written, by bucket and name. */
-    private final Map<String, TreeMap<Bytes, VersionSet>> written = new TreeMap<>();
+    private final Map<String, TreeMap<FullName, VersionSet>> written = new TreeMap<>();
 
     private final Random random = new Random(3);
     private long counter;
@@ -53,6 +56,11 @@ class KeyListingTest {
             name[i] = (byte) new int[] {0, 1, 2, 'a', 0xFE, 0xFF}[random.nextInt(6)];
         }
         return Bytes.of(name);
+    }
+
+    /** One of a few keys that have records. */
+    private Bytes firstPart() {
+        return Bytes.of(new byte[][] {{0}, {0, 0}, {1}, {'a', (byte) 0xFF}}[random.nextInt(4)]);
     }
 
     private VersionSet next(VersionSet before) {
@@ -67,61 +75,73 @@ class KeyListingTest {
 
     private void change(NodeStorage storage) {
         String bucket = BUCKETS[random.nextInt(BUCKETS.length)];
-        Key key = new Key(bucket, name());
+        Key key = random.nextBoolean()
+                ? new Key(bucket, name())
+                : Key.of(bucket, new FullName(firstPart(), name()), PARTITIONS);
         int partition = key.token().partition(PARTITIONS);
-        TreeMap<Bytes, VersionSet> states = written.computeIfAbsent(bucket, b -> new TreeMap<>());
-        VersionSet before = states.getOrDefault(key.name(), VersionSet.EMPTY);
+        TreeMap<FullName, VersionSet> states = written.computeIfAbsent(bucket, b -> new TreeMap<>());
+        VersionSet before = states.getOrDefault(key.fullName(), VersionSet.EMPTY);
         if (!before.isEmpty() && random.nextInt(8) == 0) {
             persist(
                     storage,
                     new Mutation.Purge(partition, ++counter, List.of(new KeyDigest(key, StateDigest.of(before)))));
-            states.remove(key.name());
+            states.remove(key.fullName());
         } else {
             VersionSet next = next(before);
             persist(storage, new Mutation.SetState(partition, key, next));
-            states.put(key.name(), next);
+            states.put(key.fullName(), next);
         }
     }
 
-    private List<String> expected(KeyRange range, int partition) {
-        List<String> keys = new ArrayList<>();
-        written.getOrDefault(range.bucket(), new TreeMap<>()).forEach((name, state) -> {
-            Key key = new Key(range.bucket(), name);
-            Visibility visibility = Visibility.of(state, NOW);
-            if (range.contains(key)
-                    && key.token().partition(PARTITIONS) == partition
-                    && visibility != Visibility.HIDDEN) {
-                keys.add(java.util.HexFormat.of().formatHex(name.array()) + (visibility == Visibility.VISIBLE));
-            }
-        });
-        return keys;
+    private List<KeyPage.ListedKey> expected(KeyRange range, int partition) {
+        SortedMap<Key, VersionSet> states = new TreeMap<>();
+        written.getOrDefault(range.bucket(), new TreeMap<>())
+                .forEach((name, state) -> states.put(Key.of(range.bucket(), name, PARTITIONS), state));
+        states.keySet().removeIf(key -> key.token().partition(PARTITIONS) != partition);
+        return StatePages.list(states, range, Integer.MAX_VALUE, true, NOW).keys();
     }
 
-    private static List<String> listed(NodeStorage storage, KeyRange range, int partition, int maxKeys) {
-        List<String> keys = new ArrayList<>();
-        KeyPage page = storage.store().list(partition, range, maxKeys, NOW);
+    private static List<KeyPage.ListedKey> listed(NodeStorage storage, KeyRange range, int partition, int maxKeys) {
+        List<KeyPage.ListedKey> keys = new ArrayList<>();
+        KeyPage page = storage.store().list(partition, range, maxKeys, true, NOW);
         while (true) {
-            page.keys()
-                    .forEach(key -> keys.add(
-                            java.util.HexFormat.of().formatHex(key.name().array()) + key.certain()));
+            keys.addAll(page.keys());
             assertThat(page.keys()).hasSizeLessThanOrEqualTo(maxKeys);
-            Bytes last = page.last();
+            FullName last = page.last();
             if (last == null) {
                 return keys;
             }
-            page = storage.store().list(partition, range.behind(last), maxKeys, NOW);
+            page = storage.store().list(partition, range.behind(last), maxKeys, true, NOW);
         }
+    }
+
+    private Bytes nameOrNone() {
+        return random.nextBoolean() ? Bytes.EMPTY : name();
     }
 
     private void compare(NodeStorage storage) {
         for (String bucket : BUCKETS) {
-            KeyRange range = new KeyRange(
-                    bucket, random.nextBoolean() ? Bytes.EMPTY : name(), random.nextBoolean() ? Bytes.EMPTY : name());
-            for (int partition = 0; partition < PARTITIONS; partition++) {
-                assertThat(listed(storage, range, partition, 1 + random.nextInt(9)))
-                        .as("%s of partition %s", range, partition)
-                        .isEqualTo(expected(range, partition));
+            for (KeyRange range : List.of(
+                    new KeyRange(bucket, nameOrNone(), nameOrNone()),
+                    new KeyRange(bucket, nameOrNone(), new FullName(nameOrNone(), nameOrNone()), null, true, false),
+                    KeyRange.ofRecords(bucket, firstPart(), nameOrNone(), random.nextBoolean() ? null : name(), false),
+                    KeyRange.ofRecords(
+                            bucket, firstPart(), nameOrNone(), random.nextBoolean() ? null : name(), true))) {
+                for (int partition = 0; partition < PARTITIONS; partition++) {
+                    assertThat(listed(storage, range, partition, 1 + random.nextInt(9)))
+                            .as("%s of partition %s", range, partition)
+                            .isEqualTo(expected(range, partition));
+                }
             }
+            written.getOrDefault(bucket, new TreeMap<>()).forEach((name, state) -> {
+                Key key = Key.of(bucket, name, PARTITIONS);
+                int partition = key.token().partition(PARTITIONS);
+                assertThat(storage.store().read(partition, key)).isEqualTo(state);
+                assertThat(storage.store()
+                                .scan(partition, Key.positionBefore(key.token().high()), 1)
+                                .entries())
+                        .contains(new ReplicaStore.Entry(key, state));
+            });
         }
     }
 
@@ -165,10 +185,11 @@ class KeyListingTest {
             KeyRange range = KeyRange.all("b");
             for (boolean inFile : new boolean[] {false, true}) {
                 assertThat(!inFile || storage.checkpoint()).isTrue();
-                KeyPage first = storage.store().list(partition, range, 10, NOW);
+                KeyPage first = storage.store().list(partition, range, 10, false, NOW);
                 assertThat(first.keys()).isEmpty();
                 assertThat(first.last()).isNotNull();
-                assertThat(listed(storage, range, partition, 10)).containsExactly("7atrue");
+                assertThat(listed(storage, range, partition, 10))
+                        .containsExactly(new KeyPage.ListedKey(last.fullName(), true));
             }
         }
     }
@@ -178,7 +199,8 @@ class KeyListingTest {
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
             List<Mutation> all = new ArrayList<>();
             for (int i = 0; i < 4_000; i++) {
-                Key key = Key.of(i % 4 == 0 ? "small" : "large", "key-" + i);
+                FullName name = new FullName(Bytes.utf8("key-" + i), i % 3 == 0 ? Bytes.utf8("record") : Bytes.EMPTY);
+                Key key = Key.of(i % 4 == 0 ? "small" : "large", name, PARTITIONS);
                 int partition = key.token().partition(PARTITIONS);
                 all.add(new Mutation.SetState(partition, key, state(i + 1, "v".repeat(i % 4 == 0 ? 10 : 1_000))));
             }

@@ -35,7 +35,7 @@ class IndexKeysTest {
             assertThat(Integer.signum(Arrays.compareUnsigned(encoded(one), encoded(other))))
                     .as("%s and %s", Arrays.toString(encoded(one)), Arrays.toString(encoded(other)))
                     .isEqualTo(Integer.signum(order));
-            assertThat(IndexKeys.name(encoded(one), one.bucket().length() + 1)).isEqualTo(one.name());
+            assertThat(IndexKeys.name(encoded(one))).isEqualTo(one.fullName());
         }
     }
 
@@ -44,7 +44,8 @@ class IndexKeysTest {
         for (int i = 0; i < 20_000; i++) {
             Key one = key();
             Key other = key();
-            Bytes next = KeyRange.all(one.bucket()).behind(one.name()).from();
+            Bytes next =
+                    KeyRange.all(one.bucket()).behind(one.fullName()).from().key();
             byte[] after = IndexKeys.prefix(one.bucket(), next);
             byte[] beneath = Arrays.copyOf(encoded(one), encoded(one).length + 2);
             beneath[beneath.length - 2] = (byte) 0xFF;

@@ -27,7 +27,6 @@ import dev.gramme.storage.log.LogRecovery;
 import dev.gramme.version.Bytes;
 import dev.gramme.version.Dot;
 import dev.gramme.version.VersionSet;
-import dev.gramme.wire.KeyPage;
 import dev.gramme.wire.KeyRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -294,8 +293,8 @@ class ScrubTest {
 
     private static List<Bytes> listed(NodeStorage storage, int partition) {
         KeyRange all = KeyRange.all("b");
-        return storage.store().list(partition, all, KEYS, 1).keys().stream()
-                .map(KeyPage.ListedKey::name)
+        return storage.store().list(partition, all, KEYS, false, 1).keys().stream()
+                .map(key -> key.name().key())
                 .toList();
     }
 

@@ -1,0 +1,85 @@
+package dev.gramme.storage.record;
+
+import dev.gramme.replica.StoreBrokenException;
+import dev.gramme.version.VersionSet;
+import java.nio.file.Path;
+import org.h2.mvstore.Cursor;
+import org.h2.mvstore.MVMap;
+import org.jspecify.annotations.Nullable;
+
+/** One map of a {@link RecordFile}, whose values have the {@link RecordFormat}. */
+final class RecordMap {
+    private final Path file;
+    private final MVMap<byte[], byte[]> records;
+    private final LargeStates largeStates;
+
+    RecordMap(Path file, MVMap<byte[], byte[]> records, LargeStates largeStates) {
+        this.file = file;
+        this.records = records;
+        this.largeStates = largeStates;
+    }
+
+    MVMap<byte[], byte[]> entries() {
+        return records;
+    }
+
+    byte @Nullable [] get(byte[] key) {
+        try {
+            return records.get(key);
+        } catch (RuntimeException damaged) {
+            throw unreadable(key, damaged);
+        }
+    }
+
+    VersionSet decode(byte[] key, byte[] record) {
+        byte[] id = RecordFormat.largeStateId(record);
+        byte[] large;
+        try {
+            large = id == null ? null : largeStates.get(id);
+        } catch (RuntimeException damaged) {
+            throw unreadable(key, damaged);
+        }
+        return RecordFormat.decode(file, key, record, large);
+    }
+
+    /** A cursor before {@code first}, or before the key that follows it in this direction. */
+    Cursor<byte[], byte[]> cursor(byte[] first, boolean backwards) {
+        try {
+            return records.cursor(first, null, backwards);
+        } catch (RuntimeException damaged) {
+            throw unreadable(first, damaged);
+        }
+    }
+
+    StoreBrokenException unreadable(byte[] key, RuntimeException damaged) {
+        return new StoreBrokenException(
+                "the file " + file + " can't be read at key " + RecordFormat.hex(key) + ": " + damaged.getMessage(),
+                damaged);
+    }
+
+    /** Replaces the key's state, or removes the key if {@code entry} has none. */
+    RecordFile.Replaced put(byte[] key, MemtableEntry entry) {
+        VersionSet state = entry.state;
+        return replace(key, state == null ? null : encode(key, entry, RecordFormat.encode(state)));
+    }
+
+    /** @param record null to remove the key */
+    RecordFile.Replaced replace(byte[] key, byte @Nullable [] record) {
+        byte[] before = record == null ? records.remove(key) : records.put(key, record);
+        if (before == null) {
+            return RecordFile.Replaced.NOTHING;
+        }
+        byte[] id = RecordFormat.largeStateId(before);
+        if (id != null) {
+            largeStates.remove(id);
+        }
+        return new RecordFile.Replaced(
+                RecordFormat.digest(file, key, before), RecordFormat.visibility(file, key, before));
+    }
+
+    private byte[] encode(byte[] key, MemtableEntry entry, byte[] state) {
+        return state.length < RecordFile.LARGE_BYTES
+                ? RecordFormat.inline(key, entry, state)
+                : RecordFormat.large(key, entry, state, largeStates.add(state));
+    }
+}

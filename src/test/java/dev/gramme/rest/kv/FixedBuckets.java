@@ -1,0 +1,25 @@
+package dev.gramme.rest.kv;
+
+import dev.gramme.runtime.Buckets;
+import dev.gramme.wire.BucketProperties;
+import io.smallrye.mutiny.Uni;
+import java.util.Collections;
+import java.util.SortedMap;
+
+/** Buckets with the default properties, for parsers that ask for nothing else. */
+record FixedBuckets(int replicas, int partitions) implements Buckets {
+    @Override
+    public BucketProperties properties(String bucket) {
+        return BucketProperties.defaults(bucket, replicas);
+    }
+
+    @Override
+    public SortedMap<String, BucketProperties> all() {
+        return Collections.emptySortedMap();
+    }
+
+    @Override
+    public Uni<BucketProperties> set(BucketProperties properties) {
+        return Uni.createFrom().failure(new IllegalArgumentException("these buckets do not change"));
+    }
+}
