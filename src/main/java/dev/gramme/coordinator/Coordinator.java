@@ -65,9 +65,9 @@ public final class Coordinator {
         put(PutRequest.of(new ReplyTarget.Client(client), dated, event), event, context);
     }
 
-    /** Lets {@code start} begin puts that belong together: none of them waits, and there is room for all or for none. */
+    /** Lets {@code start} begin or continue puts that belong together: none of them waits, and there is room for all or for none. */
     public void together(Runnable start) {
-        operations.together(start);
+        operations.together(() -> context.latency().together(start));
     }
 
     static void put(PutRequest request, EventContext event, CoordinatorContext context) {
@@ -199,14 +199,17 @@ public final class Coordinator {
     /** Takes over a new view of the cluster, which may come with a new topology: see {@link #isCaughtUp}. */
     public void viewChanged(EventContext event) {
         operations.topologyChanged(event.cluster().view().topology().epoch());
-        for (Operation operation : operations.all()) {
-            operation.viewChanged(event);
-            operations.stepped(operation);
-        }
+        context.latency().together(() -> {
+            for (Operation operation : operations.all()) {
+                operation.viewChanged(event);
+                operations.stepped(operation);
+            }
+        });
     }
 
     public void tick(EventContext event) {
-        operations.wakeDue(event);
+        // The puts of a batch are due at the same time, and go on to the same node.
+        context.latency().together(() -> operations.wakeDue(event));
     }
 
     /** How many requests are under way, with the answered ones that still wait for a replica. */

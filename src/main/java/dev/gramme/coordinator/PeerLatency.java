@@ -3,6 +3,7 @@ package dev.gramme.coordinator;
 import dev.gramme.ring.NodeId;
 import java.util.HashMap;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How fast each peer has answered reads lately, and how many messages to it are unanswered: decides which replica to
@@ -27,6 +28,8 @@ final class PeerLatency {
 
     private final int maxInFlight;
     private final Map<NodeId, Peer> peers = new HashMap<>();
+    /** While requests begin {@link #together}: whether each node had room for the first of them. */
+    private @Nullable Map<NodeId, Boolean> roomForAll;
 
     /** @param maxInFlight unanswered messages to one peer; at this number the peer has no room for another */
     PeerLatency(int maxInFlight) {
@@ -44,7 +47,15 @@ final class PeerLatency {
 
     /** Whether another message may be sent to {@code node} now. */
     boolean hasRoom(NodeId node) {
-        return of(node).inFlight < maxInFlight;
+        boolean hasRoom = of(node).inFlight < maxInFlight;
+        return roomForAll == null ? hasRoom : roomForAll.computeIfAbsent(node, first -> hasRoom);
+    }
+
+    /** Lets {@code start} begin several requests. Each node has room for all of their messages, or for none. */
+    void together(Runnable start) {
+        roomForAll = new HashMap<>();
+        start.run();
+        roomForAll = null;
     }
 
     /** A message is on its way to {@code node}. */

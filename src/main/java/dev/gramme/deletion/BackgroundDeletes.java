@@ -142,10 +142,10 @@ public final class BackgroundDeletes {
                 failed -> then.accept(refused(failed)));
     }
 
-    /** Returns what this node knows of its own delete, or else what the record says. */
+    /** Returns what this node knows of its own delete, unless the record counts more: another node may have cancelled it. */
     private BackgroundDelete latest(DeleteRecords.Entry known) {
         DeleteRun own = runs.get(known.delete().id());
-        return own == null || own.isStopped() ? known.delete() : own.delete();
+        return own == null || own.isStopped() || known.delete().overrides(own.delete()) ? known.delete() : own.delete();
     }
 
     private static DeleteAnswer repeated(BackgroundDelete known, KeyRange range) {

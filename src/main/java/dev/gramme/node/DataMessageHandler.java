@@ -60,7 +60,8 @@ final class DataMessageHandler {
                     handle(from, request, context);
                 }
             }
-            case Message.Replies replies -> replies.all().forEach(each -> received(from, each, context, out));
+            case Message.Replies replies ->
+                coordinator.together(() -> replies.all().forEach(each -> received(from, each, context, out)));
             case ListReply.Dots last
             when last.id() == ListReply.Dots.FAREWELL -> replica.heardFarewell(from, last, context);
             case Message.KeyReply reply -> replied(from, reply, context, out);
@@ -115,7 +116,7 @@ final class DataMessageHandler {
     void undeliverable(NodeId to, Message message, EventContext context, PlaneEffects out) {
         switch (message) {
             case Message.Requests requests ->
-                requests.all().forEach(each -> undeliverable(to, each.id(), context, out));
+                coordinator.together(() -> requests.all().forEach(each -> undeliverable(to, each.id(), context, out)));
             case Message.KeyRequest request -> undeliverable(to, request.id(), context, out);
             case Message.PartitionRequest request -> undeliverable(to, request.id(), context, out);
             case Message.KeyReply reply -> {

@@ -208,16 +208,19 @@ public record Topology(
     /** Returns the members of both rings in order of id. */
     public SortedSet<NodeId> members() {
         SortedSet<NodeId> members = new TreeSet<>(settled.members().keySet());
-        members.addAll(latest().members().keySet());
+        if (proposal != null) {
+            members.addAll(latest().members().keySet());
+        }
         return Collections.unmodifiableSortedSet(members);
     }
 
     /** Returns the members that each phase waits for. */
     public SortedSet<NodeId> requiredMembers() {
-        SortedSet<NodeId> requiredMembers = new TreeSet<>(members());
-        if (proposal != null) {
-            requiredMembers.removeAll(proposal.excluded());
+        if (proposal == null) {
+            return members();
         }
+        SortedSet<NodeId> requiredMembers = new TreeSet<>(members());
+        requiredMembers.removeAll(proposal.excluded());
         return Collections.unmodifiableSortedSet(requiredMembers);
     }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.core.MetricEvent;
 import dev.gramme.core.Mutation;
 import dev.gramme.document.Change;
 import dev.gramme.ring.ClusterView;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -77,6 +79,26 @@ class ListingTest {
             cluster.pass(1_100);
             owners.forEach(owner -> assertEquals(state, cluster.held(owner, KEY)));
         }
+    }
+
+    @Test
+    void records_on_which_the_owners_agree_need_no_gets() {
+        List<Key> records = Stream.of("1", "2", "3")
+                .map(sort -> Key.of("b", new FullName(KEY.name(), Bytes.utf8(sort)), cluster.ring.partitions()))
+                .toList();
+        records.forEach(record -> cluster.put(asked, record, CausalContext.EMPTY, "v"));
+        cluster.pass(20);
+        cluster.disks
+                .get(cluster.owners(KEY).getLast())
+                .apply(new Mutation.SetState(partition, records.get(1), VersionSet.EMPTY));
+        KeyRange backwards = KeyRange.ofRecords("b", KEY.name(), Bytes.EMPTY, null, true);
+        ListOutcome.Keys page = (ListOutcome.Keys) cluster.list(
+                asked, new ListCommand.Keys(partition, backwards, 9, true, MiniCluster.options(3, 1, true, 1_000)));
+        assertEquals(List.of("key/3", "key/2", "key/1"), names(page));
+        page.entries()
+                .forEach(entry -> assertEquals(
+                        List.of("v"), MiniCluster.texts(entry.value().visible())));
+        assertEquals(1, cluster.count(MetricEvent.GET_COORDINATED));
     }
 
     @Test

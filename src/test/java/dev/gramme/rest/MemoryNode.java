@@ -163,6 +163,7 @@ public class MemoryNode
     public synchronized void reset() {
         incomplete = 0;
         store.clear();
+        putsTogether.clear();
         buckets.clear();
         ring.members().keySet().forEach(id -> liveness.put(id, Liveness.UP));
         nextPut = null;

@@ -60,7 +60,8 @@ final class Batcher {
         SortedMap<Key, List<@Nullable Write>> batch = new TreeMap<>();
         for (int i = 1 + random.below(MAX_OPERATIONS); i > 0; i--) {
             String bucket = random.chance(0.5) ? Bucket.SIBLINGS : Bucket.LAST_WRITE_WINS;
-            Key key = Key.of(bucket, "cold" + random.below(cluster.workload().coldKeys()));
+            Key key =
+                    cluster.key(bucket, "cold", random.below(cluster.workload().coldKeys()));
             Write write = random.chance(0.3)
                     ? null
                     : cluster.history().write("batcher", key, random.chance(0.1), CausalPast.NOTHING, 0);

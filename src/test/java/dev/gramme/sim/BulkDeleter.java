@@ -67,8 +67,10 @@ final class BulkDeleter {
                         random.pick(hasOwnWorkload ? List.of("", "cold", "cold1", "hot") : List.of("cold1", "cold2")));
                 int replicas = cluster.scenario().replicas();
                 int r = BackgroundDeletes.ownersToAsk(replicas, cluster.bucketQuorum(), replicas);
-                BulkDeletion bulk = new BulkDeletion(
-                        "d" + begun, new KeyRange(bucket, prefix, Bytes.EMPTY), r, timeline.nowNanos());
+                KeyRange range = cluster.scenario().hasRecords() && random.chance(0.5)
+                        ? Lister.someRecords(bucket, random, false)
+                        : Lister.keys(bucket, prefix, cluster);
+                BulkDeletion bulk = new BulkDeletion("d" + begun, range, r, timeline.nowNanos());
                 cluster.history().add(bulk);
                 current = bulk;
                 begin(bulk);

@@ -107,8 +107,8 @@ final class Client {
     private Key pickKey() {
         String bucket = random.chance(0.7) ? Bucket.SIBLINGS : Bucket.LAST_WRITE_WINS;
         return random.chance(0.5)
-                ? Key.of(bucket, "hot" + random.below(workload.hotKeys()))
-                : Key.of(bucket, "cold" + random.below(workload.coldKeys()));
+                ? cluster.key(bucket, "hot", random.below(workload.hotKeys()))
+                : cluster.key(bucket, "cold", random.below(workload.coldKeys()));
     }
 
     private void get(Key key, Consumer<CausalPast> then) {

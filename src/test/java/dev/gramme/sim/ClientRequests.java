@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** The requests of clients and operators that one process has not answered yet. */
 final class ClientRequests {
     private final NodeProcess process;
+    private final SimCluster cluster;
     private final PendingRequests<PutOutcome> puts = new PendingRequests<>();
     private final PendingRequests<GetOutcome> gets = new PendingRequests<>();
     private final PendingRequests<ListOutcome> lists = new PendingRequests<>();
@@ -41,7 +42,8 @@ final class ClientRequests {
 
     private long lastId;
 
-    ClientRequests(NodeProcess process) {
+    ClientRequests(NodeProcess process, SimCluster cluster) {
+        this.cluster = cluster;
         this.process = process;
     }
 
@@ -85,6 +87,8 @@ final class ClientRequests {
         if (event instanceof Event.Put put) {
             puts.recordStart(put.request(), epoch);
             idempotencyKeys.put(put.request(), put.command().content().idempotencyKey());
+        } else if (event instanceof Event.PutTogether batch) {
+            batch.puts().forEach(put -> recordHandling(put, epoch));
         } else if (event instanceof Event.Get get
                 && !get.command().key().bucket().equals(Bucket.STRONG)) {
             // A read of a strong key may begin again under a newer topology, here or at its proposer.
@@ -141,7 +145,8 @@ final class ClientRequests {
     }
 
     private <T> void answer(Effect done, @Nullable Consumer<T> requester, T outcome) {
-        process.note(done);
+        cluster.trace()
+                .note(cluster.timeline().nowNanos(), process.node().hashCode(), () -> process.node() + " " + done);
         if (requester == null) {
             throw new IllegalStateException(process.node() + " answers a request that has no requester: " + done);
         }

@@ -94,11 +94,12 @@ final class DeletingClient implements LocalClient {
                             false,
                             node.clock().aheadMillis(),
                             outcome));
-                    if (outcome != null) {
-                        answer(then, outcome);
-                    }
                 })
-                .run(reply -> process.put(named, reply));
+                // A paused node answers later than the history waits.
+                .run(reply -> process.put(named, outcome -> {
+                    reply.accept(outcome);
+                    answer(then, outcome);
+                }));
     }
 
     /** Returns when the put was made, or the earlier time that it bears. */

@@ -102,7 +102,7 @@ final class DocumentClient {
 
     private void next() {
         boolean isBrief = random.chance(0.2);
-        Key key = isBrief ? BRIEF : Key.of(Bucket.DOCUMENTS, "doc" + random.below(keys));
+        Key key = isBrief ? BRIEF : cluster.key(Bucket.DOCUMENTS, "doc", random.below(keys));
         int dice = random.below(isBrief ? 22 : 20);
         if (dice < 5) {
             read(key);

@@ -7,6 +7,7 @@ import dev.gramme.ring.ClusterView;
 import dev.gramme.ring.NodeId;
 import dev.gramme.ring.Topology;
 import dev.gramme.wire.Message;
+import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -135,14 +136,7 @@ final class EffectRunner {
         if (send.to().equals(node.id())) {
             throw new IllegalStateException(node.id() + " sends to itself: " + send.message());
         }
-        if (send.message() instanceof Message.ReplicaPutReply reply) {
-            cluster.acknowledgements().replied(node.id(), send.to(), reply);
-        }
-        if (send.message() instanceof Message.CoordinatePut put) {
-            requests.recordForwarded(put);
-        }
-        cluster.votes().sent(node.id(), send.to(), send.message());
-        cluster.ringChangeRules().sent(node.id(), send.to(), send.message());
+        partsOf(send.message()).forEach(part -> record(send.to(), part));
         String known = peers == null ? SimNode.address(send.to(), 0) : peers.get(send.to());
         Message understood = cluster.olderPrograms().translate(node.id(), send.to(), send.message());
         if (known == null || understood == null) {
@@ -150,6 +144,25 @@ final class EffectRunner {
         } else {
             cluster.network().send(node.id(), send.to(), known, understood);
         }
+    }
+
+    /** Returns the messages of a bundle, or else the message itself. */
+    static List<? extends Message> partsOf(Message message) {
+        if (message instanceof Message.Requests requests) {
+            return requests.all();
+        }
+        return message instanceof Message.Replies replies ? replies.all() : List.of(message);
+    }
+
+    private void record(NodeId to, Message message) {
+        if (message instanceof Message.ReplicaPutReply reply) {
+            cluster.acknowledgements().replied(node.id(), to, reply);
+        }
+        if (message instanceof Message.CoordinatePut put) {
+            requests.recordForwarded(put);
+        }
+        cluster.votes().sent(node.id(), to, message);
+        cluster.ringChangeRules().sent(node.id(), to, message);
     }
 
     private void persist(int loop, Effect.Persist persist) {

@@ -1,18 +1,21 @@
 package dev.gramme.sim;
 
 import dev.gramme.ring.FullName;
+import dev.gramme.ring.Key;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.ListedPage;
+import dev.gramme.sim.history.Read;
 import dev.gramme.version.Bytes;
 import dev.gramme.wire.KeyRange;
 import dev.gramme.wire.ListCommand;
 import dev.gramme.wire.ListOutcome;
 import dev.gramme.wire.RequestOptions;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A client that lists one bucket after the other, page by page, through any node that serves. */
+/** A client that lists one bucket or range of records after the other, page by page, through any node that serves. */
 final class Lister {
     private static final int TIMEOUT_MILLIS = 1_500;
     private static final long GRACE_NANOS = 300 * Timeline.MILLI;
@@ -43,9 +46,33 @@ final class Lister {
                 Bytes prefix = random.chance(0.2) ? Bytes.utf8("cold1") : Bytes.EMPTY;
                 int r = 1 + random.below(cluster.scenario().replicas());
                 Listing listing = new Listing(++listings, false, random.chance(0.8), r, 1 + random.below(6));
-                list(listing, 0, new KeyRange(bucket, prefix, Bytes.EMPTY), 1);
+                KeyRange range = cluster.scenario().hasRecords() && (!listsBuckets() || random.chance(0.8))
+                        ? someRecords(bucket, random, true)
+                        : keys(bucket, prefix, cluster);
+                list(listing, range.firstPartition(cluster.partitions()), range, 1);
             }
         });
+    }
+
+    /** Whether it lists whole buckets too. That takes a request for each partition. */
+    boolean listsBuckets() {
+        return cluster.workload().equals(Workload.LISTED) || cluster.workload().equals(Workload.RECORDS);
+    }
+
+    /** Returns the keys with this prefix, and their records. */
+    static KeyRange keys(String bucket, Bytes prefix, SimCluster cluster) {
+        return new KeyRange(
+                bucket, prefix, FullName.FIRST, null, cluster.scenario().hasRecords(), false);
+    }
+
+    /** Returns a range of the records that {@link SimCluster#key} names. */
+    static KeyRange someRecords(String bucket, Randomness random, boolean mayGoBackwards) {
+        return KeyRange.ofRecords(
+                bucket,
+                Bytes.utf8(random.pick(List.of("cold1", "cold2", "hot2"))),
+                Bytes.utf8(random.pick(List.of("", "", "1", "23"))),
+                random.chance(0.5) ? null : Bytes.utf8(random.pick(List.of("4", "47"))),
+                mayGoBackwards && random.chance(0.5));
     }
 
     /** Begins no other listing from now on. */
@@ -59,7 +86,7 @@ final class Lister {
         for (String bucket : new String[] {Bucket.SIBLINGS, Bucket.LAST_WRITE_WINS}) {
             Listing listing = new Listing(++listings, true, true, cluster.bucketQuorum(), 3);
             gaveUp = "the listing did not end";
-            list(listing, 0, KeyRange.all(bucket), 1);
+            list(listing, 0, keys(bucket, Bytes.EMPTY, cluster), 1);
             for (int i = 0; i < 60 && gaveUp != null; i++) {
                 timeline.runUntil(timeline.nowNanos() + Timeline.SECOND / 4);
             }
@@ -77,7 +104,9 @@ final class Lister {
             return;
         }
         RequestOptions options = new RequestOptions(listing.r(), 0, listing.strict(), TIMEOUT_MILLIS, null);
-        ListCommand command = new ListCommand.Keys(partition, range, listing.limit(), random.chance(0.1), options);
+        ListCommand command = new ListCommand.Keys(
+                partition, range, listing.limit(), random.chance(range.hasRecords() ? 0.6 : 0.1), options);
+        long aheadAtStart = cluster.node(process.node()).clock().aheadMillis();
         long invoked = timeline.nowNanos();
         new ReplyOrTimeout<ListOutcome>(timeline, TIMEOUT_MILLIS * Timeline.MILLI + GRACE_NANOS, outcome -> {
                     if (outcome instanceof ListOutcome.Keys page) {
@@ -94,6 +123,25 @@ final class Lister {
                                         invoked,
                                         timeline.nowNanos(),
                                         page));
+                        long aheadAtEnd = cluster.node(process.node()).clock().aheadMillis();
+                        for (ListOutcome.Entry entry : page.entries()) {
+                            // The checkers of reads judge the values of a page.
+                            if (entry.value() != null) {
+                                cluster.history()
+                                        .add(new Read(
+                                                "lister",
+                                                Key.of(range.bucket(), entry.name(), cluster.partitions()),
+                                                process.node(),
+                                                listing.r(),
+                                                listing.strict(),
+                                                invoked,
+                                                timeline.nowNanos(),
+                                                aheadAtStart,
+                                                aheadAtEnd,
+                                                false,
+                                                entry.value()));
+                            }
+                        }
                         goOn(listing, partition, range, page.last());
                     } else if (attempt < MAX_ATTEMPTS) {
                         timeline.after(100 * Timeline.MILLI, () -> list(listing, partition, range, attempt + 1));
@@ -110,8 +158,8 @@ final class Lister {
         }
         if (last != null) {
             list(listing, partition, range.behind(last), 1);
-        } else if (partition + 1 < cluster.partitions()) {
-            list(listing, partition + 1, new KeyRange(range.bucket(), range.prefix(), Bytes.EMPTY), 1);
+        } else if (partition + 1 < range.endPartition(cluster.partitions())) {
+            list(listing, partition + 1, range.from(FullName.FIRST), 1);
         } else {
             ended(listing, null);
         }

@@ -7,9 +7,24 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lists buckets and sends batches while faults happen and the ring changes. */
 class ListingSimulationTest {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "records beside crashes",
+                "records beside isolated nodes",
+                "records beside wiped disks",
+                "records while nodes join and leave"
+            })
+    void pages_and_batches_of_records_keep_every_promise(String scenario) {
+        Simulation.Verdict verdict = Simulation.run(1, Scenario.named(scenario), Tampering.NONE, null);
+        assertTrue(verdict.findings().isEmpty(), verdict::report);
+        assertTrue(verdict.rareCases().containsKey(RareCase.BUCKET_LISTED), "no listing ended while there were faults");
+    }
+
     @ParameterizedTest
     @CsvSource({
         "listings beside random faults, 8",

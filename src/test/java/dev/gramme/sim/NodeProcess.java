@@ -38,6 +38,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +64,7 @@ final class NodeProcess {
     private final SimCluster cluster;
     private final ControlPlane control;
     private final List<DataPlane> planes = new ArrayList<>();
-    private final ClientRequests requests = new ClientRequests(this);
+    private final ClientRequests requests;
     private final String address;
     private final boolean hasSeeds;
     private final EffectRunner effectRunner;
@@ -80,6 +81,7 @@ final class NodeProcess {
         this.node = node;
         this.cluster = node.cluster();
         this.hasSeeds = hasSeeds;
+        this.requests = new ClientRequests(this, cluster);
         this.address = node.address();
         this.topologies = new Topology[cluster.loops()];
         this.ticksAt = new long[1 + cluster.loops()];
@@ -179,6 +181,17 @@ final class NodeProcess {
     }
 
     void put(PutCommand command, Consumer<PutOutcome> answer) {
+        post(loopOf(command.key()), putEvent(command, answer));
+    }
+
+    /** @param puts of records beneath one key, with the receivers of their answers */
+    void putTogether(SequencedMap<PutCommand, Consumer<PutOutcome>> puts) {
+        List<Event.Put> events = new ArrayList<>();
+        puts.forEach((command, answer) -> events.add(putEvent(command, answer)));
+        post(loopOf(puts.firstEntry().getKey().key()), new Event.PutTogether(events));
+    }
+
+    private Event.Put putEvent(PutCommand command, Consumer<PutOutcome> answer) {
         cluster.idempotencyKeys().sent(command);
         int loop = loopOf(command.key());
         long asked = cluster.timeline().nowNanos();
@@ -189,7 +202,7 @@ final class NodeProcess {
             }
             answer.accept(outcome);
         });
-        post(loop, new Event.Put(request, command));
+        return new Event.Put(request, command);
     }
 
     void renew(Renewal renewal, Consumer<PutOutcome> answer) {
@@ -228,8 +241,10 @@ final class NodeProcess {
     }
 
     void receive(NodeId from, Message message) {
-        if (message instanceof Message.ReplicaPut put) {
-            cluster.acknowledgements().requested(from, node.id(), put);
+        for (Message part : EffectRunner.partsOf(message)) {
+            if (part instanceof Message.ReplicaPut put) {
+                cluster.acknowledgements().requested(from, node.id(), put);
+            }
         }
         post(loopFor(message), new Event.Received(from, message));
     }

@@ -64,14 +64,17 @@ final class RecordedRequests {
      * @param then receives null if no answer comes in time
      */
     void put(NodeProcess process, Write write, RequestOptions options, Consumer<@Nullable PutOutcome> then) {
+        send(process, write, options, reply -> process.put(command(write, options), reply), then);
+    }
+
+    static PutCommand command(Write write, RequestOptions options) {
         Content content = write.delete() ? Content.delete() : Content.value(Bytes.utf8(write.name()), "text/plain");
-        PutCommand command = new PutCommand(
+        return new PutCommand(
                 write.key(),
                 write.seen().context(),
                 write.seen().time(),
                 content.withIdempotencyKey(Bytes.utf8(write.name())),
                 options.withTtlSeconds(write.ttlSeconds()));
-        send(process, write, options, reply -> process.put(command, reply), then);
     }
 
     /** Makes an attempt at a write with this request. */

@@ -81,7 +81,7 @@ final class RestClient {
 
     private void next() {
         String bucket = random.chance(0.6) ? Bucket.SIBLINGS : Bucket.LAST_WRITE_WINS;
-        Key key = Key.of(bucket, "cold" + random.below(cluster.workload().coldKeys()));
+        Key key = cluster.key(bucket, "cold", random.below(cluster.workload().coldKeys()));
         MultiMap none = MultiMap.caseInsensitiveMultiMap();
         switch (random.below(5)) {
             case 0 -> send(List.of(operation(key, true, none)));

@@ -36,7 +36,8 @@ public record Scenario(
 
     private static final String WITH_MORE = ", with background deletes and documents";
 
-    private static final String WITH_ALL = ", with background deletes, documents and strong keys";
+    private static final String WITH_STRONG = ", with background deletes, documents and strong keys";
+    private static final String WITH_ALL = ", with all kinds of client";
 
     private static final List<Scenario> FIXED_RING = List.of(
             of("no faults"),
@@ -166,114 +167,8 @@ public record Scenario(
     static final Scenario SWARM = new Scenario("swarm", new Range(3, 6), 3, Set.of(), true, 0, 12, false, Workload.ALL);
 
     /**
-     * Scenarios that have tests of their own. They stay outside {@link #NAMED}, so that they do not change what a seed
-     * does.
-     */
-    private static final List<Scenario> ONLY_BY_NAME = List.of(
-            of("background deletes while nodes crash", Fault.CRASH, Fault.CRASH_ALL, Fault.ISOLATE_ONE)
-                    .with(Workload.BULK_DELETED),
-            of("background deletes beside wrong clocks", Fault.CLOCK_SKEW, Fault.CLOCK_JUMP, Fault.REORDER)
-                    .with(Workload.BULK_DELETED),
-            changing("background deletes while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.SPLIT)
-                    .with(Workload.BULK_DELETED),
-            changing(
-                            "background deletes while nodes with wrong clocks join and leave",
-                            Fault.JOIN,
-                            Fault.LEAVE,
-                            Fault.CLOCK_SKEW)
-                    .with(Workload.BULK_DELETED),
-            of("the founder is wiped while others join it", Fault.WIPE_FOUNDER, Fault.DUPLICATE)
-                    .withNodes(1, 1)
-                    .withFaultSeconds(25),
-            of("the wiped founder founds its cluster again", Fault.SECOND_FOUNDING, Fault.DUPLICATE)
-                    .withNodes(1, 1),
-            new Scenario(
-                    "listings beside random faults",
-                    new Range(3, 6),
-                    3,
-                    Set.of(),
-                    true,
-                    0,
-                    12,
-                    false,
-                    List.of(Workload.LISTED)),
-            of("requests without contexts beside crashes", Fault.CRASH, Fault.DUPLICATE, Fault.REORDER, Fault.DELAY)
-                    .with(Workload.WITHOUT_CONTEXTS),
-            of("requests without contexts beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.DROP)
-                    .with(Workload.WITHOUT_CONTEXTS),
-            changing("requests without contexts while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.CRASH)
-                    .with(Workload.WITHOUT_CONTEXTS),
-            of("documents", Fault.DUPLICATE, Fault.REORDER).with(Workload.DOCUMENTS),
-            of("documents beside crashes", Fault.CRASH, Fault.DUPLICATE, Fault.REORDER, Fault.DELAY)
-                    .with(Workload.DOCUMENTS),
-            of("documents beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.DROP)
-                    .with(Workload.DOCUMENTS),
-            of("documents beside wiped disks", Fault.WIPE_REPEATEDLY, Fault.DUPLICATE)
-                    .with(Workload.DOCUMENTS)
-                    .withFaultSeconds(20),
-            of("documents in a restored backup", Fault.RESTORE_BACKUP, Fault.CRASH, Fault.SPLIT)
-                    .with(Workload.DOCUMENTS),
-            changing("documents while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.CRASH)
-                    .with(Workload.DOCUMENTS),
-            of(
-                            "strong keys beside crashes",
-                            Fault.CRASH,
-                            Fault.STALL_AND_CRASH,
-                            Fault.DUPLICATE,
-                            Fault.REORDER,
-                            Fault.DELAY)
-                    .with(Workload.STRONG),
-            of("strong keys at durability interval", Fault.CRASH_ALL, Fault.DROP)
-                    .withInterval(100)
-                    .with(Workload.STRONG),
-            of(
-                            "strong keys beside isolated nodes",
-                            Fault.SPLIT,
-                            Fault.ISOLATE_ONE,
-                            Fault.ONE_WAY,
-                            Fault.DROP,
-                            Fault.DELAY)
-                    .with(Workload.STRONG),
-            of(
-                            "strong keys beside wiped disks",
-                            Fault.WIPE_REPEATEDLY,
-                            Fault.ISOLATE_ONE,
-                            Fault.DROP,
-                            Fault.LATE_COPIES)
-                    .with(Workload.STRONG)
-                    .withFaultSeconds(20),
-            of(
-                            "strong keys beside wrong clocks",
-                            Fault.CLOCK_SKEW,
-                            Fault.CLOCK_JUMP,
-                            Fault.PAUSE,
-                            Fault.STALLED_CONNECTIONS)
-                    .with(Workload.STRONG),
-            changing(
-                            "strong keys while nodes join and leave",
-                            Fault.JOIN,
-                            Fault.LEAVE,
-                            Fault.CRASH,
-                            Fault.WIPE_ONCE,
-                            Fault.DELAY)
-                    .with(Workload.STRONG),
-            changing(
-                            "strong keys while nodes are replaced",
-                            Fault.REPLACE,
-                            Fault.SECOND_COMMIT,
-                            Fault.CANCEL,
-                            Fault.RESTORE_BACKUP)
-                    .with(Workload.STRONG),
-            of("listings beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE).with(Workload.LISTED),
-            of("listings beside wiped disks", Fault.WIPE_REPEATEDLY, Fault.DUPLICATE, Fault.REORDER)
-                    .with(Workload.LISTED)
-                    .withFaultSeconds(20),
-            changing("listings while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.CRASH)
-                    .with(Workload.LISTED));
-
-    /**
      * Returns the scenario of a seed. Odd seeds run the named scenarios in turn, and even seeds run {@link #SWARM}, all
-     * of them with background deletes, documents and strong keys.
+     * of them with background deletes, documents, strong keys and records.
      */
     static Scenario ofSeed(long seed) {
         Scenario scenario = seed % 2 == 0 ? SWARM : NAMED.get((int) Long.remainderUnsigned(seed / 2, NAMED.size()));
@@ -294,11 +189,18 @@ public record Scenario(
     }
 
     private boolean hasMoreClients() {
-        return name.endsWith(WITH_MORE) || name.endsWith(WITH_ALL);
+        return name.endsWith(WITH_MORE) || name.endsWith(WITH_STRONG) || name.endsWith(WITH_ALL);
     }
 
     boolean hasStrongKeys() {
-        return name.endsWith(WITH_ALL) || workloads.contains(Workload.STRONG) || faults.contains(Fault.ROLLING_UPGRADE);
+        return name.endsWith(WITH_STRONG)
+                || name.endsWith(WITH_ALL)
+                || workloads.contains(Workload.STRONG)
+                || faults.contains(Fault.ROLLING_UPGRADE);
+    }
+
+    boolean hasRecords() {
+        return name.endsWith(WITH_ALL) || workloads.contains(Workload.RECORDS);
     }
 
     boolean hasBackgroundDeletes() {
@@ -318,12 +220,12 @@ public record Scenario(
     }
 
     public static Scenario named(String name) {
-        for (String which : List.of(WITH_MORE, WITH_ALL)) {
+        for (String which : List.of(WITH_MORE, WITH_STRONG, WITH_ALL)) {
             if (name.endsWith(which)) {
                 return named(name.substring(0, name.length() - which.length())).withMoreClients(which);
             }
         }
-        return Stream.of(NAMED, ONLY_BY_NAME, MemberScenarios.SCENARIOS, List.of(SWARM))
+        return Stream.of(NAMED, FeatureScenarios.ALL, MemberScenarios.SCENARIOS, List.of(SWARM))
                 .flatMap(List::stream)
                 .filter(s -> s.name.equals(name))
                 .findFirst()

@@ -9,6 +9,7 @@ import dev.gramme.membership.Timings;
 import dev.gramme.node.ControlPlane;
 import dev.gramme.node.ControlSettings;
 import dev.gramme.node.DataPlaneSettings;
+import dev.gramme.ring.FullName;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
 import dev.gramme.ring.Ring;
@@ -20,6 +21,7 @@ import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.network.SimNetwork;
 import dev.gramme.tombstone.PurgeLimits;
+import dev.gramme.version.Bytes;
 import dev.gramme.version.VersionSet;
 import dev.gramme.wire.KeyDigest;
 import dev.gramme.wire.StateDigest;
@@ -147,6 +149,17 @@ final class SimCluster {
 
     OlderPrograms olderPrograms() {
         return olderPrograms;
+    }
+
+    /** Returns a numbered key of the clients. If the scenario has records, two of three lie beneath one of two keys. */
+    Key key(String bucket, String stem, int number) {
+        return scenario.hasRecords() && number % 3 != 0
+                ? record(bucket, stem + (1 + number % 2), String.valueOf(number))
+                : Key.of(bucket, stem + number);
+    }
+
+    Key record(String bucket, String key, String sort) {
+        return Key.of(bucket, new FullName(Bytes.utf8(key), Bytes.utf8(sort)), partitions());
     }
 
     int partitionOf(Key key) {

@@ -115,10 +115,13 @@ public final class Simulation {
         }
         Lister lister = new Lister(cluster);
         Batcher batcher = new Batcher(cluster);
-        boolean isListed = cluster.workload().equals(Workload.LISTED);
-        if (isListed) {
+        RecordBatcher recordBatcher = new RecordBatcher(cluster);
+        if (cluster.workload().equals(Workload.LISTED)) {
             lister.begin();
             batcher.begin();
+        } else if (cluster.scenario().hasRecords()) {
+            lister.begin();
+            recordBatcher.begin();
         }
         BulkDeleter deleter = cluster.bulkDeleter();
         if (deleter != null) {
@@ -137,6 +140,7 @@ public final class Simulation {
         clients.forEach(Client::finish);
         lister.finish();
         batcher.finish();
+        recordBatcher.finish();
         restClients.forEach(RestClient::finish);
         documentClients.forEach(DocumentClient::finish);
         strongClients.forEach(StrongClient::finish);
@@ -149,7 +153,7 @@ public final class Simulation {
         cluster.ringChangeRules().ringSettled();
         cluster.readability().hintsDelivered();
         report(RepeatsChangeNothing.class, new RepeatsChangeNothing(cluster).check(restClients));
-        String unlisted = isListed ? lister.listAll() : null;
+        String unlisted = lister.listsBuckets() ? lister.listAll() : null;
         if (unlisted != null) {
             report(ListingsAreComplete.class, List.of(unlisted));
         }

@@ -112,11 +112,10 @@ final class StrongClient {
     private void next(NodeProcess process) {
         // The cold keys rest long enough for their deletes to be purged.
         boolean isHot = random.chance(0.7);
-        Key key = Key.of(
-                Bucket.STRONG,
-                isHot
-                        ? "hot" + random.below(2)
-                        : "cold" + random.below(Math.toIntExact(4_500 * Timeline.MILLI / thinkNanos)));
+        Key key = isHot
+                ? cluster.key(Bucket.STRONG, "hot", random.below(2))
+                : cluster.key(
+                        Bucket.STRONG, "cold", random.below(Math.toIntExact(4_500 * Timeline.MILLI / thinkNanos)));
         Known last = known.get(key);
         int dice = random.below(isHot ? 20 : 26);
         StrongOperation.Kind put = random.chance(0.1) ? StrongOperation.Kind.PUT_BRIEF : StrongOperation.Kind.PUT;

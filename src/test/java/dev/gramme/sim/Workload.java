@@ -49,6 +49,8 @@ record Workload(
      */
     static final Workload LISTED = new Workload(8, 3, 60, 100, 0.6, 0.2, 0.5, 0.05, 3);
 
+    /** Like {@link #LISTED}, but most values are records, and {@link RecordBatcher} sends the batches. */
+    static final Workload RECORDS = new Workload(8, 3, 48, 100, 0.6, 0.2, 0.5, 0.05, 3);
     /** Many keys and few deletes, with a client that deletes many keys at once ({@link BulkDeleter}). */
     static final Workload BULK_DELETED = new Workload(8, 3, 40, 100, 0.7, 0.2, 0.4, 0.02, 0);
 

@@ -155,6 +155,18 @@ class KeyPrefixTest {
     }
 
     @Test
+    void the_first_part_of_a_record_decides() throws IOException {
+        node.set(node.properties("carts").withRecords()).await().indefinitely();
+        assertAllowed(204, "PUT", "/v1/kv/carts/alice-1/bob-1");
+        assertAllowed(200, "GET", "/v1/kv/carts/alice-1/?reverse=true");
+        assertAllowed(202, "DELETE", "/v1/kv/carts/alice-1/?all=true");
+        assertRefused("PUT", "/v1/kv/carts/bob-1/alice-1");
+        assertRefused("GET", "/v1/kv/carts/bob-1/?prefix=alice-");
+        assertRefused("GET", "/v1/explain/carts/bob-1/alice-1");
+        assertRefused("DELETE", "/v1/kv/carts/bob-1/?prefix=alice-");
+    }
+
+    @Test
     void background_deletes_stay_within_the_prefix() throws IOException {
         assertRefused("DELETE", "/v1/kv/carts?all=true");
         assertRefused("DELETE", "/v1/kv/carts?prefix=ali");

@@ -1,6 +1,5 @@
 package dev.gramme.sim.engine;
 
-import java.util.Comparator;
 import java.util.PriorityQueue;
 
 /**
@@ -12,10 +11,16 @@ public final class Timeline {
     public static final long MILLI = 1_000_000;
     public static final long SECOND = 1_000_000_000;
 
-    private record Entry(long atNanos, long sequence, Runnable action) {}
+    private record Entry(long atNanos, long sequence, Runnable action) implements Comparable<Entry> {
+        @Override
+        public int compareTo(Entry other) {
+            return atNanos != other.atNanos
+                    ? Long.compare(atNanos, other.atNanos)
+                    : Long.compare(sequence, other.sequence);
+        }
+    }
 
-    private final PriorityQueue<Entry> entries =
-            new PriorityQueue<>(Comparator.comparingLong(Entry::atNanos).thenComparingLong(Entry::sequence));
+    private final PriorityQueue<Entry> entries = new PriorityQueue<>();
     private long nowNanos;
     private long sequence;
 

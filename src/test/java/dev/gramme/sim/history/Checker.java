@@ -22,6 +22,7 @@ public interface Checker {
             new StrictListingsSeeWrites(),
             new StrictListingsHideDeletes(),
             new ListingsAreComplete(),
+            new BatchesAreStoredWhole(),
             new BulkDeletesSpareLaterWrites(),
             new BulkDeletesLeaveNothing(),
             new CancelledDeletesStayCancelled(),

@@ -163,7 +163,7 @@ public final class History {
 
     /** Returns whether any disk lost data. */
     public boolean anyDiskLost() {
-        return anySilentLoss() || losses.stream().anyMatch(event -> event.loss == Loss.WIPED_DISK);
+        return anySilentLoss() || isAny(Loss.WIPED_DISK);
     }
 
     /**
@@ -181,7 +181,16 @@ public final class History {
 
     /** Returns whether any disk lost data without its node knowing. */
     public boolean anySilentLoss() {
-        return losses.stream().anyMatch(event -> event.loss == Loss.SILENT);
+        return isAny(Loss.SILENT);
+    }
+
+    private boolean isAny(Loss loss) {
+        for (LossEvent event : losses) {
+            if (event.loss == loss) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns how many nodes had such a loss between the two times. */

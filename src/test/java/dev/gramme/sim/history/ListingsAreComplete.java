@@ -1,6 +1,8 @@
 package dev.gramme.sim.history;
 
+import dev.gramme.ring.FullName;
 import dev.gramme.ring.Key;
+import dev.gramme.wire.ListOutcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -9,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Checks that no listing shows a key twice, and that the last ones, made when the cluster had converged, show exactly
+ * Checks that no listing shows a key twice or out of order, and that the last ones, made when the cluster had converged, show exactly
  * the keys that have a value. Keys with a value that expires are left out.
  */
 public final class ListingsAreComplete implements Checker {
@@ -19,6 +21,11 @@ public final class ListingsAreComplete implements Checker {
         SortedMap<Integer, SortedSet<Key>> shown = new TreeMap<>();
         SortedSet<Key> shownAtLast = new TreeSet<>();
         for (ListedPage page : history.listedPages()) {
+            List<FullName> names =
+                    page.page().entries().stream().map(ListOutcome.Entry::name).toList();
+            if (!names.equals(names.stream().sorted(page.range().order()).toList())) {
+                found.add(page.describe() + " is out of order: " + names);
+            }
             page.page().entries().forEach(entry -> {
                 Key key = Key.of(page.range().bucket(), entry.name(), page.partitions());
                 if (!shown.computeIfAbsent(page.listing(), listing -> new TreeSet<>())

@@ -12,6 +12,7 @@ import dev.gramme.sim.Tampering;
 import dev.gramme.sim.VotesAreDurable;
 import dev.gramme.sim.WritesStayReadable;
 import dev.gramme.sim.history.AcknowledgedWritesSurvive;
+import dev.gramme.sim.history.BatchesAreStoredWhole;
 import dev.gramme.sim.history.BulkDeletesLeaveNothing;
 import dev.gramme.sim.history.BulkDeletesSpareLaterWrites;
 import dev.gramme.sim.history.CancelledDeletesStayCancelled;
@@ -151,6 +152,12 @@ enum Mutant {
             "listings beside isolated nodes", StrictListingsSeeWrites.class, ListingMutants.ListsOneReplica::new),
     LISTS_TOMBSTONES(
             "listings beside isolated nodes", StrictListingsHideDeletes.class, ListingMutants.ListsTombstones::new),
+    TRUSTS_THE_FIRST_OWNER(
+            "records beside isolated nodes", StrictReadsSeeWrites.class, RecordMutants.TrustsTheFirstOwner::new),
+    PAGES_ONLY_FORWARDS(
+            "records beside isolated nodes", StrictListingsSeeWrites.class, RecordMutants.PagesOnlyForwards::new),
+    SENDS_RECORDS_ONE_BY_ONE(
+            "records beside crashes", BatchesAreStoredWhole.class, RecordMutants.SendsRecordsOneByOne::new),
     WRITES_REPEATED_BATCHES_TWICE(
             "listings beside isolated nodes", SiblingsAreConcurrent.class, RequestMutants.IgnoresIdempotencyKeys::new),
     CUTS_LISTINGS_SHORT(

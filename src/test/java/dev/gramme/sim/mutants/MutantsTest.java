@@ -25,6 +25,7 @@ class MutantsTest {
             Map.entry(Mutant.DATES_FORWARDED_PUTS_ANEW, 41L),
             Map.entry(Mutant.TRUSTS_STALE_PARTITIONS, 60L),
             Map.entry(Mutant.DISCARDS_NEWER_WRITES, 9L),
+            Map.entry(Mutant.TRUSTS_THE_FIRST_OWNER, 6L),
             Map.entry(Mutant.RESTORES_OUTDATED_BACKUPS, 6L),
             Map.entry(Mutant.DATES_BACKUPS_TOO_LATE, 11L),
             Map.entry(Mutant.FORGETS_REPLACED_WRITES, 32L),

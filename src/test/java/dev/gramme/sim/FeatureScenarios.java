@@ -1,0 +1,122 @@
+package dev.gramme.sim;
+
+import static dev.gramme.sim.Scenario.changing;
+import static dev.gramme.sim.Scenario.of;
+
+import java.util.List;
+import java.util.Set;
+
+/** Scenarios that have tests of their own. They stay outside {@link Scenario#NAMED}, so that they do not change what a seed does. */
+final class FeatureScenarios {
+    static final List<Scenario> ALL = List.of(
+            of("background deletes while nodes crash", Fault.CRASH, Fault.CRASH_ALL, Fault.ISOLATE_ONE)
+                    .with(Workload.BULK_DELETED),
+            of("background deletes beside wrong clocks", Fault.CLOCK_SKEW, Fault.CLOCK_JUMP, Fault.REORDER)
+                    .with(Workload.BULK_DELETED),
+            changing("background deletes while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.SPLIT)
+                    .with(Workload.BULK_DELETED),
+            changing(
+                            "background deletes while nodes with wrong clocks join and leave",
+                            Fault.JOIN,
+                            Fault.LEAVE,
+                            Fault.CLOCK_SKEW)
+                    .with(Workload.BULK_DELETED),
+            of("the founder is wiped while others join it", Fault.WIPE_FOUNDER, Fault.DUPLICATE)
+                    .withNodes(1, 1)
+                    .withFaultSeconds(25),
+            of("the wiped founder founds its cluster again", Fault.SECOND_FOUNDING, Fault.DUPLICATE)
+                    .withNodes(1, 1),
+            new Scenario(
+                    "listings beside random faults",
+                    new Scenario.Range(3, 6),
+                    3,
+                    Set.of(),
+                    true,
+                    0,
+                    12,
+                    false,
+                    List.of(Workload.LISTED)),
+            of("requests without contexts beside crashes", Fault.CRASH, Fault.DUPLICATE, Fault.REORDER, Fault.DELAY)
+                    .with(Workload.WITHOUT_CONTEXTS),
+            of("requests without contexts beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.DROP)
+                    .with(Workload.WITHOUT_CONTEXTS),
+            changing("requests without contexts while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.CRASH)
+                    .with(Workload.WITHOUT_CONTEXTS),
+            of("documents", Fault.DUPLICATE, Fault.REORDER).with(Workload.DOCUMENTS),
+            of("documents beside crashes", Fault.CRASH, Fault.DUPLICATE, Fault.REORDER, Fault.DELAY)
+                    .with(Workload.DOCUMENTS),
+            of("documents beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.DROP)
+                    .with(Workload.DOCUMENTS),
+            of("documents beside wiped disks", Fault.WIPE_REPEATEDLY, Fault.DUPLICATE)
+                    .with(Workload.DOCUMENTS)
+                    .withFaultSeconds(20),
+            of("documents in a restored backup", Fault.RESTORE_BACKUP, Fault.CRASH, Fault.SPLIT)
+                    .with(Workload.DOCUMENTS),
+            changing("documents while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.CRASH)
+                    .with(Workload.DOCUMENTS),
+            of(
+                            "strong keys beside crashes",
+                            Fault.CRASH,
+                            Fault.STALL_AND_CRASH,
+                            Fault.DUPLICATE,
+                            Fault.REORDER,
+                            Fault.DELAY)
+                    .with(Workload.STRONG),
+            of("strong keys at durability interval", Fault.CRASH_ALL, Fault.DROP)
+                    .withInterval(100)
+                    .with(Workload.STRONG),
+            of(
+                            "strong keys beside isolated nodes",
+                            Fault.SPLIT,
+                            Fault.ISOLATE_ONE,
+                            Fault.ONE_WAY,
+                            Fault.DROP,
+                            Fault.DELAY)
+                    .with(Workload.STRONG),
+            of(
+                            "strong keys beside wiped disks",
+                            Fault.WIPE_REPEATEDLY,
+                            Fault.ISOLATE_ONE,
+                            Fault.DROP,
+                            Fault.LATE_COPIES)
+                    .with(Workload.STRONG)
+                    .withFaultSeconds(20),
+            of(
+                            "strong keys beside wrong clocks",
+                            Fault.CLOCK_SKEW,
+                            Fault.CLOCK_JUMP,
+                            Fault.PAUSE,
+                            Fault.STALLED_CONNECTIONS)
+                    .with(Workload.STRONG),
+            changing(
+                            "strong keys while nodes join and leave",
+                            Fault.JOIN,
+                            Fault.LEAVE,
+                            Fault.CRASH,
+                            Fault.WIPE_ONCE,
+                            Fault.DELAY)
+                    .with(Workload.STRONG),
+            changing(
+                            "strong keys while nodes are replaced",
+                            Fault.REPLACE,
+                            Fault.SECOND_COMMIT,
+                            Fault.CANCEL,
+                            Fault.RESTORE_BACKUP)
+                    .with(Workload.STRONG),
+            of("listings beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE).with(Workload.LISTED),
+            of("listings beside wiped disks", Fault.WIPE_REPEATEDLY, Fault.DUPLICATE, Fault.REORDER)
+                    .with(Workload.LISTED)
+                    .withFaultSeconds(20),
+            changing("listings while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.CRASH)
+                    .with(Workload.LISTED),
+            of("records beside crashes", Fault.CRASH, Fault.STALL_AND_CRASH, Fault.DROP, Fault.REORDER)
+                    .with(Workload.RECORDS),
+            of("records beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE).with(Workload.RECORDS),
+            of("records beside wiped disks", Fault.WIPE_REPEATEDLY, Fault.DUPLICATE)
+                    .with(Workload.RECORDS)
+                    .withFaultSeconds(20),
+            changing("records while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.CRASH)
+                    .with(Workload.RECORDS));
+
+    private FeatureScenarios() {}
+}

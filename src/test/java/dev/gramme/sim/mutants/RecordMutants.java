@@ -1,0 +1,62 @@
+package dev.gramme.sim.mutants;
+
+import dev.gramme.node.Effect;
+import dev.gramme.node.Event;
+import dev.gramme.replica.ReplicaStore;
+import dev.gramme.ring.NodeId;
+import dev.gramme.sim.Tampering;
+import dev.gramme.wire.KeyPage;
+import dev.gramme.wire.KeyRange;
+import dev.gramme.wire.Message;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Mutants that get pages of records wrong, or part the records of a batch. */
+final class RecordMutants {
+    private RecordMutants() {}
+
+    /** All records seem to have the same digest, so a page shows what its first owner has. */
+    static final class TrustsTheFirstOwner implements Tampering {
+        @Override
+        public ReplicaStore store(NodeId self, ReplicaStore store) {
+            return new DelegatingStore(store) {
+                @Override
+                public KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
+                    KeyPage page = super.list(partition, range, maxKeys, withStates, wallMillis);
+                    return new KeyPage(
+                            page.keys().stream()
+                                    .map(key -> new KeyPage.ListedKey(key.name(), key.certain(), 0, key.state()))
+                                    .toList(),
+                            page.last());
+                }
+            };
+        }
+    }
+
+    /** A page that goes backwards is taken from the low end of its range. */
+    static final class PagesOnlyForwards implements Tampering {
+        @Override
+        public ReplicaStore store(NodeId self, ReplicaStore store) {
+            return new DelegatingStore(store) {
+                @Override
+                public KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
+                    KeyRange forwards = new KeyRange(
+                            range.bucket(), range.prefix(), range.from(), range.to(), range.hasRecords(), false);
+                    return super.list(partition, forwards, maxKeys, withStates, wallMillis);
+                }
+            };
+        }
+    }
+
+    /** Each record of a batch travels in a message of its own. */
+    static final class SendsRecordsOneByOne implements Tampering {
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            return effects.stream()
+                    .flatMap(effect -> effect instanceof Effect.Send(NodeId to, Message.Requests bundle)
+                            ? bundle.all().stream().<Effect>map(request -> new Effect.Send(to, request))
+                            : Stream.of(effect))
+                    .toList();
+        }
+    }
+}
