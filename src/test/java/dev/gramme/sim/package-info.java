@@ -17,14 +17,14 @@
  *
  * <h2>Running seeds and reading one</h2>
  *
- * <p>{@code SimulationTest} runs seeds 1 to 300. The system properties {@code simulation.first} and
+ * <p>{@code SimulationTest} runs seeds 1 to 200. The system properties {@code simulation.first} and
  * {@code simulation.seeds} choose others. A failed test lists the findings of each seed, and the command that prints
  * every event of that run:
  *
  * <pre>mvn test -Dtest=SimulationTest -Dsimulation.seed=59 '-Dsimulation.scenario=full disks'</pre>
  *
  * <p>Without a scenario the seed runs in the one that {@code SimulationTest} gives it. That one also has one or two
- * background deletes, some documents and some strong keys, and its name says so.
+ * background deletes, some documents and some strong keys, most of its values are records, and its name says so.
  *
  * <p>A line begins with the simulated time in seconds:
  *

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param partitions Q
  */
 record NamesByPosition(MVMap<byte[], byte[]> names, int partitions) {
-    /** @throws IndexNotReadyException while the file's index is being built */
+    /** @throws dev.gramme.replica.IndexNotReadyException while the file's index is being built */
     static List<NamesByPosition> of(PartitionFile file, int partitions) {
         return Stream.concat(
                         Stream.of(file.index().wholeMap()),
