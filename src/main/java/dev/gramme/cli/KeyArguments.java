@@ -1,10 +1,16 @@
 package dev.gramme.cli;
 
+import dev.gramme.api.KeyName;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The arguments that name a bucket and a key. */
+/** The arguments that name a bucket and a key, or a record of that key. */
 public final class KeyArguments {
+    public static final String SORT_HELP = "The sort key of a record beneath KEY. The bucket must have records.";
+
     private static final String PLAIN = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_~";
 
     @Parameters(index = "0", paramLabel = "BUCKET", description = "Name of the bucket.")
@@ -16,9 +22,43 @@ public final class KeyArguments {
             description = "The key, any text. It is percent-encoded automatically.")
     public String key = "";
 
-    /** Returns {@code /v1/PLACE/bucket/key}, percent-encoded. */
+    @Option(names = "--sort", paramLabel = "SORT", description = SORT_HELP)
+    public @Nullable String sort;
+
+    @Mixin
+    public SortAsFlag sortAs = new SortAsFlag();
+
+    /** Returns {@code /v1/PLACE/bucket/key}, and for a record {@code /sort} behind it, percent-encoded. */
     public String path(String place) {
-        return "/v1/" + place + "/" + encodeBucket(bucket) + "/" + encode(key);
+        return path(place, bucket, utf8(key), utf8(sortKey()));
+    }
+
+    /** @param sort empty for the value of the key itself */
+    public static String path(String place, String bucket, byte[] key, byte[] sort) {
+        return "/v1/" + place + "/" + encodeBucket(bucket) + "/" + encode(key)
+                + (sort.length == 0 ? "" : "/" + encode(sort));
+    }
+
+    public KeyName name() {
+        return KeyName.of(bucket, utf8(key), utf8(sortKey()));
+    }
+
+    /** Returns the parts with slashes between them, for a message. */
+    public String text() {
+        return bucket + "/" + key + (sort == null ? "" : "/" + sortKey());
+    }
+
+    /** Empty for the value of the key itself. */
+    private String sortKey() {
+        if (sort == null && sortAs.isGiven()) {
+            throw sortAs.wrong("--sort-as has nothing to convert. Name a record with --sort.");
+        }
+        String converted = sortAs.convert("--sort", sort);
+        return converted == null ? "" : converted;
+    }
+
+    private static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     /**
@@ -36,7 +76,7 @@ public final class KeyArguments {
      * {@code .} and {@code ..}.
      */
     public static String encode(String segment) {
-        return encode(segment.getBytes(StandardCharsets.UTF_8));
+        return encode(utf8(segment));
     }
 
     public static String encode(byte[] segment) {

@@ -68,13 +68,19 @@ public final class SetBucketCommand implements Callable<Integer> {
             description = "Time to live of values that are written without one; 0: they never expire.")
     private @Nullable Integer ttl;
 
+    @Option(
+            names = "--records",
+            description = "Allow sorted records beneath the keys. The bucket may have values, and it keeps this"
+                    + " property for good.")
+    private boolean records;
+
     @Mixin
     private Output output = new Output();
 
     @Override
     public Integer call() {
-        BucketChange change =
-                new BucketChange(null, conflictPolicy, resolve, null, read, write, ttl, consistency, null);
+        BucketChange change = new BucketChange(
+                null, conflictPolicy, resolve, null, read, write, ttl, consistency, records ? true : null);
         if (change.equals(new BucketChange(null, null, null, null, null, null, null, null, null))) {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(), "Nothing to change. Name at least one property.");

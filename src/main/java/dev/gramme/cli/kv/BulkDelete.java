@@ -14,12 +14,15 @@ import dev.gramme.cli.Table;
 import dev.gramme.cli.Units;
 import dev.gramme.printable.Printable;
 import java.io.IOException;
+import java.net.URLDecoder;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes many keys of a bucket: begins that, and shows how far the cluster has got. */
+/** Deletes many keys of a bucket, or many records of a key: begins that, and shows how far the cluster has got. */
 final class BulkDelete {
     private static final int POLL_MILLIS = 500;
     private static final int BAR_WIDTH = 30;
@@ -35,14 +38,35 @@ final class BulkDelete {
     }
 
     /** @param prefix null for the whole bucket */
-    int run(@Nullable String prefix, WriteFlags write, boolean isConfirmed) throws IOException, InterruptedException {
-        String what = prefix == null ? "" : " that begin with \"" + prefix + '"';
-        if (!isConfirmed && !output.confirms("Delete all keys of " + bucket + what + "?")) {
+    int deleteKeys(@Nullable String prefix, WriteFlags write, boolean isConfirmed)
+            throws IOException, InterruptedException {
+        String path = "/v1/kv/" + KeyArguments.encodeBucket(bucket)
+                + (prefix == null ? "?all=true" : "?prefix=" + KeyArguments.encode(prefix));
+        return run(path, "keys of " + bucket + beginningWith(prefix), write, isConfirmed);
+    }
+
+    /** Without bounds and without a prefix it deletes all records of the key. */
+    int deleteRecords(String key, RangeFlags range, @Nullable String prefix, WriteFlags write, boolean isConfirmed)
+            throws IOException, InterruptedException {
+        StringJoiner query = new StringJoiner("&").setEmptyValue("all=true");
+        range.parameters().forEach(query::add);
+        if (prefix != null) {
+            query.add("prefix=" + KeyArguments.encode(prefix));
+        }
+        String what = "records of " + bucket + "/" + key + range.describe() + beginningWith(prefix);
+        return run(RangeFlags.path(bucket, key) + "?" + query, what, write, isConfirmed);
+    }
+
+    private static String beginningWith(@Nullable String prefix) {
+        return prefix == null ? "" : " that begin with \"" + prefix + '"';
+    }
+
+    private int run(String path, String what, WriteFlags write, boolean isConfirmed)
+            throws IOException, InterruptedException {
+        if (!isConfirmed && !output.confirms("Delete all " + what + "?")) {
             output.remarks().println("nothing was deleted");
             return ExitStatus.NOT_FOUND;
         }
-        String path = "/v1/kv/" + KeyArguments.encodeBucket(bucket)
-                + (prefix == null ? "?all=true" : "?prefix=" + KeyArguments.encode(prefix));
         RestClient.Answer answer;
         try {
             // All attempts have the same key, so that asking the next node does not begin a second delete.
@@ -68,11 +92,22 @@ final class BulkDelete {
         DeleteList known = restClient.get("/v1/deletes/" + KeyArguments.encodeBucket(bucket), DeleteList.class);
         Table table = new Table().row("ID", "STATE", "PREFIX", "DELETED", "BEGAN");
         for (DeleteStatus each : known.deletes()) {
-            String prefix = each.prefix() == null ? each.prefixBase64() + " (base64)" : Printable.of(each.prefix());
+            String prefix = isOfRecords(each)
+                    ? LsCommand.text(each.key(), each.keyBase64()) + "/"
+                            + RangeFlags.describe(bound(each.from()), bound(each.to()))
+                    : LsCommand.text(each.prefix(), each.prefixBase64());
             table.row(id(each.link()), each.state(), prefix, each.deleted(), each.began());
         }
         output.print(known, table.toString());
         return ExitStatus.OK;
+    }
+
+    private static boolean isOfRecords(DeleteStatus status) {
+        return status.key() != null || status.keyBase64() != null;
+    }
+
+    private static @Nullable String bound(@Nullable String encoded) {
+        return encoded == null ? null : Printable.of(URLDecoder.decode(encoded, StandardCharsets.UTF_8));
     }
 
     private static String id(String link) {
@@ -120,7 +155,17 @@ final class BulkDelete {
     }
 
     private String describe(DeleteStatus status) {
-        return String.format(Locale.ROOT, "%s: %,d keys of %s were deleted", status.state(), status.deleted(), bucket);
+        boolean isOne = status.deleted() == 1;
+        String what = (isOfRecords(status) ? "record" : "key") + (isOne ? "" : "s");
+        String where = bucket + (isOfRecords(status) ? "/" + LsCommand.text(status.key(), status.keyBase64()) : "");
+        return String.format(
+                Locale.ROOT,
+                "%s: %,d %s of %s %s deleted",
+                status.state(),
+                status.deleted(),
+                what,
+                where,
+                isOne ? "was" : "were");
     }
 
     private void explain(String link) {

@@ -16,20 +16,22 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code gramme delete}: deletes one key, or many in the background. */
+/** {@code gramme delete}: deletes one key or record, or many in the background. */
 @Command(
         name = "delete",
         mixinStandardHelpOptions = true,
         description = {
-            "Delete a key, or many keys.",
+            "Delete a key or record, or many of them.",
             "With --context, only the versions that the context covers are deleted; without it, those that a read"
                     + " finds now.",
             "With --prefix or --all, the cluster deletes many keys in the background, and this command shows the"
-                    + " progress. Values that are written after the beginning stay."
+                    + " progress. Values that are written after the beginning stay.",
+            "With a KEY and --from, --to, --prefix or --all, it deletes records of that key in the same way. The value"
+                    + " of KEY itself stays."
         },
         exitCodeList = {
             "0:deleted",
-            "1:the context is outdated in a strong bucket; with --prefix or --all: not confirmed, or cancelled",
+            "1:the context is outdated in a strong bucket; in the background: not confirmed, or cancelled",
             "4:failed: nothing was deleted",
             "5:indeterminate: the key, or some of the keys, may have been deleted"
         })
@@ -50,10 +52,20 @@ public final class DeleteCommand implements Callable<Integer> {
             description = "The key, any text. It is percent-encoded automatically.")
     private @Nullable String key;
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Delete all keys that begin with this text.")
+    @Option(names = "--sort", paramLabel = "SORT", description = KeyArguments.SORT_HELP)
+    private @Nullable String sort;
+
+    @Mixin
+    private RangeFlags range = new RangeFlags();
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "TEXT",
+            description =
+                    "Delete all keys that begin with this text, and their records; with a KEY, its records whose sort keys begin so.")
     private @Nullable String prefix;
 
-    @Option(names = "--all", description = "Delete all keys of the bucket.")
+    @Option(names = "--all", description = "Delete all keys and records of the bucket; with a KEY, all its records.")
     private boolean all;
 
     @Option(names = "--list", description = "List the deletes in the background that the cluster remembers.")
@@ -78,36 +90,64 @@ public final class DeleteCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        long chosen = Stream.of(key, prefix, all ? "" : null, list ? "" : null, follow, cancel)
-                .filter(Objects::nonNull)
-                .count();
-        if (chosen != 1) {
-            throw wrong("Give either a KEY, --prefix, --all, --list, --follow or --cancel.");
+        boolean isRange = key != null && (range.hasBounds() || prefix != null || all);
+        checkChoice(isRange);
+        if (key != null && !isRange) {
+            return deleteOne(key);
         }
-        if (key != null) {
-            KeyArguments one = new KeyArguments();
-            one.bucket = bucket;
-            one.key = key;
-            return write.send(
-                    restClient,
-                    one,
-                    "deleted",
-                    r -> context.addTo(r).method("DELETE", HttpRequest.BodyPublishers.noBody()));
-        }
-        if (context.isGiven() || write.isForOneKey()) {
-            throw wrong("--context, --r, --w, --timeout and --strict are for a single KEY.");
+        if (context.isGiven() || write.isForOneKey() || sort != null) {
+            throw wrong("--sort, --context, --r, --w, --timeout and --strict are for a single KEY or record.");
         }
         if (prefix != null && prefix.isEmpty()) {
-            throw wrong("All keys begin with an empty --prefix. To delete the whole bucket, use --all.");
+            throw wrong(
+                    key == null
+                            ? "All keys begin with an empty --prefix. To delete the whole bucket, use --all."
+                            : "All sort keys begin with an empty --prefix. To delete all records of the key, use --all.");
         }
         BulkDelete many = new BulkDelete(restClient, write.output, bucket);
+        if (key != null) {
+            return many.deleteRecords(key, range, prefix, write, yes);
+        }
         if (list) {
             return many.list();
         }
         if (follow != null) {
             return many.follow(follow);
         }
-        return cancel != null ? many.cancel(cancel) : many.run(prefix, write, yes);
+        return cancel != null ? many.cancel(cancel) : many.deleteKeys(prefix, write, yes);
+    }
+
+    /** @param isRange whether the flags choose records of the key */
+    private void checkChoice(boolean isRange) {
+        if (key == null && (range.hasBounds() || range.sortAs.isGiven() || sort != null)) {
+            throw wrong("--sort, --sort-as, --from and --to are for records. Name their KEY.");
+        }
+        if (isRange && all && (range.hasBounds() || prefix != null)) {
+            throw wrong("Give either --all, or a range of records with --from, --to and --prefix.");
+        }
+        if (isRange && "".equals(key)) {
+            throw wrong("The KEY is empty. Name the key whose records to delete.");
+        }
+        long chosen = Stream.of(
+                        key, isRange ? null : prefix, all && !isRange ? "" : null, list ? "" : null, follow, cancel)
+                .filter(Objects::nonNull)
+                .count();
+        if (chosen != 1) {
+            throw wrong("Give either a KEY, --prefix, --all, --list, --follow or --cancel.");
+        }
+    }
+
+    private int deleteOne(String name) {
+        KeyArguments one = new KeyArguments();
+        one.bucket = bucket;
+        one.key = name;
+        one.sort = sort;
+        one.sortAs = range.sortAs;
+        return write.send(
+                restClient,
+                one,
+                "deleted",
+                r -> context.addTo(r).method("DELETE", HttpRequest.BodyPublishers.noBody()));
     }
 
     private ParameterException wrong(String message) {

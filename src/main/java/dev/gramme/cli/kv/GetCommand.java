@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         name = "get",
         mixinStandardHelpOptions = true,
         description = {
-            "Print the value of a key.",
+            "Print the value of a key or record.",
             "If the key has siblings, print all of them, and the context with which a put replaces them. --json prints"
                     + " all siblings even if the bucket resolves them to the latest."
         },
@@ -66,7 +66,7 @@ public final class GetCommand implements Callable<Integer> {
         return switch (response.statusCode()) {
             case 200 -> {
                 if (output.isJson() && !conflicts) {
-                    output.print(SingleValue.of(key.bucket, key.key, response));
+                    output.print(SingleValue.of(key.name(), response));
                 } else {
                     print(response.body());
                 }
@@ -76,8 +76,7 @@ public final class GetCommand implements Callable<Integer> {
             case 404 -> {
                 boolean deleted =
                         response.headers().firstValue("Gramme-Context").isPresent();
-                System.err.println(
-                        (deleted ? "deleted, or expired: " : "not found: ") + Printable.of(key.bucket + "/" + key.key));
+                System.err.println((deleted ? "deleted, or expired: " : "not found: ") + Printable.of(key.text()));
                 yield ExitStatus.NOT_FOUND;
             }
             default -> {

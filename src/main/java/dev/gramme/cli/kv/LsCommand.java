@@ -13,6 +13,7 @@ import dev.gramme.printable.Printable;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.StringJoiner;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -23,7 +24,7 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code gramme ls}: lists the keys of a bucket, or the buckets. */
+/** {@code gramme ls}: lists the keys of a bucket, the records of a key, or the buckets. */
 @Command(
         name = "ls",
         mixinStandardHelpOptions = true,
@@ -31,10 +32,15 @@ import picocli.CommandLine.Spec;
             "List the keys of a bucket, one on each line. Without a bucket, list the buckets with their approximate"
                     + " size.",
             "The keys of one partition come in order, and one partition after the other. Control characters are shown"
-                    + " as escapes; --json prints every key exactly."
+                    + " as escapes; --json prints every key exactly.",
+            "A record is shown as its key, a tab and its sort key. With a KEY, list the sort keys of its records, in"
+                    + " the order of their bytes."
         },
         exitCodeList = {"0:listed", "4:a part of the list is missing, because no node answered"})
 public final class LsCommand implements Callable<Integer> {
+    /** The most entries on a page of a node. */
+    private static final int PAGE = 1_000;
+
     @Spec
     private @Nullable CommandSpec spec;
 
@@ -44,8 +50,23 @@ public final class LsCommand implements Callable<Integer> {
     @Parameters(index = "0", arity = "0..1", paramLabel = "BUCKET", description = "Name of the bucket.")
     private @Nullable String bucket;
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "List only keys that begin with this text.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "KEY", description = "The key whose records to list.")
+    private @Nullable String key;
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "TEXT",
+            description = "List only keys that begin with this text; with a KEY, only such sort keys.")
     private @Nullable String prefix;
+
+    @Mixin
+    private RangeFlags range = new RangeFlags();
+
+    @Option(names = "--reverse", description = "List the records of KEY from the last to the first.")
+    private boolean reverse;
+
+    @Option(names = "--limit", paramLabel = "NUMBER", description = "List at most this many keys or records.")
+    private @Nullable Long limit;
 
     @Option(
             names = "--strict",
@@ -57,28 +78,52 @@ public final class LsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        if (key == null && (range.hasBounds() || range.sortAs.isGiven() || reverse)) {
+            throw wrong("--from, --to, --sort-as and --reverse are for records. Name a BUCKET and a KEY.");
+        }
+        if (limit != null && limit < 1) {
+            throw wrong("--limit must be at least 1.");
+        }
         if (bucket != null) {
-            listKeys(bucket);
-        } else if (prefix != null || strict) {
-            throw new ParameterException(
-                    Objects.requireNonNull(spec).commandLine(), "--prefix and --strict need a BUCKET.");
+            list(firstPage(bucket), limit == null ? Long.MAX_VALUE : limit);
+        } else if (prefix != null || strict || limit != null) {
+            throw wrong("--prefix, --limit and --strict need a BUCKET.");
         } else {
             listBuckets();
         }
         return ExitStatus.OK;
     }
 
-    private void listKeys(String name) {
-        String path = "/v1/kv/" + KeyArguments.encodeBucket(name) + "?prefix="
-                + KeyArguments.encode(prefix == null ? "" : prefix) + (strict ? "&quorum=strict" : "");
+    private ParameterException wrong(String message) {
+        return new ParameterException(Objects.requireNonNull(spec).commandLine(), message);
+    }
+
+    private String firstPage(String name) {
+        StringJoiner query = new StringJoiner("&", "?", "");
+        query.add("prefix=" + KeyArguments.encode(prefix == null ? "" : prefix));
+        range.parameters().forEach(query::add);
+        if (reverse) {
+            query.add("reverse=true");
+        }
+        if (limit != null) {
+            query.add("limit=" + Math.min(limit, PAGE));
+        }
+        if (strict) {
+            query.add("quorum=strict");
+        }
+        return (key == null ? "/v1/kv/" + KeyArguments.encodeBucket(name) : RangeFlags.path(name, key)) + query;
+    }
+
+    private void list(String firstPage, long most) {
         // On a terminal, the keys themselves show the progress.
         ProgressLine progress = System.console() == null ? new ProgressLine() : null;
         long listed = 0;
-        while (path != null) {
+        for (String path = firstPage; path != null && listed < most; ) {
             KeyList page = restClient.get(path, KeyList.class);
+            List<KeyList.ListedKey> entries = Objects.requireNonNullElse(page.keys(), List.of());
             StringBuilder lines = new StringBuilder();
-            for (KeyList.ListedKey key : Objects.requireNonNullElse(page.keys(), List.<KeyList.ListedKey>of())) {
-                lines.append(json ? Json.tree(key).toString() : text(key)).append('\n');
+            for (KeyList.ListedKey entry : entries.subList(0, (int) Math.min(entries.size(), most - listed))) {
+                lines.append(json ? Json.tree(entry).toString() : text(entry)).append('\n');
                 listed++;
             }
             System.out.print(lines);
@@ -87,14 +132,23 @@ public final class LsCommand implements Callable<Integer> {
                 return;
             }
             if (progress != null) {
-                progress.show(String.format(Locale.ROOT, "%,d keys so far", listed));
+                progress.show(String.format(Locale.ROOT, "%,d %s so far", listed, key == null ? "keys" : "records"));
             }
             path = page.next();
         }
     }
 
-    private static String text(KeyList.ListedKey key) {
-        return key.key() != null ? Printable.of(key.key()) : key.keyBase64() + " (base64)";
+    private String text(KeyList.ListedKey entry) {
+        String first = text(entry.key(), entry.keyBase64());
+        if (entry.sort() == null && entry.sortBase64() == null) {
+            return first;
+        }
+        return (key == null ? first + '\t' : "") + text(entry.sort(), entry.sortBase64());
+    }
+
+    /** Shows a key or sort key, which a node names in one of two ways. */
+    static String text(@Nullable String text, @Nullable String base64) {
+        return text != null ? Printable.of(text) : base64 + " (base64)";
     }
 
     private void listBuckets() {

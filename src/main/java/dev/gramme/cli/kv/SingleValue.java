@@ -4,7 +4,6 @@ import dev.gramme.api.KeyName;
 import dev.gramme.api.Siblings;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.Base64;
@@ -22,12 +21,12 @@ final class SingleValue {
 
     private SingleValue() {}
 
-    static Siblings of(String bucket, String key, HttpResponse<byte[]> response) {
+    static Siblings of(KeyName name, HttpResponse<byte[]> response) {
         HttpHeaders headers = response.headers();
         SortedMap<String, String> metadata = new TreeMap<>();
-        headers.map().forEach((name, values) -> {
-            if (name.toLowerCase(Locale.ROOT).startsWith(METADATA)) {
-                metadata.put(name.toLowerCase(Locale.ROOT).substring(METADATA.length()), values.getFirst());
+        headers.map().forEach((header, values) -> {
+            if (header.toLowerCase(Locale.ROOT).startsWith(METADATA)) {
+                metadata.put(header.toLowerCase(Locale.ROOT).substring(METADATA.length()), values.getFirst());
             }
         });
         Siblings.Sibling value = new Siblings.Sibling(
@@ -42,7 +41,6 @@ final class SingleValue {
                 headers.firstValue("Content-Encoding").orElse(null),
                 headers.firstValue("Gramme-Expires").orElse(null),
                 KeyName.textOf(response.body()));
-        KeyName name = KeyName.of(bucket, key.getBytes(StandardCharsets.UTF_8));
         return new Siblings(name, header(headers, "Gramme-Context"), List.of(value));
     }
 

@@ -21,7 +21,7 @@ class BucketCommandsTest {
             Run run = Terminal.run("bucket", "get", "users", "--url", node.url());
             assertThat(run.out())
                     .isEqualTo(
-                            "bucket=users\nconflictPolicy=siblings\nresolve=siblings\nn=3\nr=2\nw=2\nttlSeconds=60\nconsistency=eventual\n");
+                            "bucket=users\nconflictPolicy=siblings\nresolve=siblings\nn=3\nr=2\nw=2\nttlSeconds=60\nconsistency=eventual\nrecords=false\n");
             assertThat(node.uris()).containsExactly("GET /v1/buckets/users");
         }
     }
@@ -33,6 +33,14 @@ class BucketCommandsTest {
             assertThat(run.status()).isZero();
             assertThat(node.uris()).containsExactly("PUT /v1/buckets/users");
             assertThat(node.asked.getFirst().body()).isEqualTo("{\"r\":2,\"ttlSeconds\":60}");
+        }
+    }
+
+    @Test
+    void set_turns_records_on() throws IOException {
+        try (FakeNode node = new FakeNode().answering(BUCKET)) {
+            Terminal.run("bucket", "set", "users", "--records", "--url", node.url());
+            assertThat(node.asked.getFirst().body()).isEqualTo("{\"records\":true}");
         }
     }
 

@@ -96,7 +96,17 @@ class DeleteCommandTest {
     @ValueSource(
             strings = {
                 "delete carts",
-                "delete carts key --all",
+                "delete carts key --all --prefix a",
+                "delete carts key --all --to 1",
+                "delete carts key --all --list",
+                "delete carts key --all --sort 1",
+                "delete carts key --to 1 --strict",
+                "delete carts key --to=",
+                "delete carts key --prefix=",
+                "delete carts key --sort=",
+                "delete carts key --sort-as time",
+                "delete carts --all --to 1",
+                "delete carts --all --sort 1",
                 "delete carts --all --prefix a",
                 "delete carts --prefix=",
                 "delete carts --all --strict",

@@ -1,0 +1,44 @@
+package dev.gramme.cli;
+
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The flag that converts the sort keys in the other flags of a command. */
+public final class SortAsFlag {
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec spec;
+
+    @Option(names = "--sort-as", paramLabel = "KIND", description = SortAs.HELP)
+    private @Nullable SortAs kind;
+
+    public boolean isGiven() {
+        return kind != null;
+    }
+
+    /**
+     * Returns the sort key that the value of a flag stands for; null if the flag is not given.
+     *
+     * @throws ParameterException if the value is empty, as from a script's unset variable, or of another kind
+     */
+    public @Nullable String convert(String flag, @Nullable String value) {
+        if (value == null) {
+            return null;
+        }
+        if (value.isEmpty()) {
+            throw wrong(flag + " is empty. Give a sort key, or leave the flag out.");
+        }
+        try {
+            return kind == null ? value : kind.convert(value);
+        } catch (IllegalArgumentException e) {
+            throw wrong(flag + " " + e.getMessage() + ".");
+        }
+    }
+
+    ParameterException wrong(String message) {
+        return new ParameterException(Objects.requireNonNull(spec).commandLine(), message);
+    }
+}

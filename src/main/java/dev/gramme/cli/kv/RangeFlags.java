@@ -1,0 +1,53 @@
+package dev.gramme.cli.kv;
+
+import dev.gramme.cli.KeyArguments;
+import dev.gramme.cli.SortAsFlag;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The flags of ls and delete that choose a range of a key's records. */
+final class RangeFlags {
+    @Option(names = "--from", paramLabel = "SORT", description = "Only the records of KEY from this sort key on.")
+    private @Nullable String from;
+
+    @Option(names = "--to", paramLabel = "SORT", description = "Only the records of KEY before this sort key.")
+    private @Nullable String to;
+
+    @Mixin
+    SortAsFlag sortAs = new SortAsFlag();
+
+    boolean hasBounds() {
+        return from != null || to != null;
+    }
+
+    /** Returns the query parameters for the bounds that are given. */
+    List<String> parameters() {
+        List<String> parameters = new ArrayList<>();
+        String lower = sortAs.convert("--from", from);
+        String upper = sortAs.convert("--to", to);
+        if (lower != null) {
+            parameters.add("from=" + KeyArguments.encode(lower));
+        }
+        if (upper != null) {
+            parameters.add("to=" + KeyArguments.encode(upper));
+        }
+        return parameters;
+    }
+
+    /** Returns the bounds in words, each with a space before it. */
+    String describe() {
+        return describe(sortAs.convert("--from", from), sortAs.convert("--to", to));
+    }
+
+    static String describe(@Nullable String from, @Nullable String to) {
+        return (from == null ? "" : " from \"" + from + '"') + (to == null ? "" : " before \"" + to + '"');
+    }
+
+    /** The path of a key's records. */
+    static String path(String bucket, String key) {
+        return "/v1/kv/" + KeyArguments.encodeBucket(bucket) + "/" + KeyArguments.encode(key) + "/";
+    }
+}
