@@ -1,11 +1,12 @@
 package dev.gramme.cli;
 
+import dev.gramme.ring.FullName;
 import java.net.http.HttpResponse;
 
 /**
- * Tells whether a cluster has ever heard of a key. An interrupted import or restore that finds its first key unknown is
- * in another cluster than before, and must not continue there. Two clusters may have the same name and address, as when
- * the first was deleted.
+ * Tells whether a cluster has ever heard of a key or record. An interrupted import or restore that finds its first key
+ * unknown is in another cluster than before, and must not continue there. Two clusters may have the same name and
+ * address, as when the first was deleted.
  */
 public final class KnownKey {
     private static final int OK = 200;
@@ -19,8 +20,9 @@ public final class KnownKey {
      *
      * @param otherwise the result if that can't be found out, for example because the access key may not read
      */
-    public static boolean isKnown(RestClient nodes, String bucket, byte[] key, boolean otherwise) {
-        String path = "/v1/kv/" + KeyArguments.encodeBucket(bucket) + "/" + KeyArguments.encode(key);
+    public static boolean isKnown(RestClient nodes, String bucket, FullName name, boolean otherwise) {
+        String path =
+                KeyArguments.path("kv", bucket, name.key().array(), name.sort().array());
         try {
             HttpResponse<byte[]> answer = nodes.send(path, RequestFlags.DEFAULT_PATIENCE, request -> request);
             return switch (answer.statusCode()) {

@@ -162,6 +162,9 @@ public final class FakeNode implements AutoCloseable {
             }
         });
         String key = KeyArguments.encode(Base64.getDecoder().decode(operation.getString("keyBase64")));
+        if (operation.containsKey("sortBase64")) {
+            key += "/" + KeyArguments.encode(Base64.getDecoder().decode(operation.getString("sortBase64")));
+        }
         byte[] value = Base64.getDecoder().decode(operation.getString("base64", ""));
         return new Asked(
                 operation.getString("op").toUpperCase(Locale.ROOT),

@@ -17,6 +17,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +102,7 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         Manifest manifest = ChosenBackup.manifest(directory, name);
         ProgressLine line = new ProgressLine();
-        verify(manifest, line);
+        Set<String> withRecords = verify(manifest, line);
         ChosenBackup.warnOfGaps(directory, manifest);
         if (verifyOnly) {
             output.print(
@@ -109,10 +111,11 @@ public final class RestoreCommand implements Callable<Integer> {
                             + Units.bytes(manifest.bytes()) + "\n");
             return ExitStatus.OK;
         }
-        return restore(manifest, line);
+        return restore(manifest, withRecords, line);
     }
 
-    private int restore(Manifest manifest, ProgressLine line) throws IOException, InterruptedException {
+    private int restore(Manifest manifest, Set<String> withRecords, ProgressLine line)
+            throws IOException, InterruptedException {
         RestoreTarget target = RestoreTarget.of(restClient);
         RestoreProgress progress = new RestoreProgress(directory, manifest, target.cluster(), target.ringVersion());
         if (progress.files() > 0 && !isKnown(manifest, progress)) {
@@ -138,7 +141,7 @@ public final class RestoreCommand implements Callable<Integer> {
             reportOutdated(target.cluster(), since, outdated, progress.files() > 0, alternative);
             return ExitStatus.FAILED;
         }
-        target.setBuckets(manifest.content().buckets());
+        target.setBuckets(manifest.content().buckets(), withRecords);
         String failure = restore.run(concurrency, () -> line.show(restore.progress()));
         line.end(restore.progress());
         if (failure != null) {
@@ -180,7 +183,7 @@ public final class RestoreCommand implements Callable<Integer> {
                                 .limit(keys.isEmpty() ? 1 : 0)
                                 .forEach(record -> keys.add(record.key())));
                 for (Key key : keys) {
-                    if (KnownKey.isKnown(restClient, key.bucket(), key.name().array(), false)) {
+                    if (KnownKey.isKnown(restClient, key.bucket(), key.fullName(), false)) {
                         return true;
                     }
                     unknown++;
@@ -222,13 +225,22 @@ public final class RestoreCommand implements Callable<Integer> {
                 + ". To restore it anyway, add --return-deleted; deleted values may then return");
     }
 
-    /** Checks every file before anything is sent. */
-    private void verify(Manifest manifest, ProgressLine line) throws IOException {
+    /**
+     * Checks every file before anything is sent.
+     *
+     * @return the buckets with sorted records. The manifest does not name one that got them during the backup
+     */
+    private Set<String> verify(Manifest manifest, ProgressLine line) throws IOException {
+        Set<String> withRecords = new TreeSet<>();
         long bytes = 0;
         for (BackupManifest.File file : manifest.files()) {
-            new BackedUpPartition(directory, manifest, file).read(BackupFile::ignore);
+            new BackedUpPartition(directory, manifest, file)
+                    .read((page, encoded) -> page.records().stream()
+                            .filter(record -> record.key().isRecord())
+                            .forEach(record -> withRecords.add(record.key().bucket())));
             bytes += file.bytesInAll();
             line.show("checked " + Units.bytes(bytes) + " of " + Units.bytes(manifest.bytes()));
         }
+        return withRecords;
     }
 }

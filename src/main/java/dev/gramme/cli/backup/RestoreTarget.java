@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
@@ -98,9 +99,17 @@ final class RestoreTarget {
         return new FirstRestoreMark(nodes, source);
     }
 
-    /** Gives the buckets of the backup their properties, unless the bucket has some here. R and W are capped at N. */
-    void setBuckets(List<Bucket> buckets) {
+    /**
+     * Gives the buckets of the backup their properties, unless the bucket has some here. R and W are capped at N.
+     * Records are allowed in any case, because the nodes refuse them otherwise.
+     *
+     * @param withRecords the buckets of which the backup's files hold records
+     */
+    void setBuckets(List<Bucket> buckets, Set<String> withRecords) {
         Set<String> known = overview.buckets().stream().map(Bucket::bucket).collect(Collectors.toSet());
+        Set<String> lacking = new TreeSet<>(withRecords);
+        buckets.stream().filter(Bucket::records).forEach(bucket -> lacking.add(bucket.bucket()));
+        overview.buckets().stream().filter(Bucket::records).forEach(bucket -> lacking.remove(bucket.bucket()));
         for (Bucket bucket : buckets) {
             if (!known.contains(bucket.bucket())) {
                 BucketChange properties = new BucketChange(
@@ -114,14 +123,19 @@ final class RestoreTarget {
                         bucket.ttlSeconds(),
                         // The conflict policy says it too.
                         null,
-                        bucket.records() ? true : null);
-                try {
-                    nodes.put("/v1/buckets/" + KeyArguments.encodeBucket(bucket.bucket()), properties, Bucket.class);
-                } catch (RestClient.RequestFailedException e) {
-                    throw new RestClient.RequestFailedException(
-                            "can't set the properties of bucket " + bucket.bucket() + ": " + e.getMessage(), false);
-                }
+                        lacking.remove(bucket.bucket()) ? true : null);
+                set(bucket.bucket(), properties);
             }
+        }
+        lacking.forEach(bucket -> set(bucket, new BucketChange(null, null, null, null, null, null, null, null, true)));
+    }
+
+    private void set(String bucket, BucketChange properties) {
+        try {
+            nodes.put("/v1/buckets/" + KeyArguments.encodeBucket(bucket), properties, Bucket.class);
+        } catch (RestClient.RequestFailedException e) {
+            throw new RestClient.RequestFailedException(
+                    "can't set the properties of bucket " + bucket + ": " + e.getMessage(), false);
         }
     }
 

@@ -6,7 +6,6 @@ import dev.gramme.cli.KeyArguments;
 import dev.gramme.cli.Output;
 import dev.gramme.cli.ProgressLine;
 import dev.gramme.cli.RestClient;
-import dev.gramme.cli.Units;
 import dev.gramme.cli.backup.BackedUpBucket;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,7 +50,10 @@ public final class ExportCommand implements Callable<Integer> {
     @Mixin
     private Output output = new Output();
 
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "Export only keys that begin with this text.")
+    @Option(
+            names = "--prefix",
+            paramLabel = "TEXT",
+            description = "Export only keys that begin with this text, and their records.")
     private @Nullable String prefix;
 
     @Option(
@@ -91,7 +93,7 @@ public final class ExportCommand implements Callable<Integer> {
                 line.end(lines.bar(1));
                 output.print(
                         new ExportResult(bucket, file, lines.keys(), lines.values()),
-                        Units.count(lines.keys(), "key") + " of bucket " + bucket + " in " + file + "\n");
+                        lines.describe() + " of bucket " + bucket + " in " + file + "\n");
             }
             return ExitStatus.OK;
         }

@@ -23,6 +23,7 @@ final class ExportLines {
     private final String bucket;
     private final ExportFile out;
     private final AtomicLong keys = new AtomicLong();
+    private final AtomicLong records = new AtomicLong();
     private final AtomicLong values = new AtomicLong();
     private final long startNanos = System.nanoTime();
 
@@ -31,12 +32,26 @@ final class ExportLines {
         this.out = out;
     }
 
+    /** The number of keys and records. */
     long keys() {
         return keys.get();
     }
 
     long values() {
         return values.get();
+    }
+
+    /** Returns, for example, {@code 2 keys and 40 records}. */
+    String describe() {
+        String plain = Units.count(keys.get() - records.get(), "key");
+        if (records.get() == 0) {
+            return plain;
+        }
+        return (keys.get() == records.get() ? "" : plain + " and ") + Units.count(records.get(), "record");
+    }
+
+    private static boolean isRecord(KeyList.ListedKey key) {
+        return key.sort() != null || key.sortBase64() != null;
     }
 
     void write(List<KeyList.ListedKey> page) throws IOException {
@@ -54,6 +69,7 @@ final class ExportLines {
                     write(key, sibling, json);
                 }
                 keys.addAndGet(siblings.isEmpty() ? 0 : 1);
+                records.addAndGet(siblings.isEmpty() || !isRecord(key) ? 0 : 1);
                 values.addAndGet(siblings.size());
             }
         }
@@ -65,6 +81,10 @@ final class ExportLines {
         json.writeStringField("op", "put");
         json.writeStringField("bucket", bucket);
         json.writeStringField(key.key() == null ? "keyBase64" : "key", key.key() == null ? key.keyBase64() : key.key());
+        if (isRecord(key)) {
+            json.writeStringField(
+                    key.sort() == null ? "sortBase64" : "sort", key.sort() == null ? key.sortBase64() : key.sort());
+        }
         json.writeStringField("contentType", sibling.contentType());
         if (sibling.contentEncoding() != null) {
             json.writeStringField("contentEncoding", sibling.contentEncoding());

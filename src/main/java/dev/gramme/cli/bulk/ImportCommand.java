@@ -14,6 +14,7 @@ import dev.gramme.cli.records.Input;
 import dev.gramme.cli.records.InputLayout;
 import dev.gramme.cli.records.Text;
 import dev.gramme.cli.records.WrongEncodingException;
+import dev.gramme.ring.FullName;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -46,6 +47,8 @@ import picocli.CommandLine.Spec;
             "The input has one key per line, a table of keys and values, or JSON objects with a key and a value. Each"
                     + " record replaces the value of its key; equal values are left alone. If several records have the"
                     + " same key, the last one wins.",
+            "Rows with a sort key are stored beneath their key, in a bucket that has records. They replace each other"
+                    + " only if their sort keys are the same too.",
             "The output of gramme export is read back exactly. A key that has other values by now keeps them.",
             "Each record is retried until it is acknowledged. To continue an interrupted import, run the same command"
                     + " again."
@@ -118,7 +121,7 @@ public final class ImportCommand implements Callable<Integer> {
             description = "Start with the first record, even if an interrupted import could be continued.")
     private boolean restart;
 
-    private final List<byte[]> firstKeys = new ArrayList<>();
+    private final List<FullName> firstKeys = new ArrayList<>();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -130,7 +133,8 @@ public final class ImportCommand implements Callable<Integer> {
         restClient.addresses();
         Input input = Input.of(file);
         Path path = input.isStream() ? null : input.path();
-        Long total = path == null ? null : count(input);
+        SortKeyChecks checks = new SortKeyChecks(restClient, bucket);
+        Long total = path == null ? null : count(input, checks);
         // Without --overwrite, records before an interruption may have left other values as they were. So an
         // import with it continues only one with it. All others continue any: starting over could write equal
         // siblings.
@@ -155,14 +159,15 @@ public final class ImportCommand implements Callable<Integer> {
                 System.err.println("reading " + input.name() + " as " + layout.description());
             }
             ValidRecords records =
-                    new ValidRecords(layout.read(text, formatFlags.options()), skipBadRows ? printSkipped() : null);
+                    new ValidRecords(formatFlags.read(text, layout, checks), skipBadRows ? printSkipped() : null);
             OperationBatches batches = new OperationBatches(restClient, flags.query(), flags.patience());
             NewKeys newKeys = newKeys(progress, total);
             RecordWrite.Target target = target(progress);
             Import run = new Import(
                     records,
                     batches,
-                    record -> new RecordWrite(record, target, newKeys.add(record.key()), Instant.now()),
+                    record -> new RecordWrite(
+                            record, target, newKeys.add(record.name().joined().array()), Instant.now()),
                     Duration.ofSeconds(giveUpSeconds),
                     concurrency,
                     progress);
@@ -305,21 +310,22 @@ public final class ImportCommand implements Callable<Integer> {
     }
 
     /**
-     * Counts the records for the progress bar, and finds text that can't be decoded before anything is written. The
-     * count ends at a record that can't be read; the import reports it when it gets there.
+     * Counts the records for the progress bar, and finds text that can't be decoded, or sort keys that the bucket can't
+     * take, before anything is written. The count ends at a record that can't be read; the import reports it when
+     * it gets there.
      */
-    private long count(Input input) throws IOException {
+    private long count(Input input, SortKeyChecks checks) throws IOException {
         long total = 0;
         Instant now = Instant.now();
         try (Text text = Text.open(input, formatFlags.charset())) {
             InputLayout layout = InputLayout.of(text, input.name(), formatFlags.options());
             ValidRecords records =
-                    new ValidRecords(layout.read(text, formatFlags.options()), skipBadRows ? ignored -> {} : null);
+                    new ValidRecords(formatFlags.read(text, layout, checks), skipBadRows ? ignored -> {} : null);
             for (ImportRecord record = next(records); record != null; record = next(records)) {
                 total++;
                 if (firstKeys.size() < MAX_FIRST_KEYS
                         && record.values().stream().anyMatch(value -> !value.isExpired(now))) {
-                    firstKeys.add(record.key());
+                    firstKeys.add(record.name());
                 }
             }
         }
@@ -329,7 +335,7 @@ public final class ImportCommand implements Callable<Integer> {
     private static @Nullable ImportRecord next(ValidRecords records) throws IOException {
         try {
             return records.next();
-        } catch (WrongEncodingException e) {
+        } catch (WrongEncodingException | SortKeyChecks.NoRecordsException e) {
             throw e;
         } catch (IOException reportedLater) {
             return null;

@@ -1,7 +1,11 @@
 package dev.gramme.cli.bulk;
 
+import dev.gramme.cli.SortAs;
+import dev.gramme.cli.records.ConvertedSortKeys;
 import dev.gramme.cli.records.InputFormat;
 import dev.gramme.cli.records.InputLayout;
+import dev.gramme.cli.records.RecordReader;
+import dev.gramme.cli.records.Text;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.util.Map;
@@ -45,12 +49,30 @@ final class InputFormatFlags {
     @Option(names = "--empty-values", description = "Accept a key without a value, and give it an empty one.")
     private boolean emptyValues;
 
+    @Option(
+            names = "--sort-column",
+            paramLabel = "COLUMN",
+            description = "The column with sort keys in a table of three: its name in the header, or its number from"
+                    + " 1. The other two are key and value. JSON objects have the field sort.")
+    private @Nullable String sortColumn;
+
+    @Option(names = "--sort-as", paramLabel = "KIND", description = SortAs.HELP)
+    private @Nullable SortAs sortAs;
+
+    /** Returns a reader for the records of a text. Closing the reader closes the text. */
+    RecordReader read(Text text, InputLayout layout, ConvertedSortKeys.Listener listener) throws IOException {
+        if (sortAs != null && layout.lacksSortKeys()) {
+            throw new IOException("--sort-as has nothing to convert. Name the column of sort keys with --sort-column");
+        }
+        return new ConvertedSortKeys(layout.read(text, options()), sortAs, listener);
+    }
+
     InputLayout.Options options() throws IOException {
         if (header != null && header < 0) {
             throw new IOException("--header must be at least 0");
         }
         return new InputLayout.Options(
-                inputFormat, delimiter == null ? null : character(delimiter), header, emptyValues);
+                inputFormat, delimiter == null ? null : character(delimiter), header, emptyValues, sortColumn);
     }
 
     private static char character(String delimiter) throws IOException {
@@ -73,6 +95,8 @@ final class InputFormatFlags {
     /** Returns everything that decides which records the input contains. */
     @Override
     public String toString() {
-        return inputFormat + " " + delimiter + " " + header + " " + encoding + " " + emptyValues;
+        // Left out if not given, so that an import that a released program began can be continued.
+        String sorting = sortColumn == null && sortAs == null ? "" : " " + sortColumn + " " + sortAs;
+        return inputFormat + " " + delimiter + " " + header + " " + encoding + " " + emptyValues + sorting;
     }
 }

@@ -63,7 +63,7 @@ final class NewKeys {
         return path == null;
     }
 
-    /** Adds the key of the next record, and returns whether it has no value. */
+    /** Adds the key of the next record, joined with its sort key, and returns whether it has no value. */
     synchronized boolean add(byte[] key) {
         if (bits == null) {
             return false;

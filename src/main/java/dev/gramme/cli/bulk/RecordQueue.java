@@ -1,6 +1,6 @@
 package dev.gramme.cli.bulk;
 
-import java.nio.ByteBuffer;
+import dev.gramme.ring.FullName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which records are written next. Records with the same key are written one after another, so that the last one
- * wins. Thread-safe.
+ * Decides which records are written next. Records with the same key and sort key are written one after another, so
+ * that the last one wins. Thread-safe.
  *
  * <p>While nodes are overloaded, fewer records are under way: half as many after each refusal, and then a few more with
  * each success.
@@ -22,7 +22,7 @@ final class RecordQueue {
     private static final int MAX_OPERATIONS = 500;
     /**
      * Several operations have at most this size together. So no node refuses a batch for its size, unless its only
-     * operation is too large.
+     * operation is too large. It is also less than the 8 MiB that the records of one key may have in a batch.
      */
     private static final int MAX_BYTES = 2 << 20;
 
@@ -41,18 +41,16 @@ final class RecordQueue {
     /** A record under way. */
     static final class Entry {
         final RecordWrite write;
+        private final FullName name;
         private long dueNanos;
         private long giveUpNanos = NEVER;
         private long backoffNanos = FIRST_BACKOFF_NANOS;
-        /** The next record with the same key. */
+        /** The next record with the same name. */
         private @Nullable Entry follower;
 
         private Entry(RecordWrite write) {
             this.write = write;
-        }
-
-        private ByteBuffer key() {
-            return ByteBuffer.wrap(write.record().key());
+            this.name = write.record().name();
         }
     }
 
@@ -64,8 +62,8 @@ final class RecordQueue {
     private final PriorityQueue<Entry> waiting =
             new PriorityQueue<>(Comparator.comparingLong((Entry entry) -> entry.dueNanos)
                     .thenComparingLong(entry -> entry.write.record().number()));
-    /** By key, the last record under way. */
-    private final Map<ByteBuffer, Entry> last = new HashMap<>();
+    /** By name, the last record under way. */
+    private final Map<FullName, Entry> last = new HashMap<>();
 
     private int underWay;
     private long bytesUnderWay;
@@ -96,7 +94,7 @@ final class RecordQueue {
         underWay++;
         bytesUnderWay += size;
         Entry entry = new Entry(write);
-        Entry before = last.put(entry.key(), entry);
+        Entry before = last.put(entry.name, entry);
         if (before == null) {
             send(entry, now());
         } else {
@@ -182,7 +180,7 @@ final class RecordQueue {
         underWay--;
         bytesUnderWay -= entry.write.record().bytes();
         if (entry.follower == null) {
-            last.remove(entry.key());
+            last.remove(entry.name);
         } else {
             send(entry.follower, now());
         }

@@ -117,6 +117,9 @@ final class RecordWrite {
         json.writeStringField("op", isReading ? "get" : "put");
         json.writeStringField("bucket", target.bucket());
         json.writeBinaryField("keyBase64", record.key());
+        if (record.sort().length > 0) {
+            json.writeBinaryField("sortBase64", record.sort());
+        }
         if (!isReading) {
             writePut(left.getFirst(), json);
         } else if (record.isExported()) {

@@ -68,7 +68,7 @@ final class BatchPut {
     }
 
     /** @param textKey the key, if it is a text */
-    ImportRecord toRecord(@Nullable String textKey, ValueFields fields, long number, long line)
+    ImportRecord toRecord(@Nullable String textKey, byte[] sort, ValueFields fields, long number, long line)
             throws BadRecordException {
         if (!operation.equalsIgnoreCase("put")) {
             throw new BadRecordException(line, "an import takes only puts, not the operation '" + operation + "'");
@@ -80,6 +80,7 @@ final class BatchPut {
         if (name == null || name.length == 0 || value == null) {
             throw new BadRecordException(line, "a put needs a key, and a value in text, json or base64");
         }
-        return new ImportRecord(number, line, name, List.of(fields.describe(value, defaultType, encoding, line)), true);
+        return new ImportRecord(
+                number, line, name, sort, List.of(fields.describe(value, defaultType, encoding, line)), true);
     }
 }

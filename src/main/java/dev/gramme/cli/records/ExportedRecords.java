@@ -2,7 +2,6 @@ package dev.gramme.cli.records;
 
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -39,7 +38,7 @@ final class ExportedRecords implements RecordReader {
     private ImportRecord withSiblings(ImportRecord first) {
         List<RecordValue> siblings = new ArrayList<>(first.values());
         lookAhead();
-        while (next != null && next.isExported() && Arrays.equals(next.key(), first.key())) {
+        while (next != null && next.isExported() && next.name().equals(first.name())) {
             siblings.addAll(next.values());
             next = null;
             lookAhead();

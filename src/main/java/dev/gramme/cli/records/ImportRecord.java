@@ -1,5 +1,7 @@
 package dev.gramme.cli.records;
 
+import dev.gramme.ring.FullName;
+import dev.gramme.version.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -13,10 +15,12 @@ import java.util.List;
  *
  * @param number the number of the record in its input, from 1
  * @param line the line on which the record begins, from 1
+ * @param sort the sort key; empty for the value of the key itself
  * @param values one; or the siblings of an exported key, the oldest first
  * @param isExported whether it comes from an export, and stands for all that the key held
  */
-public record ImportRecord(long number, long line, byte[] key, List<RecordValue> values, boolean isExported) {
+public record ImportRecord(
+        long number, long line, byte[] key, byte[] sort, List<RecordValue> values, boolean isExported) {
     private static final int IDEMPOTENCY_KEY_BYTES = 16;
 
     /** A record that replaces what its key holds. */
@@ -28,20 +32,29 @@ public record ImportRecord(long number, long line, byte[] key, List<RecordValue>
                 Collections.emptySortedMap(),
                 null,
                 null);
-        return new ImportRecord(number, line, key.getBytes(StandardCharsets.UTF_8), List.of(only), false);
+        return new ImportRecord(number, line, bytes(key), new byte[0], List.of(only), false);
     }
 
     ImportRecord withNumber(long other) {
-        return new ImportRecord(other, line, key, values, isExported);
+        return new ImportRecord(other, line, key, sort, values, isExported);
     }
 
     ImportRecord withValues(List<RecordValue> others) {
-        return new ImportRecord(number, line, key, others, isExported);
+        return new ImportRecord(number, line, key, sort, others, isExported);
+    }
+
+    ImportRecord withSort(byte[] other) {
+        return new ImportRecord(number, line, key, other, values, isExported);
+    }
+
+    /** Identifies what is written: rows with one key and different sort keys do not replace each other. */
+    public FullName name() {
+        return new FullName(Bytes.of(key), Bytes.of(sort));
     }
 
     /** The size of everything in it, about. */
     public int bytes() {
-        int bytes = key.length;
+        int bytes = key.length + sort.length;
         for (RecordValue value : values) {
             bytes += value.bytes().length;
         }

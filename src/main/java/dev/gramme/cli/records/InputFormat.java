@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
 public enum InputFormat {
     /** One key per line, which is also its value. */
     LINES,
-    /** A table with two columns, key and value (RFC 4180). */
+    /** A table with two columns, key and value, and perhaps a third with sort keys (RFC 4180). */
     CSV,
     /** The same with tabs between the columns. */
     TSV,
     /**
-     * Objects with {@code key}, {@code value} (text or any JSON) and optionally {@code contentType}, in an array or one
-     * after another.
+     * Objects with {@code key}, {@code value} (text or any JSON) and optionally {@code sort} and {@code contentType},
+     * in an array or one after another.
      */
     JSON,
     /** The same objects, one per line. */

@@ -10,11 +10,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param delimiter the character between a table's columns
  * @param skipped the number of lines above the first record
+ * @param sortColumn the index of a table's column with sort keys, from 0; null if it has none
  * @param source the program that wrote it, if it is JSON
  * @param description what to tell the user about the decision; empty if it is obvious
  */
 public record InputLayout(
-        InputFormat inputFormat, char delimiter, long skipped, JsonSource source, String description) {
+        InputFormat inputFormat,
+        char delimiter,
+        long skipped,
+        @Nullable Integer sortColumn,
+        JsonSource source,
+        String description) {
     /**
      * The format that the user's flags ask for.
      *
@@ -22,18 +28,22 @@ public record InputLayout(
      * @param delimiter null to detect it
      * @param header the number of lines above the first record; null to detect it
      * @param emptyValues whether a key without a value gets an empty one
+     * @param sortColumn the name of a table's column with sort keys, or its number from 1; null if it has none
      */
     public record Options(
             @Nullable InputFormat inputFormat,
             @Nullable Character delimiter,
             @Nullable Integer header,
-            boolean emptyValues) {}
+            boolean emptyValues,
+            @Nullable String sortColumn) {}
 
     /** @throws IOException if the text can be read in two ways; the message names the flag that decides */
     public static InputLayout of(Text text, String name, Options options) throws IOException {
         InputFormat inputFormat = options.inputFormat() != null ? options.inputFormat() : InputFormat.of(name);
         if (inputFormat == null) {
-            inputFormat = options.delimiter() != null ? InputFormat.CSV : guess(text, name);
+            boolean isTable =
+                    options.delimiter() != null || options.sortColumn() != null && !beginsLikeJson(text.head());
+            inputFormat = isTable ? InputFormat.CSV : guess(text, name);
         }
         boolean json = beginsLikeJson(text.head());
         if (inputFormat.isTable()) {
@@ -42,9 +52,13 @@ public record InputLayout(
             }
             return new TableLayoutDetector(text, name, options).decide(inputFormat);
         }
+        if (options.sortColumn() != null) {
+            throw new IOException("--sort-column is for tables, and " + name + " is not read as one. In JSON, name the"
+                    + " field of the sort key \"sort\"; for a table, use --format csv or tsv");
+        }
         int header = options.header() == null ? 0 : options.header();
         if (inputFormat == InputFormat.LINES) {
-            return new InputLayout(inputFormat, ',', header, JsonSource.PLAIN, "");
+            return new InputLayout(inputFormat, ',', header, null, JsonSource.PLAIN, "");
         }
         String first = firstLine(text.head());
         if (!json && !first.isEmpty() && "[{".indexOf(first.charAt(0)) < 0) {
@@ -53,14 +67,21 @@ public record InputLayout(
         }
         JsonSource source = JsonSource.of(text.head());
         boolean isOneByLine = !first.startsWith("[") && !continuesOnNextLine(first) && source != JsonSource.ETCD_ANSWER;
-        return new InputLayout(isOneByLine ? InputFormat.JSONL : InputFormat.JSON, ',', 0, source, source.description);
+        return new InputLayout(
+                isOneByLine ? InputFormat.JSONL : InputFormat.JSON, ',', 0, null, source, source.description);
+    }
+
+    /** Whether the text is a table without sort keys, or a list of keys. Any JSON object may have a sort key. */
+    public boolean lacksSortKeys() {
+        return inputFormat == InputFormat.LINES || inputFormat.isTable() && sortColumn == null;
     }
 
     /** Returns a reader for the text's records. Closing the reader closes the text. */
     public RecordReader read(Text text, Options options) throws IOException {
         return switch (inputFormat) {
             case LINES -> new KeyLines(new Lines(text.reader()), skipped);
-            case CSV, TSV -> new TableRecords(new TableRows(text.reader(), delimiter), skipped, options.emptyValues());
+            case CSV, TSV ->
+                new TableRecords(new TableRows(text.reader(), delimiter), skipped, sortColumn, options.emptyValues());
             case JSON -> new ExportedRecords(new JsonRecords(text.reader(), source));
             case JSONL -> new ExportedRecords(new JsonLines(new Lines(text.reader()), source));
         };

@@ -34,6 +34,7 @@ final class JsonKeyValue {
     private @Nullable String value;
     private String defaultType = RecordReader.TEXT;
     private final ValueFields fields = new ValueFields();
+    private final SortField sort = new SortField();
     private final BatchPut put = new BatchPut();
     /** The fields that mean nothing in a plain object. */
     private final Set<String> others = new TreeSet<>();
@@ -61,7 +62,7 @@ final class JsonKeyValue {
         }
         // Operations have no field "value". Other objects may have an "op" of their own.
         if (object.value == null && object.put.isOperation()) {
-            return object.put.toRecord(object.key, object.fields, number, line);
+            return object.put.toRecord(object.key, object.sort.bytes(line), object.fields, number, line);
         }
         object.others.stream().limit(Math.max(0, MAX_LEFT_OUT - leftOut.size())).forEach(leftOut::add);
         return object.toRecord(number, line);
@@ -72,6 +73,7 @@ final class JsonKeyValue {
         JsonToken token = parser.nextToken();
         switch (name) {
             case "key" -> key = token.isScalarValue() && token != JsonToken.VALUE_NULL ? parser.getText() : null;
+            case "sort", "sortBase64" -> sort.take(name, token, parser);
             case "value" -> {
                 boolean isText = token == JsonToken.VALUE_STRING;
                 // Consul has null for an empty value.
@@ -94,7 +96,7 @@ final class JsonKeyValue {
             throw new BadRecordException(line, NO_RECORD);
         }
         RecordValue only = fields.describe(source.value(value, line), defaultType, "", line);
-        return new ImportRecord(number, line, source.key(key, line), List.of(only), false);
+        return new ImportRecord(number, line, source.key(key, line), sort.bytes(line), List.of(only), false);
     }
 
     /** Returns any JSON value as text, without white space between its parts. */

@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Detects the layout of a table from its first rows: the delimiter and the lines above the first record. */
@@ -32,9 +34,27 @@ final class TableLayoutDetector {
     /** A row, split by one of the delimiters. */
     private record Row(long line, List<@Nullable String> cells) {
         boolean isRecord() {
-            return cells.size() == 2 && cells.getFirst() != null;
+            return has(2);
+        }
+
+        boolean has(int columns) {
+            return cells.size() == columns && cells.getFirst() != null;
+        }
+
+        /** Returns the index of the cell with this text, or -1. */
+        int indexOf(String text) {
+            return IntStream.range(0, cells.size())
+                    .filter(i -> text.equalsIgnoreCase(cells.get(i)))
+                    .findFirst()
+                    .orElse(-1);
         }
     }
+
+    /**
+     * @param index from 0
+     * @param namedOnLine 0 if the user gave the column's number
+     */
+    private record SortColumn(int index, long namedOnLine) {}
 
     TableLayoutDetector(Text text, String name, InputLayout.Options options) {
         this.text = text;
@@ -57,8 +77,40 @@ final class TableLayoutDetector {
                 ? options.delimiter()
                 : separatorNamed ? separator.group(1).charAt(0) : delimiter(inputFormat, above);
         List<Row> rows = rows(text, delimiter, above);
-        long skipped = above + (options.header() == null ? header(rows, above) : options.header());
-        return new InputLayout(inputFormat, delimiter, skipped, JsonSource.PLAIN, describe(rows, delimiter, skipped));
+        SortColumn sort = options.sortColumn() == null ? null : sortColumn(options.sortColumn(), rows, above);
+        if (sort != null) {
+            rows = rows.stream()
+                    .map(row -> new Row(row.line(), TableRecords.without(row.cells(), sort.index())))
+                    .filter(row -> !row.cells().isEmpty())
+                    .toList();
+        }
+        long skipped = options.header() != null
+                ? above + options.header()
+                : sort != null && sort.namedOnLine() > 0 ? sort.namedOnLine() : above + header(rows, above);
+        return new InputLayout(
+                inputFormat,
+                delimiter,
+                skipped,
+                sort == null ? null : sort.index(),
+                JsonSource.PLAIN,
+                describe(rows, delimiter, skipped));
+    }
+
+    /** Finds a column by its number, or by its name in the header. Without --header, that is the first full row. */
+    private SortColumn sortColumn(String wanted, List<Row> rows, long above) throws IOException {
+        if (wanted.matches("[1-3]")) {
+            return new SortColumn(Integer.parseInt(wanted) - 1, 0);
+        }
+        Integer header = options.header();
+        Stream<Row> names = header == null
+                ? rows.stream().filter(row -> row.cells().size() >= 3).limit(1)
+                : rows.stream().filter(row -> row.line() <= above + header);
+        return names.filter(row -> row.indexOf(wanted) >= 0)
+                .map(row -> new SortColumn(row.indexOf(wanted), row.line()))
+                .findFirst()
+                .orElseThrow(() -> new IOException(name + " has no column '" + InputLayout.shortened(wanted)
+                        + "'. The table needs three columns: key, sort key and value. Give --sort-column a name from"
+                        + " its header, or a number from 1 to 3"));
     }
 
     /** Returns the delimiter that splits every row into two columns, or null if there is none. */
@@ -102,7 +154,10 @@ final class TableLayoutDetector {
     }
 
     private long countRecords(char delimiter, long above) {
-        return rows(text, delimiter, above).stream().filter(Row::isRecord).count();
+        int columns = options.sortColumn() == null ? 2 : 3;
+        return rows(text, delimiter, above).stream()
+                .filter(row -> row.has(columns))
+                .count();
     }
 
     /** Returns the rows in the text's head that are not blank, without a last one that may be cut off. */
@@ -162,9 +217,14 @@ final class TableLayoutDetector {
         if (!rows.isEmpty()
                 && !options.emptyValues()
                 && rows.stream().allMatch(r -> r.cells().size() == 1)) {
-            throw new IOException(name
-                    + " has only one column. Name the character between the columns with --delimiter, or use"
-                    + " --format lines if each line is a key");
+            throw new IOException(
+                    options.sortColumn() != null
+                            ? name
+                                    + " does not have three columns: key, sort key and value. Name the character between them"
+                                    + " with --delimiter, or add --empty-values if it has no values"
+                            : name
+                                    + " has only one column. Name the character between the columns with --delimiter, or use"
+                                    + " --format lines if each line is a key");
         }
     }
 

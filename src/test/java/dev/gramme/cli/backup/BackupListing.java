@@ -52,6 +52,9 @@ public final class BackupListing {
         if (bucket.consistency().equals(Bucket.EVENTUAL)) {
             fields.remove("consistency");
         }
+        if (!bucket.records()) {
+            fields.remove("records");
+        }
         return fields;
     }
 }

@@ -4,6 +4,7 @@ import dev.gramme.antientropy.MerkleTree;
 import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Asked;
 import dev.gramme.cli.FakeNode.Reply;
+import dev.gramme.ring.FullName;
 import dev.gramme.ring.Key;
 import dev.gramme.version.Bytes;
 import dev.gramme.version.CausalContext;
@@ -50,6 +51,9 @@ final class FakeBackupNode implements AutoCloseable {
     /** Other members of the ring, in JSON, each with a comma before it. */
     volatile String others = "";
 
+    /** The properties of its buckets, in JSON, with commas between them. */
+    volatile String buckets = "";
+
     /** @param partitions Q */
     FakeBackupNode(int partitions, int valueBytes) throws IOException {
         this.valueBytes = valueBytes;
@@ -70,9 +74,17 @@ final class FakeBackupNode implements AutoCloseable {
     }
 
     void put(String name, Content content) {
+        put(Key.of("b", name), content);
+    }
+
+    void putRecord(String name, String sort, String text) {
+        FullName both = new FullName(Bytes.utf8(name), Bytes.utf8(sort));
+        put(Key.of("b", both, trees.size()), Content.value(Bytes.utf8(text), "text/plain"));
+    }
+
+    private void put(Key key, Content content) {
         counter++;
         Version version = new Version(new Dot(1, counter), counter, content);
-        Key key = Key.of("b", name);
         VersionSet state = VersionSet.EMPTY.put(CausalContext.EMPTY, version);
         VersionSet before = states.put(key, state);
         tree(key).replace(leaf(key), before == null ? 0 : entry(key, before), entry(key, state));
@@ -106,6 +118,9 @@ final class FakeBackupNode implements AutoCloseable {
             return Reply.json("{\"members\":[{\"id\":\"n1\",\"http\":\"" + url().substring("http://".length())
                     + "\",\"inRing\":true,\"liveness\":\"up\"}" + others + "]}");
         }
+        if (uri.startsWith("/v1/restore") || uri.startsWith("/v1/buckets/")) {
+            return Reply.json("{\"bucket\":\"b\"}");
+        }
         if (uri.startsWith("/v1/backup?") || uri.equals("/v1/backup")) {
             return overview();
         }
@@ -119,7 +134,8 @@ final class FakeBackupNode implements AutoCloseable {
                 .collect(Collectors.joining(","));
         return Reply.json("{\"cluster\":\"demo\",\"node\":\"n1\",\"partitions\":" + trees.size()
                 + ",\"replicas\":1,\"ringVersion\":1,\"roots\":true,\"leaves\":true,\"pages\":" + (pagesTogether > 0)
-                + ",\"hints\":0,\"owns\":" + owned + ",\"buckets\":[],\"stamps\":{},\"partitionRoots\":[" + roots
+                + ",\"hints\":0,\"owns\":" + owned + ",\"buckets\":[" + buckets + "],\"stamps\":{},\"partitionRoots\":["
+                + roots
                 + "]}");
     }
 

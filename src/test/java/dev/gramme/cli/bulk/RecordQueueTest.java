@@ -17,7 +17,8 @@ class RecordQueueTest {
 
     private static RecordWrite write(int number) {
         RecordValue value = new RecordValue(LARGE, "text/plain", "", Collections.emptySortedMap(), null, null);
-        ImportRecord record = new ImportRecord(number, number, new byte[] {(byte) number}, List.of(value), false);
+        ImportRecord record =
+                new ImportRecord(number, number, new byte[] {(byte) number}, new byte[0], List.of(value), false);
         RecordWrite.Target target = new RecordWrite.Target("b", "run", OtherValues.KEPT, OtherValues.REPLACED);
         return new RecordWrite(record, target, true, Instant.now());
     }

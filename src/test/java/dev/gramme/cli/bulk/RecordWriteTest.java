@@ -26,7 +26,7 @@ class RecordWriteTest {
     private static RecordWrite write(boolean isNewKey, @Nullable Instant expires) {
         RecordValue value =
                 new RecordValue(new byte[] {'v'}, "text/plain", "", Collections.emptySortedMap(), null, expires);
-        ImportRecord record = new ImportRecord(1, 1, new byte[] {'k'}, List.of(value), false);
+        ImportRecord record = new ImportRecord(1, 1, new byte[] {'k'}, new byte[0], List.of(value), false);
         RecordWrite.Target target = new RecordWrite.Target("b", "run", OtherValues.KEPT, OtherValues.REPLACED);
         return new RecordWrite(record, target, isNewKey, Instant.now());
     }
