@@ -1,21 +1,36 @@
-// A key is text, or any other bytes. Then it is known in Base64.
+// A key is text, or any other bytes. Then it is known in Base64. The same holds for the sort key of a record.
 
-/** The part of the page's address that names a key, from an answer or a form. */
-export const linkTo = (bucket, { key, keyBase64 }) =>
-  `#/key?${new URLSearchParams(key === undefined ? { bucket, keyBase64 } : { bucket, key })}`;
+const FIELDS = ['key', 'keyBase64', 'sort', 'sortBase64'];
 
-/** The key that the page's address names; undefined if it names none. */
-export function keyIn(query) {
-  if (query.has('key')) return { key: query.get('key') };
-  return query.has('keyBase64') ? { keyBase64: query.get('keyBase64') } : undefined;
+/** The fields that name a key or record, from anything that has them. */
+const named = (field) =>
+  Object.fromEntries(FIELDS.map((name) => [name, field(name) ?? undefined]).filter(([, part]) => part !== undefined));
+
+/** The part of the page's address that names a key or record, from an answer or a form. */
+export const linkTo = (bucket, key) => `#/key?${new URLSearchParams({ bucket, ...named((name) => key[name]) })}`;
+
+/** The key or record that the page's address names; undefined if it names none. */
+export const keyIn = (query) =>
+  query.has('key') || query.has('keyBase64') ? named((name) => query.get(name)) : undefined;
+
+export const isRecord = ({ sort, sortBase64 }) => sort !== undefined || sortBase64 !== undefined;
+
+export const kindOf = (key) => (isRecord(key) ? 'record' : 'key');
+
+/** The key, and for a record also its sort key, for people. */
+export const partsOf = (key) => parts(key).map(([text, base64]) => text ?? `${base64} (Base64)`);
+
+export const nameOf = (key) => partsOf(key).join(' / ');
+
+/** The end of a path for a key or record. Undefined for `.` and `..`, which browsers take out of paths. */
+export function pathOf(key) {
+  if (parts(key).some(([text]) => text === '.' || text === '..')) return undefined;
+  return parts(key).map(segment).join('/');
 }
 
-export const nameOf = ({ key, keyBase64 }) => key ?? `${keyBase64} (Base64)`;
+const parts = (key) => [[key.key, key.keyBase64], ...(isRecord(key) ? [[key.sort, key.sortBase64]] : [])];
 
-/** The segment of a path for a key. Undefined for `.` and `..`, which browsers take out of paths. */
-export function segmentOf({ key, keyBase64 }) {
-  if (key === '.' || key === '..') return undefined;
-  return key === undefined
-    ? [...atob(keyBase64)].map((byte) => `%${byte.charCodeAt(0).toString(16).padStart(2, '0')}`).join('')
-    : encodeURIComponent(key);
-}
+const segment = ([text, base64]) =>
+  text === undefined
+    ? [...atob(base64)].map((byte) => `%${byte.charCodeAt(0).toString(16).padStart(2, '0')}`).join('')
+    : encodeURIComponent(text);

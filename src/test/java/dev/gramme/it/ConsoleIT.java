@@ -231,6 +231,27 @@ class ConsoleIT {
     }
 
     @Test
+    void a_bucket_gets_records_and_the_row_of_one_opens_that_record() {
+        tab.open(consoleOf(node), "buckets", "bucket", "orders");
+        tab.click("#records");
+        tab.click("#properties button");
+        tab.click("#agree");
+        tab.see("#note-action", "saved");
+        node.put("/v1/kv/orders/ann", "of the key");
+        node.put("/v1/kv/orders/ann/2026", "of the record");
+
+        tab.reload();
+        tab.click("#keys a", "ann / 2026");
+        tab.see("#text", "of the record");
+        tab.click("#delete");
+        tab.click("#agree");
+        tab.see("#note-action", "The record is deleted");
+
+        assertThat(node.get("/v1/kv/orders/ann/2026").statusCode()).isEqualTo(404);
+        assertThat(node.get("/v1/kv/orders/ann").body()).isEqualTo("of the key");
+    }
+
+    @Test
     void a_new_access_key_works_until_it_is_removed() {
         tab.open(consoleOf(node), "access");
         tab.type("#key-name", "shop");

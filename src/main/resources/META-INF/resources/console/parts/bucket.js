@@ -3,7 +3,7 @@
 import { get, request } from '../api.js';
 import { agrees } from '../dialog.js';
 import { html, nothing } from '../lib.js';
-import { linkTo, nameOf } from '../keys.js';
+import { kindOf, linkTo, nameOf } from '../keys.js';
 import { download, fromFile, read, remove, write } from '../values.js';
 import { deletes } from './deletes.js';
 import { pages } from './pages.js';
@@ -83,10 +83,10 @@ function row(page, bucket, key) {
     else location.hash = linkTo(bucket, key);
   });
   const drop = page.run(async () => {
-    if (!(await agrees(html`Delete the key <strong>${name}</strong>?`, 'Delete'))) return undefined;
+    if (!(await agrees(html`Delete the ${kindOf(key)} <strong>${name}</strong>?`, 'Delete'))) return undefined;
     await remove(bucket, key, await read(bucket, key));
     page.reload();
-    return 'The key is deleted.';
+    return `The ${kindOf(key)} is deleted.`;
   });
   return html`<tr>
     <td><a href=${linkTo(bucket, key)}>${name}</a></td>
@@ -126,7 +126,7 @@ function upload(page, bucket) {
   </form>`;
 }
 
-function settings(page, { bucket, conflictPolicy, resolve, n, r, w, ttlSeconds }) {
+function settings(page, { bucket, conflictPolicy, resolve, n, r, w, ttlSeconds, records }) {
   const save = page.run(async (event) => {
     const fields = event.target.elements;
     const policy = fields.policy.value;
@@ -136,6 +136,9 @@ function settings(page, { bucket, conflictPolicy, resolve, n, r, w, ttlSeconds }
       return undefined;
     const forGood = 'The bucket will stay strong for good, and its keys will need more than half of their owners.';
     if (policy === 'strong' && policy !== conflictPolicy && !(await agrees(forGood, 'Make it strong'))) return undefined;
+    const addsRecords = fields.records.checked && !records;
+    const stays = 'The bucket will allow records for good, and the cluster will refuse nodes with an older program.';
+    if (addsRecords && !(await agrees(stays, 'Allow records'))) return undefined;
     await request(`v1/buckets/${encodeURIComponent(bucket)}`, {
       method: 'PUT',
       json: {
@@ -144,6 +147,7 @@ function settings(page, { bucket, conflictPolicy, resolve, n, r, w, ttlSeconds }
         r: Number(fields.r.value),
         w: Number(fields.w.value),
         ttlSeconds: Number(fields.ttl.value),
+        ...(addsRecords ? { records: true } : {}),
       },
     });
     page.reload();
@@ -179,6 +183,10 @@ function settings(page, { bucket, conflictPolicy, resolve, n, r, w, ttlSeconds }
       >Seconds to live; 0 is for ever
       <input id="ttl" name="ttl" type="number" min="0" .value=${String(ttlSeconds)} required
     /></label>
+    <label
+      ><input id="records" name="records" type="checkbox" .checked=${records} ?disabled=${records} />Sorted records
+      beneath keys</label
+    >
     <button>Save</button>
   </form>`;
 }

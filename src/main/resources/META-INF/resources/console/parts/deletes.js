@@ -4,9 +4,21 @@ import { get, request } from '../api.js';
 import { agrees } from '../dialog.js';
 import { count } from '../format.js';
 import { html, nothing } from '../lib.js';
+import { nameOf } from '../keys.js';
 
 const REFRESH_MILLIS = 1000;
 const SHOWN = 3;
+
+const isOfRecords = ({ key, keyBase64 }) => key !== undefined || keyBase64 !== undefined;
+
+/** A bound is percent-encoded as in a query. */
+const bound = (word, encoded) => (encoded ? ` ${word} ${new URLSearchParams(`b=${encoded}`).get('b')}` : '');
+
+function rangeOf(status) {
+  if (isOfRecords(status)) return `records of ${nameOf(status)}${bound('from', status.from)}${bound('before', status.to)}`;
+  if (status.prefixBase64) return `${status.prefixBase64} (Base64)…`;
+  return status.prefix ? `${status.prefix}…` : 'all keys';
+}
 
 export function deletes(page, bucket, prefix) {
   const path = encodeURIComponent(bucket);
@@ -51,8 +63,8 @@ export function deletes(page, bucket, prefix) {
 
   const line = (each) =>
     html`<li>
-      <progress max="1" .value=${each.progress} aria-label="Part of the bucket that was searched"></progress>
-      ${each.prefix ? html`${each.prefix}…` : 'all keys'}: ${count(each.deleted, 'key')} deleted,
+      <progress max="1" .value=${each.progress} aria-label="Part that was searched"></progress>
+      ${rangeOf(each)}: ${count(each.deleted, isOfRecords(each) ? 'record' : 'key')} deleted,
       ${each.state}${each.waitingFor ? html`. ${each.waitingFor}` : nothing}
       ${each.state === 'running' ? html`<button class="plain" @click=${cancel(each)}>Cancel</button>` : nothing}
     </li>`;

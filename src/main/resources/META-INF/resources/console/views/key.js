@@ -1,10 +1,10 @@
-// One key: its value or siblings, its place on the ring, and what each replica holds.
+// One key or record: its value or siblings, its place on the ring, and what each replica holds.
 
 import { get, Refusal } from '../api.js';
 import { coloursOf } from '../colours.js';
 import { agrees } from '../dialog.js';
 import { html, nothing } from '../lib.js';
-import { keyIn, linkTo, nameOf, segmentOf } from '../keys.js';
+import { keyIn, kindOf, linkTo, nameOf, partsOf, pathOf } from '../keys.js';
 import { siblings } from '../parts/siblings.js';
 import { value } from '../parts/value.js';
 import { whereabouts } from '../parts/whereabouts.js';
@@ -15,7 +15,7 @@ export async function show(page) {
   const key = keyIn(page.query);
   if (!bucket || !key) {
     page.show(
-      html`${search(bucket, '')}
+      html`${search(bucket, [''])}
         <p class="quiet">
           See the value of a key, where it is on the ring, and what each replica holds of it. To look for a key, open
           its <a href="#/buckets">bucket</a>.
@@ -26,7 +26,7 @@ export async function show(page) {
   }
   const draw = (found, place) =>
     page.show(
-      html`${search(bucket, nameOf(key))}
+      html`${search(bucket, partsOf(key))}
         <div class="main-and-side">
           <div class="stack">
             ${found ? content(page, bucket, key, found) : html`<p class="quiet" role="status">Reading …</p>`}
@@ -43,11 +43,11 @@ export async function show(page) {
   draw(found, place && whereabouts(place, coloursOf(members?.members ?? [])));
 }
 
-function search(bucket, name) {
+function search(bucket, [name, sort = '']) {
   const find = (event) => {
     event.preventDefault();
     const fields = event.target.elements;
-    const address = linkTo(fields.bucket.value, { key: fields.key.value });
+    const address = linkTo(fields.bucket.value, { key: fields.key.value, sort: fields.sort.value || undefined });
     if (location.hash === address) window.dispatchEvent(new HashChangeEvent('hashchange'));
     else location.hash = address;
   };
@@ -59,13 +59,16 @@ function search(bucket, name) {
       <label class="wider"
         >Key <input id="key" name="key" .value=${name} autocapitalize="off" spellcheck="false" required
       /></label>
+      <label
+        >Sort key, for a record <input id="sort" name="sort" .value=${sort} autocapitalize="off" spellcheck="false"
+      /></label>
       <button>Find</button>
     </form>`;
 }
 
 async function explain(bucket, key) {
-  const segment = segmentOf(key);
-  return segment === undefined ? undefined : ifAllowed(`v1/explain/${encodeURIComponent(bucket)}/${segment}`);
+  const path = pathOf(key);
+  return path === undefined ? undefined : ifAllowed(`v1/explain/${encodeURIComponent(bucket)}/${path}`);
 }
 
 /** Returns undefined if the user's access key may read the value but not this. */
@@ -82,14 +85,14 @@ function content(page, bucket, key, found) {
   const removal = page.run(async () => {
     if (
       !(await agrees(
-        html`Delete the key <strong>${nameOf(key)}</strong> of the bucket <strong>${bucket}</strong>?`,
+        html`Delete the ${kindOf(key)} <strong>${nameOf(key)}</strong> of the bucket <strong>${bucket}</strong>?`,
         'Delete',
       ))
     )
       return undefined;
     await remove(bucket, key, found);
     page.reload();
-    return 'The key is deleted.';
+    return `The ${kindOf(key)} is deleted.`;
   });
   const actions = { page, bucket, key, found, removal };
   return found.versions.length > 1 ? siblings(actions) : value(actions);
