@@ -58,6 +58,22 @@ export async function useAll(baseUrl: string): Promise<string> {
   check(read.data?.ttlSeconds === 1800 && set.data?.conflictPolicy === "siblings", "bucket");
   if (read.data) await client.PUT("/v1/buckets/{bucket}", { ...bucket, body: read.data });
 
+  // Records work like keys, and the path that ends with a slash names all records of a key.
+  const ann = { bucket: "orders", key: "ann" };
+  const order = { path: { ...ann, sort: "2026-01-31" } };
+  await client.PUT("/v1/buckets/{bucket}", { params: { path: { bucket: "orders" } }, body: { records: true } });
+  await client.PUT("/v1/kv/{bucket}/{key}/{sort}", { params: order, body: new Blob(["tea"]), ...asItIs });
+  const ordered = await client.GET("/v1/kv/{bucket}/{key}/{sort}", { params: order, parseAs: "text" });
+  await client.HEAD("/v1/kv/{bucket}/{key}/{sort}", { params: order });
+  await client.PATCH("/v1/kv/{bucket}/{key}/{sort}", { params: { ...order, header: { "Gramme-Ttl": "600" } } });
+  const placed = await client.GET("/v1/explain/{bucket}/{key}/{sort}", { params: order });
+  check(ordered.data === "tea" && placed.data?.sort === "2026-01-31", "record");
+  const orders = await client.GET("/v1/kv/{bucket}/{key}/", { params: { path: ann, query: { from: "2026", reverse: true } } });
+  check(orders.data?.keys?.[0]?.sort === "2026-01-31", "records");
+  await client.DELETE("/v1/kv/{bucket}/{key}/{sort}", { params: order });
+  const thinned = await client.DELETE("/v1/kv/{bucket}/{key}/", { params: { path: ann, query: { to: "2020" } } });
+  check(thinned.data?.key === "ann", "delete of records");
+
   const members = await client.GET("/v1/cluster/members");
   const ids: string[] = members.data?.members.map((member) => member.id) ?? [];
   const status = await client.GET("/v1/cluster/status");

@@ -24,6 +24,10 @@ info:
     **Keys.** A key is one path segment of any bytes, percent-encoded: write a slash as `%2F`, a percent sign as `%25`, and any other byte as `%XX`.
     A plus sign stands for itself. Write the keys `.` and `..` as `%2E` and `%2E%2E`.
 
+    **Records.** In a bucket with the property `records`, a key can have records beneath it: `/v1/kv/{bucket}/{key}/{sort}`. A record works like
+    a key. The records of one key have the same owners, and `/v1/kv/{bucket}/{key}/` lists them in the order of the bytes of their sort keys.
+    So pad whole numbers with zeros to 20 digits, and write times in UTC with milliseconds: `2026-01-31T12:00:00.000Z`.
+
     **Errors** are `application/problem+json` (RFC 9457) with a `hint` that says what to do. A write that did not succeed has an `outcome`: `failed`
     means that nothing was written, and `indeterminate` that the write may appear later. Repeat it with the `Idempotency-Key` of the answer: it
     can't be written twice.
@@ -46,6 +50,7 @@ servers:
   - url: /
 tags:
   - {name: keys, description: Read and write the values of keys}
+  - {name: records, description: "Read, write and list the sorted records beneath a key"}
   - {name: buckets, description: Set how a bucket treats its keys}
   - {name: backup, description: Back up and restore the data of a node}
   - {name: cluster, description: Watch the cluster and change its ring}
@@ -193,13 +198,13 @@ paths:
         bucket's `ttlSeconds`. Nothing else changes: except for documents, the value keeps its ETag and its context. A renewal never makes a value
         expire earlier, and a value that never expires stays so. It does not bring back deleted or expired values (404), and does not affect
         concurrent writes. You can repeat it safely.
-      parameters:
+      parameters: &patch-parameters
         - {$ref: "#/components/parameters/idempotencyKey"}
         - {$ref: "#/components/parameters/ifMatch"}
         - {$ref: "#/components/parameters/ifNoneMatch"}
         - {$ref: "#/components/parameters/ttl"}
         - {name: Prefer, in: header, schema: {type: string}, description: "With return=representation, the answer shows the new document (RFC 7240).", example: return=representation}
-      requestBody:
+      requestBody: &change
         description: The change of a document, or nothing.
         required: false
         content:
@@ -242,7 +247,7 @@ paths:
       description: |
         Deletes the values that `Gramme-Context` covers. Without a context, the node reads the key first and deletes what it finds. Values that are
         written at the same time stay.
-      parameters:
+      parameters: &delete-parameters
         - {$ref: "#/components/parameters/context"}
         - {$ref: "#/components/parameters/idempotencyKey"}
         - {$ref: "#/components/parameters/ifMatch"}
@@ -273,7 +278,7 @@ paths:
       description: |
         Returns one page of the keys that have a value. Follow `next` until an answer has none: any node can go on, because the link holds all that it
         needs. A page can be short, or even empty, and still have a `next`. The keys come partition by partition, and in the order of their bytes within
-        each. With `quorum=strict` no acknowledged write is missing.
+        each. The records of a key follow the key itself. With `quorum=strict` no acknowledged write is missing.
       parameters:
         - {$ref: "#/components/parameters/r"}
         - {$ref: "#/components/parameters/timeout"}
@@ -286,7 +291,8 @@ paths:
         - {name: cursor, in: query, schema: {type: string}, description: "A position, from the links of an earlier answer. It stands for all other parameters."}
       responses:
         "200":
-          description: A page of keys, or links to the parts of the listing.
+          # As a second media type, application/x-ndjson would make generated clients take each answer for a union.
+          description: A page of keys, or links to the parts of the listing. If `Accept` names application/x-ndjson, a page has one ListedKey on each line.
           headers:
             Link: {description: 'The next page, with rel="next". Absent on the last page.', schema: {type: string}}
           content:
@@ -332,13 +338,13 @@ paths:
       operationId: deleteMany
       summary: Delete many keys in the background
       description: |
-        Begins to delete all keys that begin with `prefix`, or the whole bucket with `all=true`. Exactly one of the two is needed. Values that are written after
+        Begins to delete all keys that begin with `prefix` and their records, or the whole bucket with `all=true`. Exactly one of the two is needed. Values that are written after
         this answer stay. The answer has a link to the progress, which works at every node.
       parameters:
         - {name: prefix, in: query, schema: {type: string, minLength: 1}, description: "Deletes the keys that begin with these bytes, percent-encoded."}
         - {name: all, in: query, schema: {type: boolean, enum: [true]}, description: "Deletes all keys of the bucket."}
         - {$ref: "#/components/parameters/idempotencyKey"}
-      responses:
+      responses: &begun-responses
         "202":
           description: The delete has begun, or had begun before under the same `Idempotency-Key`.
           headers:
@@ -352,6 +358,198 @@ paths:
         "503": {$ref: "#/components/responses/unavailable"}
         "504": {$ref: "#/components/responses/timeout"}
         "507": {$ref: "#/components/responses/full"}
+  /v1/kv/{bucket}/{key}/{sort}:
+    parameters:
+      - {$ref: "#/components/parameters/bucket"}
+      - {$ref: "#/components/parameters/key"}
+      - {$ref: "#/components/parameters/sort"}
+      - {$ref: "#/components/parameters/timeout"}
+      - {$ref: "#/components/parameters/quorum"}
+      - {$ref: "#/components/parameters/r"}
+      - {$ref: "#/components/parameters/w"}
+    get:
+      tags: [records]
+      operationId: getRecord
+      summary: Read a record
+      description: Works like the read of a key. Each record has its own siblings and its own context. A bucket without the property `records` answers 400.
+      parameters: *read-parameters
+      responses:
+        "200":
+          description: "The value, with the `Gramme-Meta-*` headers of its write."
+          headers: *read-headers
+          content:
+            "*/*": {schema: {$ref: "#/components/schemas/Value"}}
+        "300":
+          description: The record has siblings. The answer is JSON, or multipart/mixed if `Accept` names it.
+          headers: *siblings-headers
+          content:
+            application/json: {schema: {$ref: "#/components/schemas/Siblings"}}
+            multipart/mixed: {schema: {$ref: "#/components/schemas/Value"}}
+        "304": *not-modified
+        "400": {$ref: "#/components/responses/bad"}
+        "404": {$ref: "#/components/responses/notFound"}
+        "412": {$ref: "#/components/responses/condition"}
+        "414": {$ref: "#/components/responses/keyTooLong"}
+        "500": {$ref: "#/components/responses/broken"}
+        "503": {$ref: "#/components/responses/unavailable"}
+        "504": {$ref: "#/components/responses/timeout"}
+    head:
+      tags: [records]
+      operationId: headRecord
+      summary: Read a record's headers
+      description: Returns the headers of GET without the body.
+      parameters: *read-parameters
+      responses:
+        "200": {description: The record has a value., headers: *read-headers}
+        "300": {description: The record has siblings., headers: *siblings-headers}
+        "304": *not-modified
+        "400": {description: "The same error as for GET, without a body."}
+        "404":
+          description: "The same error as for GET, without a body."
+          headers:
+            Gramme-Context: *if-deleted
+        "412": {description: "The same error as for GET, without a body."}
+        "414": {description: "The same error as for GET, without a body."}
+        "500": {description: "The same error as for GET, without a body."}
+        "503": {description: "The same error as for GET, without a body."}
+        "504": {description: "The same error as for GET, without a body."}
+    put:
+      tags: [records]
+      operationId: putRecord
+      summary: Write a record
+      description: Works like the write of a key. The key itself needs no value.
+      parameters: *write-headers
+      requestBody: *value
+      responses:
+        "204":
+          description: The value is on the disks of W replicas.
+          headers:
+            Gramme-Context: {$ref: "#/components/headers/context"}
+            ETag: {description: "The ETag of the new version. Absent if the key now has siblings.", schema: {type: string}}
+            Gramme-Siblings: *if-several
+            Gramme-Expires: {$ref: "#/components/headers/expires"}
+        "400": {$ref: "#/components/responses/bad"}
+        "408": {$ref: "#/components/responses/slow"}
+        "409": {$ref: "#/components/responses/tooManySiblings"}
+        "412": {$ref: "#/components/responses/condition"}
+        "413": {$ref: "#/components/responses/tooLarge"}
+        "414": {$ref: "#/components/responses/keyTooLong"}
+        "415": {$ref: "#/components/responses/bad"}
+        "422": {$ref: "#/components/responses/keyReused"}
+        "500": {$ref: "#/components/responses/broken"}
+        "503": {$ref: "#/components/responses/unavailable"}
+        "504": {$ref: "#/components/responses/timeout"}
+        "507": {$ref: "#/components/responses/full"}
+    patch:
+      tags: [records]
+      operationId: patchRecord
+      summary: Change parts of a record's document, or renew its expiry
+      description: Works as for a key.
+      parameters: *patch-parameters
+      requestBody: *change
+      responses:
+        "200":
+          description: The new document, if the client has asked for it. The change is on the disks of W replicas.
+          headers:
+            Gramme-Context: {$ref: "#/components/headers/context"}
+            ETag: {$ref: "#/components/headers/etag"}
+            Gramme-Expires: {$ref: "#/components/headers/expires"}
+            Preference-Applied: {description: "The preference that the answer follows.", schema: {type: string}, example: return=representation}
+          content:
+            application/json: {schema: {description: "The document."}}
+        "204":
+          description: The change, or the new expiry, is on the disks of W replicas.
+          headers:
+            Gramme-Context: {description: "The key's causal context. Only after a renewal, or in a strong bucket.", schema: {type: string}}
+            ETag: {description: "The ETag of the value. Only after a renewal, or in a strong bucket.", schema: {type: string}}
+            Gramme-Siblings: *if-several
+            Gramme-Expires: {$ref: "#/components/headers/expires"}
+        "400": {$ref: "#/components/responses/bad"}
+        "404": {$ref: "#/components/responses/notFound"}
+        "408": {$ref: "#/components/responses/slow"}
+        "409": {$ref: "#/components/responses/changeRefused"}
+        "412": {$ref: "#/components/responses/condition"}
+        "413": {$ref: "#/components/responses/tooLarge"}
+        "414": {$ref: "#/components/responses/keyTooLong"}
+        "415": {$ref: "#/components/responses/bad"}
+        "422": {$ref: "#/components/responses/keyReused"}
+        "500": {$ref: "#/components/responses/broken"}
+        "503": {$ref: "#/components/responses/unavailable"}
+        "504": {$ref: "#/components/responses/timeout"}
+        "507": {$ref: "#/components/responses/full"}
+    delete:
+      tags: [records]
+      operationId: deleteRecord
+      summary: Delete a record
+      description: Works like the delete of a key.
+      parameters: *delete-parameters
+      responses:
+        "204":
+          description: The delete is on the disks of W replicas, or the record had no value.
+          headers:
+            Gramme-Context: {description: "The key's causal context. Send it unchanged with the next write of this key. Absent if there was nothing to delete.", schema: {type: string}}
+            ETag: {description: "The ETag of the delete. Absent if there was nothing to delete.", schema: {type: string}}
+            Gramme-Siblings: *if-several
+        "400": {$ref: "#/components/responses/bad"}
+        "409": {$ref: "#/components/responses/tooManySiblings"}
+        "412": {$ref: "#/components/responses/condition"}
+        "414": {$ref: "#/components/responses/keyTooLong"}
+        "422": {$ref: "#/components/responses/keyReused"}
+        "500": {$ref: "#/components/responses/broken"}
+        "503": {$ref: "#/components/responses/unavailable"}
+        "504": {$ref: "#/components/responses/timeout"}
+        "507": {$ref: "#/components/responses/full"}
+  /v1/kv/{bucket}/{key}/:
+    parameters:
+      - {$ref: "#/components/parameters/bucket"}
+      - {$ref: "#/components/parameters/key"}
+    get:
+      tags: [records]
+      operationId: listRecords
+      summary: List the records of a key
+      description: |
+        Returns one page of the records that have a value, in the order of the bytes of their sort keys. Follow `next` until an answer has none: any
+        node can go on. A page can be short, or even empty, and still have a `next`. Each record is as fresh as a single read with the same quorum,
+        and a page is no snapshot. With `quorum=strict` it misses no write that was acknowledged before it began.
+      parameters:
+        - {$ref: "#/components/parameters/r"}
+        - {$ref: "#/components/parameters/timeout"}
+        - {$ref: "#/components/parameters/quorum"}
+        - {name: from, in: query, schema: {type: string}, description: "The lowest sort key to list, percent-encoded. It is the lower bound also with reverse."}
+        - {name: to, in: query, schema: {type: string}, description: "Lists only sort keys before this one, percent-encoded."}
+        - {name: prefix, in: query, schema: {type: string}, description: "Lists only sort keys that begin with these bytes, percent-encoded."}
+        - {name: reverse, in: query, schema: {type: boolean, default: false}, description: "Whether to list from the highest sort key to the lowest."}
+        - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}, description: "The most records on a page."}
+        - {name: values, in: query, schema: {type: boolean, default: false}, description: "Whether to return the values too. A page then ends after about 1 MiB."}
+        - {name: cursor, in: query, schema: {type: string}, description: "A position, from the link of an earlier answer. It stands for all other parameters."}
+      responses:
+        "200":
+          description: A page of records. If `Accept` names application/x-ndjson, it has one ListedKey on each line.
+          headers:
+            Link: {description: 'The next page, with rel="next". Absent on the last page.', schema: {type: string}}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/KeyList"}
+              example: {bucket: orders, keys: [{key: ann, sort: "2026-01-31T12:00:00.000Z"}], next: "/v1/kv/orders?cursor=AgAA6AcA"}
+        "400": {$ref: "#/components/responses/bad"}
+        "414": {$ref: "#/components/responses/keyTooLong"}
+        "500": {$ref: "#/components/responses/broken"}
+        "503": {$ref: "#/components/responses/unavailable"}
+        "504": {$ref: "#/components/responses/timeout"}
+    delete:
+      tags: [records]
+      operationId: deleteRecords
+      summary: Delete many records in the background
+      description: |
+        Begins to delete the records that `from`, `to` and `prefix` all allow, or all records of the key with `all=true` alone. The request needs one
+        of these. The value of the key itself stays, and so do records that are written after this answer. The progress jumps from 0 to 1.
+      parameters:
+        - {name: from, in: query, schema: {type: string, minLength: 1}, description: "The lowest sort key to delete, percent-encoded."}
+        - {name: to, in: query, schema: {type: string, minLength: 1}, description: "Deletes only sort keys before this one, percent-encoded."}
+        - {name: prefix, in: query, schema: {type: string, minLength: 1}, description: "Deletes only sort keys that begin with these bytes, percent-encoded."}
+        - {name: all, in: query, schema: {type: boolean, enum: [true]}, description: "Deletes all records of the key."}
+        - {$ref: "#/components/parameters/idempotencyKey"}
+      responses: *begun-responses
   /v1/deletes/{bucket}:
     parameters:
       - {$ref: "#/components/parameters/bucket"}
@@ -411,6 +609,7 @@ paths:
       description: |
         Carries out up to 1,000 gets, puts, patches and deletes. Each has an answer of its own, in the order of the operations, with the status that it would have had alone.
         Operations on one key run in the order given, all others at the same time. Nothing isolates them from each other or from other clients.
+        Each owner stores the accepted writes of one key's records all or none, unless the bucket is strong. Their values may have 8 MiB together.
         With an `Idempotency-Key` for the batch, repeating it writes nothing twice. The body has 16 MiB at most, or as much as the largest value takes in Base64: a JSON array, or one JSON object a line; the answer comes in the same form.
       parameters:
         - {$ref: "#/components/parameters/r"}
@@ -442,7 +641,7 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/bucket"}
         - {$ref: "#/components/parameters/key"}
-      responses:
+      responses: &explain-responses
         "200":
           description: The explanation.
           content:
@@ -469,6 +668,17 @@ paths:
         "400": {$ref: "#/components/responses/bad"}
         "414": {$ref: "#/components/responses/keyTooLong"}
         "503": {$ref: "#/components/responses/unavailable"}
+  /v1/explain/{bucket}/{key}/{sort}:
+    get:
+      tags: [records]
+      operationId: explainRecord
+      summary: Explain a record
+      description: Shows the record's place on the ring, which is in the partition of its key, and what each replica holds of it.
+      parameters:
+        - {$ref: "#/components/parameters/bucket"}
+        - {$ref: "#/components/parameters/key"}
+        - {$ref: "#/components/parameters/sort"}
+      responses: *explain-responses
   /v1/buckets:
     get:
       tags: [buckets]
@@ -502,14 +712,14 @@ paths:
           content: &bucket
             application/json:
               schema: {$ref: "#/components/schemas/Bucket"}
-              example: {bucket: photos, conflictPolicy: siblings, resolve: siblings, n: 3, r: 2, w: 2, ttlSeconds: 0, consistency: eventual}
+              example: {bucket: photos, conflictPolicy: siblings, resolve: siblings, n: 3, r: 2, w: 2, ttlSeconds: 0, consistency: eventual, records: false}
         "400": {$ref: "#/components/responses/bad"}
         "503": {$ref: "#/components/responses/unavailable"}
     put:
       tags: [buckets]
       operationId: putBucket
       summary: Set a bucket's properties
-      description: Properties that the body leaves out stay as they are. The other nodes learn of the change soon after. A bucket can become strong only while it is empty and all members are up.
+      description: Properties that the body leaves out stay as they are. The other nodes learn of the change soon after. A bucket can become strong only while it is empty and all members are up. `records` can be turned on at any time once all members understand it, and never off (409).
       requestBody:
         required: true
         content:
@@ -861,7 +1071,7 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/BackupOverview"}
-              example: {cluster: gramme, node: n1, hash: MD5, partitions: 4, replicas: 3, ringVersion: 1, format: 1, roots: true, leaves: true, pages: true, hints: 0, stamps: {"3": 2891301443}, owns: [0, 1, 3], buckets: [{bucket: photos, conflictPolicy: siblings, n: 3, r: 2, w: 2, ttlSeconds: 0, resolve: siblings, consistency: eventual}]}
+              example: {cluster: gramme, node: n1, hash: MD5, partitions: 4, replicas: 3, ringVersion: 1, format: 1, roots: true, leaves: true, pages: true, hints: 0, stamps: {"3": 2891301443}, owns: [0, 1, 3], buckets: [{bucket: photos, conflictPolicy: siblings, n: 3, r: 2, w: 2, ttlSeconds: 0, resolve: siblings, consistency: eventual, records: false}]}
         "503": {$ref: "#/components/responses/unavailable"}
   /v1/backup/{partition}:
     get:
@@ -915,7 +1125,7 @@ paths:
         Takes a page as `GET /v1/backup/{partition}` returned it, from this cluster or another. The node answers when the page is on its disk. From
         there the page reaches every owner of its keys, and the owners merge it with what they have. Sending a page twice does no harm. While the node
         has too many hints to deliver, it answers 503: send the page again later. If the cluster has purged tombstones since the backup, the page may
-        contain values that were deleted since, and the node refuses it (409).
+        contain values that were deleted since, and the node refuses it (409). It also refuses records for a bucket without the property `records` (409).
       parameters:
         - {name: stamp, in: query, schema: {type: string, pattern: "^([0-9]{1,18}|any)$", default: "0"}, description: "The lowest `Gramme-Stamp` of the partition's pages, or `Gramme-Dated` under the conditions described there. With `any` the node restores a page of any age, and values that were deleted since the backup come back. Use `any` also for a page from another cluster, because its numbers mean nothing here."}
       requestBody: {required: true, content: {application/octet-stream: {schema: {$ref: "#/components/schemas/Value"}}}}
@@ -1026,6 +1236,7 @@ components:
   parameters:
     bucket: {name: bucket, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9._-]{1,64}$"}, description: "The bucket's name: 1 to 64 letters, digits, dots, dashes or underscores, but not . or .. alone.", example: photos}
     key: {name: key, in: path, required: true, schema: {type: string, minLength: 1}, description: "The key, percent-encoded: 1 byte to 1 KiB by default.", example: cat}
+    sort: {name: sort, in: path, required: true, schema: {type: string, minLength: 1}, description: "The sort key of a record, percent-encoded like a key: 1 byte to 1 KiB by default.", example: "2026-01-31T12:00:00.000Z"}
     r: {name: r, in: query, schema: {type: integer, minimum: 1}, description: "The number of replicas that a read waits for, 1 to N. The default is the bucket's r."}
     w: {name: w, in: query, schema: {type: integer, minimum: 1}, description: "The number of replicas that a write waits for, 1 to N. The default is the bucket's w."}
     resolve: {name: resolve, in: query, schema: {type: string, enum: [siblings, latest]}, description: "How the node answers if the key has siblings: with all of them (300), or with the latest value (200) and a context that covers them all. The default is the bucket's."}
@@ -1051,14 +1262,14 @@ components:
     noSuchNode: {description: "This node does not know a node with this id.", content: *problem}
     refused: {description: "This change is not possible. The detail says why, and what to do. Nothing was changed.", content: *problem}
     notOwner: {description: "This node does not own the partition in the settled ring, or its copy is incomplete.", content: *problem}
-    deletesForgotten: {description: "Tombstones were purged since the backup, or are about to be, so the page may contain values that were deleted since. Nothing of the affected partition was restored.", content: *problem}
+    deletesForgotten: {description: "The page has records for a bucket without that property. Or tombstones were purged since the backup, or are about to be, so the page may contain values that were deleted since. Nothing of the affected partition was restored.", content: *problem}
     slow: {description: The body took too long to arrive. Nothing was written., content: *problem}
     tooManySiblings: {description: "The key has too many siblings, or the document does not allow the change. Nothing was written. For siblings: read the key, merge them, and write the result with the context of that read.", content: *problem}
     changeRefused: {description: "The document does not allow the change. Nothing was written.", content: *problem}
     condition: {description: The key does not meet the condition. Nothing was written., content: *problem}
     keyReused: {description: "The Idempotency-Key was used for another write. Nothing was written.", content: *problem}
     tooLarge: {description: The body or the metadata is too large. Nothing was written., content: *problem}
-    keyTooLong: {description: The key is too long., content: *problem}
+    keyTooLong: {description: The key or the sort key is too long., content: *problem}
     broken: {description: "The node failed unexpectedly, or its disk did.", content: *problem}
     unavailable:
       description: "Too few replicas can be reached, the node is overloaded, starting or stopping, or the outcome of the write is unknown."
@@ -1138,6 +1349,8 @@ components:
         bucket: {type: string}
         key: {type: string, description: The key as text.}
         keyBase64: {type: string, description: "The key in Base64, if it is not UTF-8."}
+        sort: {type: string, description: "The sort key as text, for a record."}
+        sortBase64: {type: string, description: "The sort key in Base64, if it is not UTF-8."}
         text: {type: string, description: The value as text.}
         json: {description: "The value as JSON. For a patch, the change of the document, or a merge patch if the contentType says so."}
         base64: {type: string, description: The value in Base64.}
@@ -1154,6 +1367,7 @@ components:
       examples:
         - {op: put, bucket: carts, key: alice, json: [tea]}
         - {op: get, bucket: carts, key: bob}
+        - {op: put, bucket: orders, key: ann, sort: "2026-01-31T12:00:00.000Z", json: {total: 12}}
         - {op: patch, bucket: profiles, key: bob, json: {increment: {/visits: 1}}}
     OperationAnswer:
       type: object
@@ -1162,6 +1376,8 @@ components:
         bucket: {type: string}
         key: {type: string, description: Absent if it is not UTF-8.}
         keyBase64: {type: string}
+        sort: {type: string, description: "The sort key of a record. Absent for other values, and if it is not UTF-8."}
+        sortBase64: {type: string, description: Present for a record.}
         status: {type: integer, description: The HTTP status that the operation would have had alone.}
         context: {type: string}
         etag: {type: string}

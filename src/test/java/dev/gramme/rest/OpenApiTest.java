@@ -1,5 +1,6 @@
 package dev.gramme.rest;
 
+import static io.restassured.RestAssured.given;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -30,6 +31,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class OpenApiTest {
     private static final Set<String> METHODS = Set.of("GET", "HEAD", "PUT", "POST", "PATCH", "DELETE");
 
+    /** The framework ignores a slash at the end, so the routes of a key serve this path too. */
+    private static final String RECORDS = "/v1/kv/{bucket}/{key}/";
+
     @Inject
     MemoryNode node;
 
@@ -58,6 +62,7 @@ class OpenApiTest {
                             .filter(name -> !name.equals("HEAD"))
                             .forEach(methods::add);
         });
+        assertEquals(Set.of("GET", "DELETE"), documented.remove(RECORDS));
         assertEquals(ServedRoutes.byPath(), documented);
     }
 
@@ -79,6 +84,8 @@ class OpenApiTest {
     @Test
     void a_method_that_is_not_in_the_document_is_a_405_that_names_those_that_are() throws IOException {
         JsonObject paths = document().getJsonObject("paths");
+        // A write without a sort key is a 400 that says so.
+        paths.remove(RECORDS);
         for (String path : paths.fieldNames()) {
             Set<String> allowed = new TreeSet<>(Set.of("OPTIONS"));
             for (String method : METHODS) {
@@ -147,6 +154,26 @@ class OpenApiTest {
         schemas.check("get", "/v1/backup", ask("GET", "/v1/backup"));
         schemas.check("get", "/v1/backup/{partition}", ask("GET", "/v1/backup/1"));
         schemas.check("get", "/v1/backup/pages", ask("GET", "/v1/backup/pages?page=1/root"));
+    }
+
+    @Test
+    void answers_about_records_match_the_document() throws IOException {
+        Schemas schemas = new Schemas(document());
+        given().contentType("application/json")
+                .body("{\"records\":true}")
+                .put("/v1/buckets/b")
+                .then()
+                .statusCode(200);
+        String record = RECORDS + "{sort}";
+        schemas.check("put", record, ask("PUT", "/v1/kv/b/k/1", "Gramme-Ttl: 60"));
+        schemas.check("put", record, ask("PUT", "/v1/kv/b/k/1", "Gramme-Ttl: 60"));
+        schemas.check("get", record, ask("GET", "/v1/kv/b/k/1"));
+        schemas.check("head", record, ask("HEAD", "/v1/kv/b/k/1"));
+        schemas.check("patch", record, ask("PATCH", "/v1/kv/b/k/1", "Gramme-Ttl: 90"));
+        schemas.check("get", "/v1/explain/{bucket}/{key}/{sort}", ask("GET", "/v1/explain/b/k/1"));
+        schemas.check("get", RECORDS, ask("GET", "/v1/kv/b/k/?values=true&reverse=true&limit=1"));
+        schemas.check("delete", record, ask("DELETE", "/v1/kv/b/k/1"));
+        schemas.check("delete", RECORDS, ask("DELETE", "/v1/kv/b/k/?from=1&to=2"));
     }
 
     private Answer ask(String method, String target, String... headers) throws IOException {
