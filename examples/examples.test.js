@@ -3,6 +3,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
 import { cartOf, setUpCarts } from "./cart.js";
+import { ordersOf, setUpOrders } from "./orders.js";
 import { sessionsAt, setUp } from "./sessions.js";
 
 const nodes = process.argv.slice(2);
@@ -51,4 +52,23 @@ await Promise.all([sessionsAt(first).resume(id), sessionsAt(second).logout(id), 
 for (const node of nodes) {
   assert.equal(await sessionsAt(node).resume(id), null, "requests under way do not undo a logout");
 }
+
+// Orders come newest first at any node, also over several pages.
+await setUpOrders(first);
+await allKnow("orders", "records", true);
+const ids = async (node, range) => {
+  const found = [];
+  for await (const order of ordersOf(node, user).newestFirst({ ...range, pageSize: 2 })) found.push(order.id);
+  return found;
+};
+const days = { 1: "2019-05-05", 2: "2026-01-01", 3: "2026-02-01", 4: "2026-02-01", 5: "2026-07-01" };
+await Promise.all(
+  Object.entries(days).map(([id, day]) => ordersOf(nodes[id % nodes.length], user).place({ id }, new Date(day))),
+);
+assert.deepEqual(await ids(last), ["5", "4", "3", "2", "1"]);
+const halfYear = { from: new Date("2026-01-01"), to: new Date("2026-07-01") };
+assert.deepEqual(await ids(second, halfYear), ["4", "3", "2"], "from is included, and to is not");
+const progress = await ordersOf(first, user).forgetBefore(new Date("2020-01-01"));
+while ((await (await fetch(progress)).json()).state === "running") await pause(50);
+assert.deepEqual(await ids(last), ["5", "4", "3", "2"], "old orders are gone");
 console.log("all examples work");
