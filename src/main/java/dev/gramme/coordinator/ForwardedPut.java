@@ -102,8 +102,12 @@ final class ForwardedPut extends Operation {
     }
 
     private PutOutcome.@Nullable Failed startHere(EventContext event) {
-        return request.isStrong()
-                ? Round.join(request, !silent.isEmpty() || indeterminate != null, event, context)
+        if (request.isStrong()) {
+            return Round.join(request, !silent.isEmpty() || indeterminate != null, event, context);
+        }
+        // The table must not fill up between two records of a batch.
+        return request.key().isRecord()
+                ? context.operations().admitted(() -> PutOperation.start(request, event, context))
                 : PutOperation.start(request, event, context);
     }
 

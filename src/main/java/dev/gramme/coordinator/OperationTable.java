@@ -28,8 +28,8 @@ final class OperationTable {
     private int underEarlierTopology;
 
     private boolean isTogether;
-    /** Whether the table was full when the requests that begin together came. */
-    private boolean wasFull;
+    /** The answer of {@link #isFull} while it must not change; null at other times. */
+    private @Nullable Boolean fixedFull;
 
     /** @param epoch of the topology under which requests begin: see {@link #isCaughtUp} */
     OperationTable(int maxRequests, long epoch) {
@@ -39,18 +39,28 @@ final class OperationTable {
 
     /** Whether another request must be refused. Answered ones that still wait for a replica hold memory too. */
     boolean isFull() {
-        return isTogether
-                ? wasFull
+        return fixedFull != null
+                ? fixedFull
                 : unanswered >= maxRequests
                         || byId.size() - replaced >= maxRequests * (1 + CoordinatorLimits.LINGERING_PER_REQUEST);
     }
 
     /** Lets {@code start} begin several requests. There is room for all of them, or for none. */
     void together(Runnable start) {
-        wasFull = isFull();
+        fixedFull = isFull();
         isTogether = true;
         start.run();
         isTogether = false;
+        fixedFull = null;
+    }
+
+    /** Starts a request that was admitted before, so there is room for it. */
+    PutOutcome.@Nullable Failed admitted(Supplier<PutOutcome.@Nullable Failed> start) {
+        Boolean before = fixedFull;
+        fixedFull = false;
+        PutOutcome.Failed refusal = start.get();
+        fixedFull = before;
+        return refusal;
     }
 
     /** Whether requests begin {@link #together} now. */

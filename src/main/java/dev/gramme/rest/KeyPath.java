@@ -120,7 +120,7 @@ public record KeyPath(
      */
     public Bytes keyOfRecords(Buckets buckets) {
         if (!buckets.properties(bucket).hasRecords()) {
-            throw noRecords(ProblemKind.BAD_KEY, bucket, SLASH);
+            throw noRecords(ProblemKind.BAD_KEY, bucket, isRange() ? "a slash behind a key names its records" : SLASH);
         }
         return Objects.requireNonNull(name);
     }

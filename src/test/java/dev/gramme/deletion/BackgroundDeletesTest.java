@@ -180,6 +180,17 @@ class BackgroundDeletesTest {
         assertEquals(State.CANCELLED, find(node, "d").state());
     }
 
+    @Test
+    void a_node_that_has_not_noticed_the_cancellation_of_its_delete_shows_it_all_the_same() {
+        store.refusesDeletes = true;
+        node.deletes.begin("d", RANGE, 2, answers::add);
+        store.pass(500);
+        store.new Node("n2", 2).deletes.cancel("d", answers::add);
+        store.pass(10);
+        assertEquals(State.CANCELLED, last().state());
+        assertEquals(State.CANCELLED, find(node, "d").state());
+    }
+
     /** The node may have been paused together with its virtual machine. */
     @Test
     void a_paused_node_does_not_go_on_with_a_delete_that_was_cancelled_and_forgotten() {

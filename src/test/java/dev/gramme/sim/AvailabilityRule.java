@@ -51,6 +51,13 @@ record AvailabilityRule(SimCluster cluster) {
             able.removeAll(joiningNodesWithoutFences(asked, connected));
         }
         int partition = cluster.partitionOf(key);
+        // Any owner may be the only one to which a strict write can be forwarded.
+        if (strict
+                && writing
+                && topology(asked).owners(partition).stream()
+                        .anyMatch(n -> connected.contains(n) && !isRingConfirmed(n, connected))) {
+            return false;
+        }
         if (strict && !writing) {
             able.removeIf(n -> cluster.node(n).disk().incompletePartitions().isIncomplete(partition));
         }

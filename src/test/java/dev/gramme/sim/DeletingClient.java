@@ -105,7 +105,7 @@ final class DeletingClient implements LocalClient {
     /** Returns when the put was made, or the earlier time that it bears. */
     private long invokedNanos(PutCommand command) {
         long datedMillis = HybridLogicalClock.millis(command.requestTime());
-        long ageMillis = datedMillis == 0 ? 0 : node.now().wallMillis() - datedMillis;
+        long ageMillis = datedMillis == 0 ? 0 : Math.max(0, node.now().wallMillis() - datedMillis);
         return Math.max(0, cluster.timeline().nowNanos() - ageMillis * Timeline.MILLI);
     }
 }

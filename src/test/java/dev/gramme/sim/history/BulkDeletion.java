@@ -78,6 +78,17 @@ public final class BulkDeletion {
         isCancelledAtEnd = isCancelled;
     }
 
+    /** Returns whether a node crashed before it had to force the record that the delete is cancelled. */
+    boolean mayHaveLostItsCancellation(History history) {
+        return isCancelled()
+                && history.maxUnforcedNanos() > 0
+                && history.nodesWith(
+                                History.Loss.UNFORCED_WRITES,
+                                cancelledNanos,
+                                cancelledNanos + history.maxUnforcedNanos())
+                        > 0;
+    }
+
     boolean isCancelledAtEnd() {
         return isCancelledAtEnd;
     }

@@ -13,6 +13,9 @@ public final class CancelledDeletesStayCancelled implements Checker {
     public List<String> violations(History history, List<FinalState> finalStates) {
         List<String> found = new ArrayList<>();
         for (BulkDeletion bulk : history.bulkDeletions()) {
+            if (bulk.mayHaveLostItsCancellation(history)) {
+                continue;
+            }
             if (bulk.isCancelled() && !bulk.isCancelledAtEnd()) {
                 found.add(bulk + " was cancelled, and a node says at the end that it was not");
             }
