@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeStorage implements AutoCloseable {
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final StorageSettings settings;
-    private final StorageEngine engine;
+    final StorageEngine engine;
     private final MutationApplier applier;
 
     private NodeStorage(StorageSettings settings, DataDirectory directory, Disk disk) throws IOException {

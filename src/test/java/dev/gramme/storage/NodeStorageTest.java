@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,6 +73,20 @@ class NodeStorageTest {
                     .atMost(Duration.ofMillis(Checkpointer.SLEEP_MILLIS * 4 / 5))
                     .until(() -> storage.status().openPartitionFiles() > 0);
             await().until(() -> storage.status().checkpoints() > 0);
+        }
+    }
+
+    @Test
+    void a_read_does_not_wait_while_the_first_file_of_its_partition_is_written() {
+        try (NodeStorage storage = NodeStorage.open(settings(directory))) {
+            VersionSet found = storage.engine
+                    .stateAndHintStores
+                    .partitionFiles()
+                    .exclusively(
+                            Fixture.partition(1),
+                            () -> Fixture.await(CompletableFuture.supplyAsync(() -> read(storage, 1))));
+
+            assertEquals(VersionSet.EMPTY, found);
         }
     }
 

@@ -139,7 +139,9 @@ public final class PartitionFiles {
     /** The partition's file, opened; null if it has none. */
     private @Nullable PartitionFile existing(int partition) {
         PartitionFile file = open.get(partition);
-        if (file != null) {
+        // Without the lock: a checkpoint holds it while it writes the first file, and the memtable still has all of
+        // that.
+        if (file != null || !has(partition)) {
             return file;
         }
         synchronized (open.lock(partition)) {
