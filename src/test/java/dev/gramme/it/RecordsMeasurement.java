@@ -3,6 +3,7 @@ package dev.gramme.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -17,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -73,7 +76,7 @@ class RecordsMeasurement {
     }
 
     private static void fill(TestNode node, int records, IntFunction<String> key, IntUnaryOperator sort)
-            throws InterruptedException {
+            throws InterruptedException, ExecutionException {
         AtomicInteger next = new AtomicInteger();
         Callable<Void> writer = () -> {
             Random values = new Random(next.get());
@@ -88,14 +91,21 @@ class RecordsMeasurement {
                             .append(Base64.getEncoder().encodeToString(value))
                             .append("\"}\n");
                 }
-                assertThat(node.post("/v1/batch?timeout=60000", lines.toString())
-                                .body())
-                        .doesNotContain("problem");
+                // A node that has stalled refuses the batches that waited.
+                Awaitility.await()
+                        .pollDelay(Duration.ZERO)
+                        .pollInSameThread()
+                        .atMost(Duration.ofMinutes(2))
+                        .untilAsserted(() -> assertThat(node.post("/v1/batch?timeout=60000", lines.toString())
+                                        .body())
+                                .doesNotContain("problem"));
             }
             return null;
         };
         try (ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
-            writers.invokeAll(Collections.nCopies(3, writer)).forEach(Future::resultNow);
+            for (Future<Void> each : writers.invokeAll(Collections.nCopies(3, writer))) {
+                each.get();
+            }
         }
     }
 
