@@ -101,7 +101,7 @@ class AccessFilterTest {
                     // A renewal tells whether there is a value, and a delete of many keys how many there were. So they
                     // need two rights.
                     boolean isBulkDelete =
-                            need.right == Right.WRITE && each.getKey().equals("DELETE") && !path.endsWith("/key");
+                            need.right == Right.WRITE && each.getKey().equals("DELETE") && !path.contains("/key");
                     int expected = allowed && !each.getKey().equals("PATCH") && !isBulkDelete ? 200 : 403;
                     int status = ask(each.getKey(), path, right.text()).status();
                     assertEquals(expected, status, what + " with the right " + right);

@@ -34,10 +34,10 @@ class QuarkusPropertiesTest {
     void the_http_server_leaves_room_for_the_longest_key_and_metadata() {
         assertThat(properties(Map.of(), Map.of()))
                 .containsEntry("quarkus.http.limits.max-header-size", "32768")
-                .containsEntry("quarkus.http.limits.max-initial-line-length", "16384");
+                .containsEntry("quarkus.http.limits.max-initial-line-length", "17408");
         assertThat(properties(Map.of(Settings.LIMITS_METADATA_BYTES, "64k", Settings.LIMITS_KEY_BYTES, "8k"), Map.of()))
                 .containsEntry("quarkus.http.limits.max-header-size", "212992")
-                .containsEntry("quarkus.http.limits.max-initial-line-length", "32768");
+                .containsEntry("quarkus.http.limits.max-initial-line-length", "81920");
         Map<String, String> file = Map.of("quarkus.http.limits.max-header-size", "256K");
         assertThat(properties(Map.of(Settings.LIMITS_METADATA_BYTES, "8k"), file))
                 .containsEntry("quarkus.http.limits.max-header-size", "256K");
