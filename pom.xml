@@ -239,6 +239,7 @@
                     <include>dev/gramme/transfer/**</include>
                     <include>dev/gramme/tombstone/**</include>
                     <include>dev/gramme/deletion/**</include>
+                    <include>dev/gramme/index/**</include>
                     <include>dev/gramme/antientropy/**</include>
                     <include>dev/gramme/membership/**</include>
                     <include>dev/gramme/node/**</include>

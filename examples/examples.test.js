@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
 import { cartOf, setUpCarts } from "./cart.js";
-import { ordersOf, setUpOrders } from "./orders.js";
+import { dueIn, ordersOf, setUpOrders } from "./orders.js";
 import { sessionsAt, setUp } from "./sessions.js";
 
 const nodes = process.argv.slice(2);
@@ -71,4 +71,17 @@ assert.deepEqual(await ids(second, halfYear), ["4", "3", "2"], "from is included
 const progress = await ordersOf(first, user).forgetBefore(new Date("2020-01-01"));
 while ((await (await fetch(progress)).json()).state === "running") await pause(50);
 assert.deepEqual(await ids(last), ["5", "4", "3", "2"], "old orders are gone");
+
+const city = `Rome of ${user}`;
+const deliver = (customer, id, due) => ordersOf(first, customer).place({ id, address: { city }, due }, new Date(0));
+await Promise.all([deliver("ann", 6, "2026-03-05"), deliver("bob", 7, "2026-03-01"), deliver("bob", 8, "2026-04-01")]);
+// The index is built in the background, and follows each write a moment later.
+let due = [];
+for (let tries = 0; due.length < 2 && tries < 300; tries++) {
+  await pause(100);
+  if ((await real(`${last}/v1/kv/orders?index=due&equals=none`)).status === 503) continue;
+  due = [];
+  for await (const order of dueIn(last, city, "2026-04")) due.push(order.id);
+}
+assert.deepEqual(due, [7, 6]);
 console.log("all examples work");

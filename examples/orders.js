@@ -1,5 +1,6 @@
 // The orders of each customer, newest first. They are records beneath the customer's key, so a page of them is one
 // request. The sort key begins with the time in UTC, which sorts as bytes do, and ends with the order's id.
+// An index finds the orders of all customers in a city, by the day on which they are due.
 
 const headers = { "Content-Type": "application/json" };
 
@@ -15,9 +16,26 @@ export const setUpOrders = (node) =>
     fetch(`${node}/v1/buckets/orders`, {
       method: "PUT",
       headers,
-      body: JSON.stringify({ records: true, conflictPolicy: "last-write-wins" }),
+      body: JSON.stringify({
+        records: true,
+        conflictPolicy: "last-write-wins",
+        indexes: { due: ["/address/city", "/due"] },
+      }),
     }),
   );
+
+// A page may be short or empty. Only a missing link means the end.
+async function* orders(node, firstPage) {
+  for (let next = firstPage; next; ) {
+    const page = await (await checked(fetch(next))).json();
+    for (const record of page.keys) yield JSON.parse(record.siblings[0].text);
+    next = page.next && new URL(page.next, node);
+  }
+}
+
+// Yields the orders to a city that are due before a day such as "2026-02-01", the most urgent first.
+export const dueIn = (node, city, before) =>
+  orders(node, `${node}/v1/kv/orders?${new URLSearchParams({ index: "due", equals: city, to: before, values: true })}`);
 
 // `node` is the address of any node, such as http://127.0.0.1:8081
 export const ordersOf = (node, customer) => {
@@ -37,12 +55,7 @@ export const ordersOf = (node, customer) => {
       const query = new URLSearchParams({ reverse: true, values: true, limit: pageSize });
       if (from) query.set("from", from.toISOString());
       if (to) query.set("to", to.toISOString());
-      // A page may be short or empty. Only a missing link means the end.
-      for (let next = `${url}?${query}`; next; ) {
-        const page = await (await checked(fetch(next))).json();
-        for (const record of page.keys) yield JSON.parse(record.siblings[0].text);
-        next = page.next && new URL(page.next, node);
-      }
+      yield* orders(node, `${url}?${query}`);
     },
     // The cluster deletes them in the background. Returns the address that shows the progress.
     async forgetBefore(time) {

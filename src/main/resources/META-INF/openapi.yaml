@@ -279,6 +279,9 @@ paths:
         Returns one page of the keys that have a value. Follow `next` until an answer has none: any node can go on, because the link holds all that it
         needs. A page can be short, or even empty, and still have a `next`. The keys come partition by partition, and in the order of their bytes within
         each. The records of a key follow the key itself. With `quorum=strict` no acknowledged write is missing.
+
+        With `index` and `equals`, the page has the keys whose values have this field, in the order of the index. `from`, `to` and `prefix` are then about
+        its second field. An index lags behind the writes by moments, and answers 503 until it is built.
       parameters:
         - {$ref: "#/components/parameters/r"}
         - {$ref: "#/components/parameters/timeout"}
@@ -288,6 +291,11 @@ paths:
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}, description: "The most keys on a page."}
         - {name: values, in: query, schema: {type: boolean, default: false}, description: "Whether to return the values too. A page then ends after about 1 MiB."}
         - {name: parts, in: query, schema: {type: integer, minimum: 1, maximum: 1024}, description: "Returns so many links, or fewer in a small cluster, instead of keys. The listings behind them cover the bucket once, for parallel readers."}
+        - {name: index, in: query, schema: {type: string}, description: "The name of an index of the bucket."}
+        - {name: equals, in: query, schema: {type: string}, description: "The text or number that the first field of the index has."}
+        - {name: to, in: query, schema: {type: string}, description: "With an index: the listing ends before this second field."}
+        - {name: reverse, in: query, schema: {type: boolean, default: false}, description: "With an index: from the last value to the first."}
+        - {name: after, in: query, schema: {type: string}, description: "With an index: a position, from the link of an earlier answer."}
         - {name: cursor, in: query, schema: {type: string}, description: "A position, from the links of an earlier answer. It stands for all other parameters."}
       responses:
         "200":

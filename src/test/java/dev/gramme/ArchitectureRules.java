@@ -20,6 +20,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -58,6 +59,7 @@ final class ArchitectureRules {
         }
         PURE_MAY_USE.put("coordinator", List.of("version", "ring", "wire", "core", "document", "strong"));
         PURE_MAY_USE.put("replica", List.of("version", "ring", "wire", "core", "document"));
+        PURE_MAY_USE.put("index", List.of("version", "ring", "wire", "core", "document"));
         PURE_MAY_USE.put("transfer", List.of("version", "ring", "wire", "core", "hints"));
         PURE_MAY_USE.put("node", purePackages());
     }
@@ -127,7 +129,7 @@ final class ArchitectureRules {
                 .or(DescribedPredicate.describe("TimeUnit", c -> c.isEquivalentTo(TimeUnit.class)))
                 .or(DescribedPredicate.describe(
                         "a reader of JSON in memory",
-                        c -> packageName.equals("document")
+                        c -> Set.of("document", "index").contains(packageName)
                                 && (c.getPackageName().startsWith("com.fasterxml.jackson.core")
                                         || c.isEquivalentTo(IOException.class))))
                 .or(DescribedPredicate.describe(

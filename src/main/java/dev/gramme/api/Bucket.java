@@ -1,7 +1,10 @@
 package dev.gramme.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quarkus.runtime.annotations.RegisterForReflection;
+import java.util.List;
+import java.util.Map;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** The properties of a bucket. */
@@ -45,7 +48,13 @@ public record Bucket(
         String consistency,
 
         @Schema(description = "Whether sorted records may lie beneath the keys. Once true, it stays so.")
-        boolean records) {
+        boolean records,
+
+        @Schema(
+                description =
+                        "The secondary indexes by name, each with the JSON Pointers of one field or two. Absent if there are none.")
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        Map<String, List<String>> indexes) {
     public static final String EVENTUAL = "eventual";
     public static final String STRONG = "strong";
 
@@ -53,5 +62,6 @@ public record Bucket(
         // Nodes and backups of released programs lack these fields.
         resolve = resolve == null ? "siblings" : resolve;
         consistency = consistency == null ? EVENTUAL : consistency;
+        indexes = indexes == null ? Map.of() : indexes;
     }
 }

@@ -2,6 +2,8 @@ package dev.gramme.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quarkus.runtime.annotations.RegisterForReflection;
+import java.util.List;
+import java.util.Map;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
 
@@ -30,4 +32,8 @@ public record BucketChange(
         @Schema(enumeration = {"eventual", "strong"}) @Nullable
         String consistency,
 
-        @Nullable Boolean records) {}
+        @Nullable Boolean records,
+
+        @Schema(description = "All indexes of the bucket: those that you leave out of this object are dropped.")
+        @Nullable
+        Map<String, List<String>> indexes) {}

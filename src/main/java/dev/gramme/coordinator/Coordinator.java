@@ -7,6 +7,7 @@ import dev.gramme.ring.NodeId;
 import dev.gramme.version.ConflictPolicy;
 import dev.gramme.wire.Failure;
 import dev.gramme.wire.GetCommand;
+import dev.gramme.wire.GetOutcome;
 import dev.gramme.wire.ListCommand;
 import dev.gramme.wire.Message;
 import dev.gramme.wire.MessageCodec;
@@ -16,6 +17,7 @@ import dev.gramme.wire.Renewal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +50,11 @@ public final class Coordinator {
         GetOperation.start((outcome, at) -> at.out().getDone(client, outcome), command, event, context);
     }
 
+    /** Another part of this loop gets a key. */
+    public void get(Consumer<GetOutcome> then, GetCommand command, EventContext event) {
+        GetOperation.start((outcome, at) -> then.accept(outcome), command, event, context);
+    }
+
     /** A client of this node wants a page of a listing, or the last dots of all members. */
     public void list(long client, ListCommand command, EventContext event) {
         switch (command) {
@@ -65,7 +72,10 @@ public final class Coordinator {
         put(PutRequest.of(new ReplyTarget.Client(client), dated, event), event, context);
     }
 
-    /** Lets {@code start} begin or continue puts that belong together: none of them waits, and there is room for all or for none. */
+    /**
+     * Lets {@code start} begin or continue puts that belong together: none of them waits, and there is room for all or
+     * for none.
+     */
     public void together(Runnable start) {
         operations.together(() -> context.latency().together(start));
     }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 
 /** Merges the pages that several replicas have sent of the same range. */
 final class KeyPageMerge {
-    /** What the pages say of one name, and how many of them list it. */
+    /** One name as the pages list it, and how many of them do. */
     private record Agreement(KeyPage.ListedKey key, int pages) {
         Agreement with(Agreement other) {
             boolean isSame = key.digest() == other.key.digest();

@@ -22,5 +22,7 @@ public enum BackgroundWork {
     /** Reads pages for a backup. */
     BACKUP,
     /** Lists keys for background deletes, and deletes them. */
-    DELETES
+    DELETES,
+    /** Builds secondary indexes, compares them with the values, and removes those that were dropped. */
+    INDEXES
 }

@@ -86,5 +86,13 @@ public enum MetricEvent {
     /** Purged a key that had only tombstones at all owners. */
     KEY_COLLECTED,
     /** Heard of a purge that this node has not promised: its disk is another one, or an older one. */
-    COLLECTION_UNKNOWN_HERE
+    COLLECTION_UNKNOWN_HERE,
+    /** The owners of an entry have stored what this node owed to it. */
+    INDEX_DEBT_PAID,
+    /** A debt has to wait, because owners of its entry did not store it. */
+    INDEX_DEBT_PUT_OFF,
+    /** An entry said something else than its value, as a read has confirmed, and was written anew. */
+    INDEX_ENTRY_OVERRIDDEN,
+    /** Has built or checked the entries of one partition for one index. */
+    INDEX_PARTITION_PASSED
 }

@@ -30,6 +30,16 @@ public sealed interface Mutation {
     /** Removes a hint that was delivered. */
     record DropHint(int partition, Key key, NodeId owner) implements KeyMutation {}
 
+    /**
+     * Notes a state that this node must bring to an entry of an index, in place of an earlier one ({@link Debts}).
+     *
+     * @param partition of the value, not of the entry
+     */
+    record SetDebt(int partition, Key entry, VersionSet state) implements Mutation {}
+
+    /** Removes a debt that was paid. */
+    record DropDebt(int partition, Key entry) implements Mutation {}
+
     /** Removes all that this node holds of the partition as an owner, because it no longer owns it. Hints stay. */
     record DropPartition(int partition) implements Mutation {}
 

@@ -13,5 +13,7 @@ public enum RequestOrigin {
     /** Purges tombstones. */
     PURGES,
     /** Explains keys to operators. */
-    EXPLANATIONS
+    EXPLANATIONS,
+    /** Brings entries to indexes. */
+    INDEXES
 }

@@ -142,7 +142,10 @@ public final class BackgroundDeletes {
                 failed -> then.accept(refused(failed)));
     }
 
-    /** Returns what this node knows of its own delete, unless the record counts more: another node may have cancelled it. */
+    /**
+     * Returns what this node knows of its own delete, unless the record counts more: another node may have cancelled
+     * it.
+     */
     private BackgroundDelete latest(DeleteRecords.Entry known) {
         DeleteRun own = runs.get(known.delete().id());
         return own == null || own.isStopped() || known.delete().overrides(own.delete()) ? known.delete() : own.delete();

@@ -2,6 +2,7 @@ package dev.gramme.membership;
 
 import dev.gramme.version.ConflictPolicy;
 import dev.gramme.wire.BucketProperties;
+import dev.gramme.wire.Indexes;
 import dev.gramme.wire.Message;
 import dev.gramme.wire.MessageCodec;
 import dev.gramme.wire.TimeToLive;
@@ -34,15 +35,20 @@ public record BucketTable(SortedMap<String, BucketProperties> byBucket) {
             .thenComparingInt(BucketProperties::r)
             .thenComparingInt(BucketProperties::w)
             .thenComparingInt(BucketProperties::ttlSeconds)
-            .thenComparing(BucketProperties::resolvesToLatest);
+            .thenComparing(BucketProperties::resolvesToLatest)
+            .thenComparing(bucket -> bucket.indexes().all().stream()
+                    .map(index -> index.name() + index.fields() + index.createdTime())
+                    .toList()
+                    .toString());
 
     public BucketTable {
         byBucket = Collections.unmodifiableSortedMap(new TreeMap<>(byBucket));
     }
 
-    /** Returns which of two properties of the same bucket holds. Records stay, whatever else changes. */
+    /** Returns which of two properties of the same bucket holds. Records stay, and built indexes stay built. */
     static BucketProperties later(BucketProperties a, BucketProperties b) {
         BucketProperties later = PRECEDENCE.compare(a, b) >= 0 ? a : b;
+        later = later.with(later.indexes().knowing(a.indexes()).knowing(b.indexes()));
         return a.hasRecords() || b.hasRecords() ? later.withRecords() : later;
     }
 
@@ -65,6 +71,15 @@ public record BucketTable(SortedMap<String, BucketProperties> byBucket) {
         return byBucket.containsKey(name) || byBucket.size() < BucketProperties.MAX_BUCKETS_WITH_PROPERTIES;
     }
 
+    /** Whether the cluster has room for the indexes of this bucket. */
+    public boolean hasRoomForIndexes(BucketProperties asked) {
+        int others = byBucket.values().stream()
+                .filter(bucket -> !bucket.bucket().equals(asked.bucket()))
+                .mapToInt(bucket -> bucket.indexes().all().size())
+                .sum();
+        return asked.indexes().isEmpty() || others + asked.indexes().all().size() <= Indexes.MAX_OF_CLUSTER;
+    }
+
     /** Returns why these properties are invalid, as text for the client that set them; empty if they are valid. */
     public static String objection(BucketProperties properties, int replicas) {
         if (!NAME.matcher(properties.bucket()).matches()) {
@@ -81,7 +96,7 @@ public record BucketTable(SortedMap<String, BucketProperties> byBucket) {
             return "ttlSeconds must be 0 (values never expire) or 1 to " + TimeToLive.MAX_SECONDS + ", not "
                     + properties.ttlSeconds();
         }
-        return "";
+        return properties.indexes().objection();
     }
 
     public Message.BucketTable asMessage() {

@@ -6,6 +6,7 @@ import dev.gramme.version.ConflictPolicy;
 import dev.gramme.version.HybridLogicalClock;
 import dev.gramme.version.Now;
 import dev.gramme.wire.BucketProperties;
+import dev.gramme.wire.Indexes;
 import dev.gramme.wire.MemberRecord;
 import dev.gramme.wire.Message;
 import dev.gramme.wire.MessageCodec;
@@ -63,6 +64,9 @@ final class BucketRegistry {
                     + " buckets have properties of their own already, which is the most: use one of those, or the"
                     + " defaults";
         }
+        if (objection.isEmpty() && !table.hasRoomForIndexes(asked)) {
+            objection = "a cluster has at most " + Indexes.MAX_OF_CLUSTER + " indexes: drop some first";
+        }
         if (objection.isEmpty()) {
             objection = objectionToFormat(members.values(), asked);
         }
@@ -78,10 +82,27 @@ final class BucketRegistry {
             effects.add(new Effect.BucketSet(set.request(), asked, objection));
             return false;
         }
-        BucketProperties timed = (present.hasRecords() ? asked.withRecords() : asked).at(nextTime(asked.bucket(), now));
+        long time = nextTime(asked.bucket(), now);
+        // Under another conflict policy, readers see other values in the same states.
+        Indexes kept = asked.policy() == present.policy() ? present.indexes() : Indexes.NONE;
+        BucketProperties timed = (present.hasRecords() ? asked.withRecords() : asked)
+                .with(asked.indexes().after(kept, time).knowing(present.indexes()))
+                .at(time);
         replaceTable(table.merge(List.of(timed), replicas), effects);
         effects.add(new Effect.BucketSet(set.request(), timed, ""));
         return true;
+    }
+
+    /** Notes that an index is built. That changes no property, so it overrides no change at another node. */
+    void built(Event.IndexBuilt built, List<Effect> effects) {
+        BucketProperties present = table.byBucket().get(built.bucket());
+        if (present != null) {
+            Indexes known =
+                    present.indexes().knowing(Indexes.of(List.of(built.index().built())));
+            if (!known.equals(present.indexes())) {
+                replaceTable(table.merge(List.of(present.with(known)), replicas), effects);
+            }
+        }
     }
 
     /**
@@ -104,7 +125,8 @@ final class BucketRegistry {
         return switch (asked.policy()) {
             case MERGE -> "conflictPolicy merge";
             case STRONG -> "consistency strong";
-            case SIBLINGS, LAST_WRITE_WINS -> asked.hasRecords() ? "records" : "resolve";
+            case SIBLINGS, LAST_WRITE_WINS ->
+                asked.indexes().wereAny() ? "indexes" : asked.hasRecords() ? "records" : "resolve";
         };
     }
 

@@ -119,6 +119,7 @@ public final class ControlPlane {
             case Event.SelfChanged changed -> self.changed(changed);
             case Event.SetBucket set ->
                 buckets.set(set, messages.swim().records(), ring.topology().members(), now, effects);
+            case Event.IndexBuilt built -> buckets.built(built, effects);
             case Event.ChangeAccessKeys asked -> {
                 ClusterCommandOutcome outcome = accessKeys.change(
                         asked.change(), messages.swim().records().values(), now, effects);

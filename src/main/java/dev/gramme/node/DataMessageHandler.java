@@ -2,11 +2,13 @@ package dev.gramme.node;
 
 import dev.gramme.coordinator.Coordinator;
 import dev.gramme.core.EventContext;
+import dev.gramme.index.IndexUpkeep;
 import dev.gramme.node.admin.ExplainOperation;
 import dev.gramme.replica.PeerRequestHandler;
 import dev.gramme.replica.Replica;
 import dev.gramme.ring.NodeId;
 import dev.gramme.tombstone.TombstonePurge;
+import dev.gramme.wire.IndexRequest;
 import dev.gramme.wire.ListReply;
 import dev.gramme.wire.ListRequest;
 import dev.gramme.wire.Message;
@@ -27,6 +29,7 @@ final class DataMessageHandler {
     private final PartitionHandoffs partitionHandoffs;
     private final Exchanges exchanges;
     private final TombstonePurge purge;
+    private final IndexUpkeep indexes;
     private final ExplainOperation explainOperation;
 
     DataMessageHandler(
@@ -38,6 +41,7 @@ final class DataMessageHandler {
             PartitionHandoffs partitionHandoffs,
             Exchanges exchanges,
             TombstonePurge purge,
+            IndexUpkeep indexes,
             ExplainOperation explainOperation) {
         this.ringAccess = ringAccess;
         this.staleRequestGuard = staleRequestGuard;
@@ -47,6 +51,7 @@ final class DataMessageHandler {
         this.partitionHandoffs = partitionHandoffs;
         this.exchanges = exchanges;
         this.purge = purge;
+        this.indexes = indexes;
         this.explainOperation = explainOperation;
     }
 
@@ -74,6 +79,7 @@ final class DataMessageHandler {
             case Message.RepairRequest request -> exchanges.asked(from, request, context);
             case Message.TransferRequest request -> partitionHandoffs.asked(from, request, context);
             case PurgeRequest request -> purge.handle(from, request, context);
+            case IndexRequest request -> indexes.asked(from, request, context);
             case Message.Control control -> throw misrouted(control);
             case Message.Load load -> throw misrouted(load);
         }
@@ -109,6 +115,7 @@ final class DataMessageHandler {
             case TRANSFERS -> partitionHandoffs.transferReplied(from, reply, context);
             case EXCHANGES -> exchanges.replied(from, reply, context);
             case PURGES -> purge.replied(from, reply, context);
+            case INDEXES -> indexes.replied(from, reply, context);
             case EXPLANATIONS -> explainOperation.replied(from, reply, context, out);
         }
     }
@@ -119,6 +126,7 @@ final class DataMessageHandler {
                 coordinator.together(() -> requests.all().forEach(each -> undeliverable(to, each.id(), context, out)));
             case Message.KeyRequest request -> undeliverable(to, request.id(), context, out);
             case Message.PartitionRequest request -> undeliverable(to, request.id(), context, out);
+            case IndexRequest request -> undeliverable(to, request.id(), context, out);
             case Message.KeyReply reply -> {
                 // The receiver notices by its own deadline.
             }
@@ -133,6 +141,7 @@ final class DataMessageHandler {
             case HINTS -> partitionHandoffs.hintUndeliverable(to, id, context);
             case TRANSFERS -> partitionHandoffs.transferUndeliverable(to, id, context);
             case EXCHANGES -> exchanges.undeliverable(to, id, context);
+            case INDEXES -> indexes.undeliverable(id, context);
             case PURGES -> {
                 // The request is sent again later.
             }

@@ -6,10 +6,13 @@ import dev.gramme.coordinator.CoordinatorLimits;
 import dev.gramme.core.BackgroundBudgets;
 import dev.gramme.core.BackgroundWork;
 import dev.gramme.core.ClusterState;
+import dev.gramme.core.Debts;
 import dev.gramme.core.EventContext;
 import dev.gramme.core.IncompletePartitions;
+import dev.gramme.core.Mutation;
 import dev.gramme.core.WriteWaiters;
 import dev.gramme.hints.Hints;
+import dev.gramme.index.IndexUpkeep;
 import dev.gramme.node.admin.BackupReader;
 import dev.gramme.node.admin.ExplainOperation;
 import dev.gramme.node.admin.RestoreOperation;
@@ -26,6 +29,7 @@ import dev.gramme.transfer.TransferSource;
 import dev.gramme.version.Now;
 import dev.gramme.wire.Message;
 import dev.gramme.wire.ReplicaStatus;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
@@ -49,6 +53,7 @@ public final class DataPlane {
     private final PartitionHandoffs partitionHandoffs;
     private final Exchanges exchanges;
     private final TombstonePurge purge;
+    private final IndexUpkeep indexes;
     private final ExplainOperation explainOperation;
     private final BackupReader backupReader;
     private final RestoreOperation restoreOperation;
@@ -74,6 +79,7 @@ public final class DataPlane {
             ReplicaStore store,
             MerkleTrees merkleTrees,
             Hints hints,
+            Debts debts,
             DotSource dots,
             IncompletePartitions incompletePartitions,
             BackgroundAdmission control) {
@@ -129,7 +135,15 @@ public final class DataPlane {
                 purge,
                 backgroundBudgets.of(BackgroundWork.BACKUP));
         this.restoreOperation = new RestoreOperation(replica);
-        this.diskWaits = new DiskWaits(settings.self(), store, hints, dots, coordinator, writeWaiters, bundles);
+        this.indexes = new IndexUpkeep(
+                settings.self(),
+                loop,
+                settings.loops(),
+                partitions,
+                new LocalIndexStore(replica, store, coordinator, incompletePartitions),
+                debts,
+                backgroundBudgets.of(BackgroundWork.INDEXES));
+        this.diskWaits = new DiskWaits(settings.self(), store, hints, debts, dots, coordinator, writeWaiters, bundles);
         this.messages = new DataMessageHandler(
                 ringAccess,
                 staleRequestGuard,
@@ -139,6 +153,7 @@ public final class DataPlane {
                 partitionHandoffs,
                 exchanges,
                 purge,
+                indexes,
                 explainOperation);
     }
 
@@ -203,10 +218,11 @@ public final class DataPlane {
                     writeEnded(failed.token(), why, context);
                 }
                 case Event.ViewChanged changed -> viewChanged(context);
-                case Event.BucketsChanged changed -> {
-                    // The next request finds them in the cluster's state.
+                case Event.BucketsChanged changed -> indexes.clusterChanged(clusterState);
+                case Event.RepairNow repair -> {
+                    exchanges.repairNow(repair.bucket(), context);
+                    indexes.repair(repair.bucket());
                 }
-                case Event.RepairNow repair -> exchanges.repairNow(repair.bucket(), context);
                 case Event.Tick tick -> tick(context, out);
                 case Event.ForControl other ->
                     throw new IllegalArgumentException("this event belongs to the control plane: " + other);
@@ -239,7 +255,20 @@ public final class DataPlane {
         }
         foreground.eventEnds(done, context.nanos());
         nextTick.eventEnded(event, done.isEmpty(), isBusy(), context.nanos());
-        return bundles.bundle(done, isBundle);
+        List<Effect> bundled = bundles.bundle(done, isBundle);
+        return indexes.isInUse() ? withDebts(bundled, context) : bundled;
+    }
+
+    private List<Effect> withDebts(List<Effect> done, EventContext context) {
+        List<Effect> all = new ArrayList<>(done.size());
+        for (Effect effect : done) {
+            all.add(
+                    effect instanceof Effect.Persist(long token, List<Mutation> record)
+                            ? new Effect.Persist(token, indexes.withDebts(token, record, context))
+                            : effect);
+        }
+        indexes.eventEnded();
+        return all;
     }
 
     private static ClusterState after(Event event, ClusterState before) {
@@ -257,6 +286,7 @@ public final class DataPlane {
                 || backupReader.isBusy()
                 || partitionHandoffs.isBusy()
                 || exchanges.isBusy()
+                || indexes.isBusy()
                 || purge.isBusy();
     }
 
@@ -272,9 +302,11 @@ public final class DataPlane {
         coordinator.viewChanged(context);
         partitionHandoffs.topologyChanged(context.cluster().view().topology());
         purge.viewChanged(context);
+        indexes.clusterChanged(clusterState);
     }
 
     private void tick(EventContext context, PlaneEffects out) {
+        indexes.tick(context);
         coordinator.tick(context);
         explainOperation.tick(context, out);
         partitionHandoffs.tick(context);

@@ -2,6 +2,7 @@ package dev.gramme.node;
 
 import dev.gramme.coordinator.Coordinator;
 import dev.gramme.core.ClusterState;
+import dev.gramme.core.Debts;
 import dev.gramme.core.WriteWaiters;
 import dev.gramme.hints.Hints;
 import dev.gramme.replica.DotSource;
@@ -20,6 +21,7 @@ record DiskWaits(
         NodeId self,
         ReplicaStore store,
         Hints hints,
+        Debts debts,
         DotSource dots,
         Coordinator coordinator,
         WriteWaiters writeWaiters,
@@ -58,7 +60,14 @@ record DiskWaits(
         }
         int partition = clusterState.partitionOf(key);
         boolean isOwner = clusterState.owns(self, partition);
-        return hints.hasAny(partition) || (isOwner && !store.isInMemory(partition, key));
+        return hints.hasAny(partition)
+                || mayReadDebts(key, partition, clusterState)
+                || (isOwner && !store.isInMemory(partition, key));
+    }
+
+    private boolean mayReadDebts(Key key, int partition, ClusterState clusterState) {
+        return debts.hasAny(partition)
+                && !clusterState.bucket(key.bucket()).indexes().isEmpty();
     }
 
     /** Whether this node has missed a purge. It then sets the partition's data aside. */

@@ -10,6 +10,7 @@ import dev.gramme.ring.NodeId;
 import dev.gramme.ring.Proposal;
 import dev.gramme.wire.BucketProperties;
 import dev.gramme.wire.GetCommand;
+import dev.gramme.wire.Index;
 import dev.gramme.wire.ListCommand;
 import dev.gramme.wire.Message;
 import dev.gramme.wire.PutCommand;
@@ -99,6 +100,9 @@ public sealed interface Event {
 
     /** Set the properties of a bucket. The time in them is ignored. {@link Effect.BucketSet} answers. */
     record SetBucket(long request, BucketProperties properties) implements ForControl {}
+
+    /** All partitions have the entries of this index. */
+    record IndexBuilt(String bucket, Index index) implements ForControl {}
 
     /** An operator changes the keys of clients. {@link Effect.Administered} answers. */
     record ChangeAccessKeys(long request, AccessKeyChange change) implements ForControl {}

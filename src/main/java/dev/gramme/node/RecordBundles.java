@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the writes of records beneath one key together. Each record has a put of its own, and the puts of a batch take
- * each step in the same event. At its end, their mutations become one record of the log, and their messages to a node one
- * message. So a crash or a lost message takes all of them or none. Not thread-safe.
+ * each step in the same event. At its end, their mutations become one record of the log, and their messages to a node
+ * one message. So a crash or a lost message takes all of them or none. Not thread-safe.
  */
 final class RecordBundles {
     /** A frame between two nodes holds 12 MiB. More than this is sent in several messages. */

@@ -320,14 +320,7 @@ public final class RingManager {
             }
             case Event.TransferProgressed progressed -> operations.progressed(progressed);
             case Event.TransferRefused refused -> operations.refused(refused);
-            case Event.StoredBytesChanged ignored -> {}
-            case Event.SetBucket ignored -> {}
-            case Event.ChangeAccessKeys ignored -> {}
-            case Event.CompareAccessKeys ignored -> {}
-            case Event.AccessKeysSaved ignored -> {}
-            case Event.SelfChanged ignored -> {}
-            case Event.Administer ignored -> {}
-            case Event.SeedsResolved ignored -> {}
+            default -> {}
         }
         advance();
     }

@@ -1,10 +1,12 @@
 package dev.gramme.replica;
 
+import dev.gramme.core.UnreadableException;
+
 /** Thrown by a listing of keys while the store still builds the index that it needs. The store answers soon. */
-public final class IndexNotReadyException extends RuntimeException {
+public final class IndexNotReadyException extends UnreadableException {
     private static final long serialVersionUID = 1L;
 
     public IndexNotReadyException(String message) {
-        super(message, null, false, false);
+        super(message);
     }
 }

@@ -56,13 +56,22 @@ public final class PartitionWriter {
      */
     public List<Long> merge(
             int partition, List<Message.KeyState> entries, ClusterState clusterState, Now now, Outbox out) {
+        return mergeAll(
+                entries.stream()
+                        .filter(entry -> clusterState.partitionOf(entry.key()) == partition)
+                        .toList(),
+                clusterState,
+                now,
+                out);
+    }
+
+    /** Like {@link #merge}, for keys of any partitions of this loop. */
+    public List<Long> mergeAll(List<Message.KeyState> entries, ClusterState clusterState, Now now, Outbox out) {
         List<Mutation> mutations = new ArrayList<>(entries.size());
         List<Long> pendingTokens = new ArrayList<>();
         for (Message.KeyState entry : entries) {
             Key key = entry.key();
-            if (clusterState.partitionOf(key) != partition) {
-                continue;
-            }
+            int partition = clusterState.partitionOf(key);
             stateMerger.observe(entry.state(), now);
             VersionSet owned = stateView.owned(partition, key);
             VersionSet merged = stateMerger.absorb(owned, key, entry.state(), clusterState, out);

@@ -117,15 +117,7 @@ final class PendingStateView {
                 case Mutation.DropHint drop -> {
                     // Show the hint until this event is over, so that no read misses its state.
                 }
-                case Mutation.DropPartition drop ->
-                    throw new IllegalStateException("a replica does not drop partitions: " + drop);
-                case Mutation.PromiseFence promise ->
-                    throw new IllegalStateException("a replica does not promise fences: " + promise);
-                case Mutation.QuarantinePartition quarantine ->
-                    throw new IllegalStateException("a replica does not set partitions aside: " + quarantine);
-                case Mutation.Barrier barrier ->
-                    throw new IllegalStateException("a replica does not write barriers: " + barrier);
-                case Mutation.Purge purge -> throw new IllegalStateException("a replica does not purge keys: " + purge);
+                default -> throw new IllegalStateException("a replica writes only states and hints, not " + mutation);
             }
         }
         pendingLocations.put(token, locations);

@@ -106,6 +106,10 @@ public enum ProblemKind {
             "The node failed unexpectedly",
             "Try again. If the error persists, look for its cause in the node's log."),
     STORAGE_BROKEN(500, "The node's disk failed", "Ask another node, and check this node's log and disk."),
+    INDEX_NOT_BUILT(
+            503,
+            "The index is still being built",
+            "Ask again later. The build goes on while all partitions have a majority of their owners."),
     UNAVAILABLE(
             503,
             "Too few nodes can be reached",

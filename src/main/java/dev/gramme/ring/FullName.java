@@ -29,7 +29,10 @@ public record FullName(Bytes key, Bytes sort) implements Comparable<FullName> {
         return key.size() + sort.size();
     }
 
-    /** Returns both parts as bytes of the same order: the key with each zero written as 0 255, then 0 1 and the sort key. */
+    /**
+     * Returns both parts as bytes of the same order: the key with each zero written as 0 255, then 0 1 and the sort
+     * key.
+     */
     public Bytes joined() {
         int zeros = 0;
         for (byte each : key.array()) {

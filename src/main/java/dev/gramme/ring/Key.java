@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * the partition comes from both parts. So a million records spread over all leaves, and an exchange that finds one of
  * them different compares a few hundred.
  *
- * <p>That token depends on Q. So messages and files write a record's bucket with a slash and Q behind it, and both parts
- * {@linkplain FullName#joined joined} as its name. They treat it like any other key.
+ * <p>That token depends on Q. So messages and files write a record's bucket with a slash and Q behind it, and both
+ * parts {@linkplain FullName#joined joined} as its name. They treat it like any other key.
  */
 public final class Key implements Comparable<Key> {
     /** The order of listings. */

@@ -9,8 +9,13 @@ import java.util.regex.Pattern;
 public record NodeId(String name) implements Comparable<NodeId> {
     private static final Pattern ALLOWED = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
 
+    private static final String NO_NAME = "\1";
+
+    /** Stands where a file has room for a node and needs none. It comes before all other ids. */
+    public static final NodeId NOBODY = new NodeId(NO_NAME);
+
     public NodeId {
-        if (!ALLOWED.matcher(name).matches()) {
+        if (!ALLOWED.matcher(name).matches() && !name.equals(NO_NAME)) {
             throw new IllegalArgumentException("not a node id: '" + name
                     + "'. Use 1 to 64 letters, digits, dots, dashes or underscores, a letter or digit first");
         }

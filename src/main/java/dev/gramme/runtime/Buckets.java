@@ -2,6 +2,7 @@ package dev.gramme.runtime;
 
 import dev.gramme.version.ConflictPolicy;
 import dev.gramme.wire.BucketProperties;
+import dev.gramme.wire.Index;
 import io.smallrye.mutiny.Uni;
 import java.util.SortedMap;
 
@@ -27,4 +28,7 @@ public interface Buckets {
      * if the properties are not valid.
      */
     Uni<BucketProperties> set(BucketProperties properties);
+
+    /** Tells all members that an index is built, so that none has to ask the partitions again. */
+    void built(String bucket, Index index);
 }

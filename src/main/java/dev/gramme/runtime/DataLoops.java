@@ -61,7 +61,12 @@ final class DataLoops implements RequestCoordinator {
     }
 
     DataLoop ofPartition(int partition) {
-        return loops.get(DataPlane.loopOf(partition, loops.size()));
+        return loops.get(numberOf(partition));
+    }
+
+    /** The number of the loop that owns the partition. */
+    int numberOf(int partition) {
+        return DataPlane.loopOf(partition, loops.size());
     }
 
     /** The loop that gave this id to a request. */

@@ -1,7 +1,9 @@
 package dev.gramme.runtime;
 
 import dev.gramme.node.Effect;
+import dev.gramme.node.Event;
 import dev.gramme.wire.BucketProperties;
+import dev.gramme.wire.Index;
 import io.smallrye.mutiny.Uni;
 import java.util.SortedMap;
 
@@ -30,5 +32,10 @@ record LocalBuckets(int replicas, int partitions, ControlLoop control, NodeEnvir
             }
             return answer.properties();
         });
+    }
+
+    @Override
+    public void built(String bucket, Index index) {
+        control.execute(new Event.IndexBuilt(bucket, index));
     }
 }

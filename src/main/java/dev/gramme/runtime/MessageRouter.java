@@ -2,6 +2,7 @@ package dev.gramme.runtime;
 
 import dev.gramme.node.Event;
 import dev.gramme.ring.NodeId;
+import dev.gramme.wire.IndexRequest;
 import dev.gramme.wire.Message;
 
 /**
@@ -20,6 +21,9 @@ record MessageRouter(DataLoops loops, ControlLoop control, LoadReports loadRepor
                     loops.ofPartition(request.partition()).offer(new Event.Received(from, message));
                 }
             }
+            case IndexRequest request ->
+                request.byLoop(loops::numberOf)
+                        .forEach((loop, part) -> loops.all().get(loop).offer(new Event.Received(from, part)));
             case Message.Control ignored -> control.offer(new Event.Received(from, message));
             case Message.Load load -> loadReports.received(from, load);
         }
@@ -31,6 +35,7 @@ record MessageRouter(DataLoops loops, ControlLoop control, LoadReports loadRepor
                 loops.ofRequestId(request.id()).offer(new Event.Undeliverable(to, message));
             case Message.PartitionRequest request ->
                 loops.ofRequestId(request.id()).offer(new Event.Undeliverable(to, message));
+            case IndexRequest request -> loops.ofRequestId(request.id()).offer(new Event.Undeliverable(to, message));
             case Message.KeyReply ignored -> {
                 // The node that asked notices by its own deadline, and asks again if it needs to.
             }

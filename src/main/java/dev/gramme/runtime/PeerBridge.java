@@ -23,9 +23,13 @@ final class PeerBridge implements AutoCloseable {
 
     private static final Logger LOG = Logger.getLogger("gramme");
 
+    private final NodeId self;
+    private final MessageRouter router;
     private final PeerTransport transport;
 
-    private PeerBridge(PeerTransport transport) {
+    private PeerBridge(NodeId self, MessageRouter router, PeerTransport transport) {
+        this.self = self;
+        this.router = router;
         this.transport = transport;
     }
 
@@ -39,6 +43,8 @@ final class PeerBridge implements AutoCloseable {
         }
         try {
             return new PeerBridge(
+                    settings.self(),
+                    messageRouter,
                     PeerTransport.open(vertx, transport, messageRouter::received, messageRouter::undeliverable)
                             .toCompletionStage()
                             .toCompletableFuture()
@@ -56,6 +62,15 @@ final class PeerBridge implements AutoCloseable {
 
     PeerTransport transport() {
         return transport;
+    }
+
+    /** Sends a message to another node, or to the loops of this one. The message may be lost. */
+    void send(NodeId to, Message message) {
+        if (to.equals(self)) {
+            router.received(self, message);
+        } else {
+            transport.send(to, message);
+        }
     }
 
     /** Sends a message to the unknown node that listens at {@code address} (host:port). The message may be lost. */

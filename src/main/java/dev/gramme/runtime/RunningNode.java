@@ -168,6 +168,7 @@ final class RunningNode {
                     storage.store(),
                     storage.merkleTrees(),
                     storage.hints(),
+                    storage.debts(),
                     storage.dots(),
                     storage.incompletePartitions(),
                     background);

@@ -31,6 +31,11 @@ final class StorageMetrics {
                         .mapToLong(Long::longValue)
                         .sum());
         metrics.gauge(
+                "gramme.index.debts",
+                "Changes of index entries that this node has yet to deliver",
+                storage,
+                s -> s.debts().count());
+        metrics.gauge(
                 "gramme.hints.bytes",
                 "Approximate size of the hints that this node keeps",
                 storage,

@@ -3,6 +3,7 @@ package dev.gramme.storage;
 import dev.gramme.antientropy.MerkleTrees;
 import dev.gramme.core.BackgroundBudgets;
 import dev.gramme.core.BackgroundWork;
+import dev.gramme.core.Debts;
 import dev.gramme.core.IncompletePartitions;
 import dev.gramme.core.Mutation;
 import dev.gramme.hints.Hints;
@@ -12,6 +13,7 @@ import dev.gramme.replica.StoreBrokenException;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.DataDirectoryException;
 import dev.gramme.storage.directory.Disk;
+import dev.gramme.storage.hint.DebtStore;
 import dev.gramme.storage.scrub.Scrub;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -106,6 +108,10 @@ public final class NodeStorage implements AutoCloseable {
 
     public Hints hints() {
         return engine.stateAndHintStores.hints();
+    }
+
+    public Debts debts() {
+        return new DebtStore(engine.stateAndHintStores.hints());
     }
 
     public DotSource dots() {

@@ -1,5 +1,6 @@
 package dev.gramme.transport;
 
+import dev.gramme.wire.IndexRequest;
 import dev.gramme.wire.ListRequest;
 import dev.gramme.wire.Message;
 
@@ -19,6 +20,7 @@ enum MessagePriority {
             case Message.StatesPage m -> TRANSFERS;
             case Message.TreeReply m -> TRANSFERS;
             case ListRequest m -> KEYS;
+            case IndexRequest m -> KEYS;
             case Message.PartitionRequest m -> TRANSFERS;
             case Message.KeyReply m -> KEYS;
             case Message.KeyRequest m -> KEYS;

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * (bucket, name, and state or digest), a flag false if more records follow on the next page or, for hints, if some are
  * missing, and the CRC32C of all that (4 bytes). {@link StateCodec} encodes the states, without the digests of replaced
  * values. A page has format 2 if the context of a state has separate dots, which a version vector can't express,
- * format 3 if it has long ranges of them, a state has a register or a key has a sort key, and otherwise format 1. Older programs read the
- * older formats.
+ * format 3 if it has long ranges of them, a state has a register or a key has a sort key, and otherwise format 1. Older
+ * programs read the older formats.
  *
  * @param states whether the records have states; otherwise they have only digests
  * @param records in the order of keys, without duplicates

@@ -21,13 +21,14 @@ public record BucketProperties(
         int ttlSeconds,
         boolean resolvesToLatest,
         boolean hasRecords,
+        Indexes indexes,
         long time) {
     public static final int MAX_BUCKETS_WITH_PROPERTIES = 1_024;
 
-    /** A bucket without records. */
+    /** A bucket without records and indexes. */
     public BucketProperties(
             String bucket, ConflictPolicy policy, int r, int w, int ttlSeconds, boolean resolvesToLatest, long time) {
-        this(bucket, policy, r, w, ttlSeconds, resolvesToLatest, false, time);
+        this(bucket, policy, r, w, ttlSeconds, resolvesToLatest, false, Indexes.NONE, time);
     }
 
     /** A bucket whose reads return all siblings. */
@@ -47,11 +48,15 @@ public record BucketProperties(
     }
 
     public BucketProperties withRecords() {
-        return new BucketProperties(bucket, policy, r, w, ttlSeconds, resolvesToLatest, true, time);
+        return new BucketProperties(bucket, policy, r, w, ttlSeconds, resolvesToLatest, true, indexes, time);
+    }
+
+    public BucketProperties with(Indexes other) {
+        return new BucketProperties(bucket, policy, r, w, ttlSeconds, resolvesToLatest, hasRecords, other, time);
     }
 
     public BucketProperties at(long changed) {
-        return new BucketProperties(bucket, policy, r, w, ttlSeconds, resolvesToLatest, hasRecords, changed);
+        return new BucketProperties(bucket, policy, r, w, ttlSeconds, resolvesToLatest, hasRecords, indexes, changed);
     }
 
     /** Returns the format of messages that every member must understand while the bucket is like this; 0 for any. */
@@ -61,6 +66,7 @@ public record BucketProperties(
             case STRONG -> MessageCodec.FORMAT_OF_STRONG_BUCKETS;
             case SIBLINGS, LAST_WRITE_WINS -> 0;
         };
-        return Math.max(ofPolicy, hasRecords ? MessageCodec.FORMAT_OF_RECORDS : 0);
+        int ofRecords = hasRecords ? MessageCodec.FORMAT_OF_RECORDS : 0;
+        return Math.max(ofPolicy, indexes.wereAny() ? MessageCodec.FORMAT_OF_INDEXES : ofRecords);
     }
 }

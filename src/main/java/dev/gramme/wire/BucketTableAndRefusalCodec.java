@@ -13,6 +13,7 @@ final class BucketTableAndRefusalCodec {
     private static final int RESOLVES = 1;
 
     private static final int RECORDS = 2;
+    private static final int INDEXES = 4;
 
     private static final ConflictPolicy[] POLICIES = ConflictPolicy.values();
 
@@ -27,7 +28,12 @@ final class BucketTableAndRefusalCodec {
                 out.count(bucket.ttlSeconds());
             }
             if (format >= MessageCodec.FORMAT_OF_RESOLVING) {
-                out.u8((bucket.resolvesToLatest() ? RESOLVES : 0) | (bucket.hasRecords() ? RECORDS : 0));
+                out.u8((bucket.resolvesToLatest() ? RESOLVES : 0)
+                        | (bucket.hasRecords() ? RECORDS : 0)
+                        | (bucket.indexes().wereAny() ? INDEXES : 0));
+            }
+            if (bucket.indexes().wereAny()) {
+                IndexCodec.write(out, bucket.indexes());
             }
             out.int64(bucket.time());
         }
@@ -42,9 +48,19 @@ final class BucketTableAndRefusalCodec {
             int r = in.count("r", Integer.MAX_VALUE);
             int w = in.count("w", Integer.MAX_VALUE);
             int ttlSeconds = format > 1 ? in.count("seconds to live", Integer.MAX_VALUE) : 0;
-            int flags = format >= MessageCodec.FORMAT_OF_RESOLVING ? in.count("flags", RESOLVES | RECORDS) : 0;
+            int flags =
+                    format >= MessageCodec.FORMAT_OF_RESOLVING ? in.count("flags", RESOLVES | RECORDS | INDEXES) : 0;
+            Indexes indexes = (flags & INDEXES) == 0 ? Indexes.NONE : IndexCodec.readIndexes(in);
             buckets.add(new BucketProperties(
-                    name, policy, r, w, ttlSeconds, (flags & RESOLVES) != 0, (flags & RECORDS) != 0, in.int64("time")));
+                    name,
+                    policy,
+                    r,
+                    w,
+                    ttlSeconds,
+                    (flags & RESOLVES) != 0,
+                    (flags & RECORDS) != 0,
+                    indexes,
+                    in.int64("time")));
         }
         return new Message.BucketTable(List.copyOf(buckets));
     }

@@ -62,6 +62,7 @@ public final class FormatDowngrade {
             case Message.KeyReply m -> false;
             case Message.Control m -> false;
             case Message.Load m -> false;
+            case IndexRequest m -> false;
         };
     }
 
@@ -96,6 +97,7 @@ public final class FormatDowngrade {
             case Message.KeyReply m -> m;
             case Message.Control m -> m;
             case Message.Load m -> m;
+            case IndexRequest m -> m;
         };
     }
 

@@ -7,7 +7,8 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names in one bucket, in the order of their bytes: those of all keys with a prefix, or those of records beneath one key.
+ * Names in one bucket, in the order of their bytes: those of all keys with a prefix, or those of records beneath one
+ * key.
  *
  * @param prefix with which the keys begin; empty for all keys
  * @param from the lowest name in the range, which need not exist

@@ -12,7 +12,13 @@ import org.jspecify.annotations.Nullable;
  * A message from one node to another. Messages travel one way; a reply carries the {@code id} of its request, which the
  * requesting node chose.
  */
-public sealed interface Message {
+public sealed interface Message
+        permits Message.KeyRequest,
+                Message.KeyReply,
+                Message.PartitionRequest,
+                Message.Control,
+                Message.Load,
+                IndexRequest {
 
     /** A request about one key, handled by the loop that owns the key's partition. */
     sealed interface KeyRequest extends Message permits CoordinatePut, ReplicaPut, ReplicaGet, VoteRequest, Requests {
@@ -35,6 +41,7 @@ public sealed interface Message {
                     TreeReply,
                     PurgeReply,
                     ListReply,
+                    IndexReply,
                     Replies {
         long id();
     }
@@ -83,7 +90,9 @@ public sealed interface Message {
         }
     }
 
-    /** The replies to {@link Requests}. They arrive together, so that refused writes go on to the next node together. */
+    /**
+     * The replies to {@link Requests}. They arrive together, so that refused writes go on to the next node together.
+     */
     record Replies(List<KeyReply> all) implements KeyReply {
         @Override
         public long id() {

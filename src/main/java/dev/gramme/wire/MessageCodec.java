@@ -71,6 +71,9 @@ public final class MessageCodec {
     /** The first format with records beneath keys. */
     public static final int FORMAT_OF_RECORDS = 13;
 
+    /** The first format with secondary indexes. */
+    static final int FORMAT_OF_INDEXES = 13;
+
     /**
      * The first release sends each message in the oldest format that can express it, as this program does. So formats
      * older than that release are still in use.
@@ -119,6 +122,8 @@ public final class MessageCodec {
     private static final int VOTE = 40;
     static final int REQUESTS = 41;
     static final int REPLIES = 42;
+    private static final int INDEX_REQUEST = 43;
+    private static final int INDEX_REPLY = 44;
 
     /** Enough for nearly every message without values. */
     private static final int SMALL_MESSAGE_BYTES = 192;
@@ -200,6 +205,8 @@ public final class MessageCodec {
             case ListReply.Buckets m -> ListCodec.writeBucketPage(begin(out, BUCKET_PAGE, m.id()), m);
             case ListRequest.Dots m -> ListCodec.writeDots(begin(out, ASK_DOTS, m.id()), m);
             case ListReply.Dots m -> ListCodec.writeLastDots(begin(out, LAST_DOTS, m.id()), m);
+            case IndexRequest m -> IndexCodec.write(begin(out, INDEX_REQUEST, m.id()), m);
+            case IndexReply m -> IndexCodec.write(begin(out, INDEX_REPLY, m.id()), m);
             case Message.Ping m -> GossipCodec.write(begin(out, PING, m.sequence()), m.gossip());
             case Message.Ack m -> GossipCodec.write(begin(out, ACK, m.sequence()), m.gossip());
             case Message.PingRequest m ->
@@ -261,6 +268,7 @@ public final class MessageCodec {
             case PurgeRequest.Ask m -> PurgeCodec.sizeHint(m.keys());
             case PurgeRequest.Commit m -> PurgeCodec.sizeHint(m.keys());
             case ListReply m -> ListCodec.sizeHint(m);
+            case IndexRequest m -> IndexCodec.sizeHint(m);
             case Message.KeyRequest m -> SMALL_MESSAGE_BYTES;
             case Message.PartitionRequest m -> SMALL_MESSAGE_BYTES;
             case Message.KeyReply m -> SMALL_MESSAGE_BYTES;
@@ -334,6 +342,8 @@ public final class MessageCodec {
             case BUCKET_PAGE -> ListCodec.readBucketPage(readId(in), in);
             case ASK_DOTS -> ListCodec.readDots(readId(in), in);
             case LAST_DOTS -> ListCodec.readLastDots(readId(in), in);
+            case INDEX_REQUEST -> IndexCodec.readRequest(readId(in), in);
+            case INDEX_REPLY -> IndexCodec.readReply(readId(in), in);
             case PING -> new Message.Ping(readSequence(in), GossipCodec.read(in));
             case ACK -> new Message.Ack(readSequence(in), GossipCodec.read(in));
             case PING_REQUEST ->

@@ -3,6 +3,7 @@ package dev.gramme.wire;
 import static dev.gramme.wire.MessageCodec.FORMAT_OF_DOCUMENTS;
 import static dev.gramme.wire.MessageCodec.FORMAT_OF_DOTS;
 import static dev.gramme.wire.MessageCodec.FORMAT_OF_FENCES;
+import static dev.gramme.wire.MessageCodec.FORMAT_OF_INDEXES;
 import static dev.gramme.wire.MessageCodec.FORMAT_OF_LAST_DOTS;
 import static dev.gramme.wire.MessageCodec.FORMAT_OF_LEAF_STATES;
 import static dev.gramme.wire.MessageCodec.FORMAT_OF_LISTINGS;
@@ -49,6 +50,8 @@ final class MessageFormats {
             case Vote m -> FORMAT_OF_STRONG_BUCKETS;
             case Message.Requests m -> FORMAT_OF_RECORDS;
             case Message.Replies m -> FORMAT_OF_RECORDS;
+            case IndexRequest m -> FORMAT_OF_INDEXES;
+            case IndexReply m -> FORMAT_OF_INDEXES;
             case Message.Exchange m -> ofExchange(m);
             case Message.BucketTable m -> ofBuckets(m);
             case Message.Control m -> FIRST;

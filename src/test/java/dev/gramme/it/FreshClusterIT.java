@@ -74,6 +74,7 @@ class FreshClusterIT {
         assertThat(examples.run(Path.of("docs/documents.md"))).isEqualTo(7);
         assertThat(examples.run(Path.of("docs/strong-buckets.md"))).isEqualTo(7);
         assertThat(examples.run(Path.of("docs/records.md"))).isEqualTo(6);
+        assertThat(examples.run(Path.of("docs/indexes.md"))).isEqualTo(6);
         assertThat(examples.run(Path.of("docs/cli.md"))).isEqualTo(2);
     }
 }

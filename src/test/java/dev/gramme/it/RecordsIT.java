@@ -52,7 +52,7 @@ class RecordsIT {
             assertThat(sorts(cluster.node(3), "/v1/kv/chat/room/?reverse=true&values=true&r=3"))
                     .isEqualTo(sorts.reversed());
 
-            try (TestNode copy = restoreIntoAnotherRing(cluster)) {
+            try (TestNode copy = restoreIntoAnotherRing(cluster, directory)) {
                 assertThat(sorts(copy, "/v1/kv/chat/room/?values=true")).isEqualTo(sorts);
                 assertThat(copy.get("/v1/kv/seats/hall/7").body()).isEqualTo("ann");
             }
@@ -136,7 +136,8 @@ class RecordsIT {
         return sorts;
     }
 
-    private TestNode restoreIntoAnotherRing(TestCluster cluster) throws IOException, InterruptedException {
+    static TestNode restoreIntoAnotherRing(TestCluster cluster, Path directory)
+            throws IOException, InterruptedException {
         Members.awaitNoHints(cluster);
         String backup = directory.resolve("backup").toString();
         TestNode copy = new TestNode(

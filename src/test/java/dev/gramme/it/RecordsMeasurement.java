@@ -29,8 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <pre>mvn -Dit.test=RecordsMeasurement '-Dgramme.it.java=-Xmx512m -XX:+UseG1GC' failsafe:integration-test</pre>
  *
- * <p>{@code gramme.records.keys} is the number of small keys (100,000), each with 100 records of 100 bytes. The large key
- * has a tenth as many records as all of them.
+ * <p>{@code gramme.records.keys} is the number of small keys (100,000), each with 100 records of 100 bytes. The large
+ * key has a tenth as many records as all of them.
  */
 class RecordsMeasurement {
     private static final int KEYS = Integer.getInteger("gramme.records.keys", 100_000);

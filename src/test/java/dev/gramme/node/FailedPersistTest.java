@@ -109,6 +109,7 @@ class FailedPersistTest {
                 disk,
                 disk.trees(8),
                 disk.hints(),
+                new NoDebts(),
                 disk,
                 disk.losses,
                 new BackgroundController(BackgroundPace.ADAPTIVE));

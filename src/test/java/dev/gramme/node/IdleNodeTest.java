@@ -87,6 +87,7 @@ class IdleNodeTest {
                 disk,
                 disk.trees(8),
                 disk.hints(),
+                new NoDebts(),
                 disk,
                 disk.losses,
                 new BackgroundController(BackgroundPace.ADAPTIVE));

@@ -136,6 +136,7 @@ class LateForwardedPutsTest {
                 disk,
                 disk.trees(8),
                 disk.hints(),
+                new NoDebts(),
                 disk,
                 disk.losses,
                 new BackgroundController(BackgroundPace.ADAPTIVE));

@@ -66,6 +66,8 @@ public final class MemoryDisk implements ReplicaStore, DotSource {
                 epochs.put(quarantine.partition(), epoch);
             }
             case Mutation.Barrier ignored -> {}
+            case Mutation.SetDebt debt -> throw new UnsupportedOperationException("indexes need the simulator");
+            case Mutation.DropDebt debt -> throw new UnsupportedOperationException("indexes need the simulator");
             case Mutation.Purge purge -> {
                 SortedMap<Key, VersionSet> keys = partition(purge.partition());
                 for (KeyDigest named : purge.keys()) {

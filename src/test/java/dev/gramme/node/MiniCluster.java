@@ -139,6 +139,7 @@ public final class MiniCluster {
                         disk,
                         disk.trees(ring.partitions()),
                         disk.hints(),
+                        new NoDebts(),
                         disk,
                         disk.losses,
                         control.apply(id)));

@@ -97,6 +97,7 @@ class StaleRequestGuardTest {
                 disk,
                 disk.trees(8),
                 disk.hints(),
+                new NoDebts(),
                 disk,
                 disk.losses,
                 new BackgroundController(BackgroundPace.ADAPTIVE));

@@ -50,6 +50,7 @@ class WriteQuorumCountingTest {
             disk,
             disk.trees(8),
             disk.hints(),
+            new NoDebts(),
             disk,
             disk.losses,
             new BackgroundController(BackgroundPace.ADAPTIVE));

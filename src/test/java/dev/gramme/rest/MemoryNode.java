@@ -53,6 +53,7 @@ import dev.gramme.wire.ContextToken;
 import dev.gramme.wire.Failure;
 import dev.gramme.wire.GetCommand;
 import dev.gramme.wire.GetOutcome;
+import dev.gramme.wire.Index;
 import dev.gramme.wire.KeyPage;
 import dev.gramme.wire.ListCommand;
 import dev.gramme.wire.ListOutcome;
@@ -614,6 +615,11 @@ public class MemoryNode
         }
         buckets.put(properties.bucket(), properties);
         return Uni.createFrom().item(properties);
+    }
+
+    @Override
+    public void built(String bucket, Index index) {
+        throw new UnsupportedOperationException("this node builds no indexes");
     }
 
     @Override

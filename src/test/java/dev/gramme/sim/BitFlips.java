@@ -2,6 +2,7 @@ package dev.gramme.sim;
 
 import dev.gramme.core.Mutation;
 import dev.gramme.deletion.BackgroundDeletes;
+import dev.gramme.index.Entries;
 import dev.gramme.ring.Key;
 import dev.gramme.sim.disk.DiskContents;
 import dev.gramme.sim.engine.Randomness;
@@ -45,6 +46,7 @@ final class BitFlips {
         List<Map.Entry<Key, VersionSet>> records = recordsWithValues(node);
         records.removeIf(record -> record.getKey().bucket().equals(BackgroundDeletes.RECORDS.bucket())
                 || Bucket.hasDocuments(record.getKey())
+                || Bucket.isAboutIndexes(record.getKey())
                 || Bucket.isStrong(record.getKey()));
         dice.shuffle(records);
         int flips = Math.min(records.size(), 1 + dice.below(MAX_FLIPS));
@@ -65,7 +67,9 @@ final class BitFlips {
             for (Map.Entry<Key, VersionSet> record :
                     durable.partition(partition).entrySet()) {
                 VersionSet visible = node.disk().visible().state(record.getKey());
-                if (!record.getValue().values().isEmpty() && visible.equals(record.getValue())) {
+                if (!record.getValue().values().isEmpty()
+                        && !Entries.isHidden(record.getKey().bucket())
+                        && visible.equals(record.getValue())) {
                     records.add(record);
                 }
             }

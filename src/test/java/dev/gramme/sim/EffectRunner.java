@@ -6,6 +6,8 @@ import dev.gramme.node.Event;
 import dev.gramme.ring.ClusterView;
 import dev.gramme.ring.NodeId;
 import dev.gramme.ring.Topology;
+import dev.gramme.wire.IndexReply;
+import dev.gramme.wire.IndexRequest;
 import dev.gramme.wire.Message;
 import java.util.List;
 import java.util.SortedMap;
@@ -134,7 +136,11 @@ final class EffectRunner {
 
     private void send(Effect.Send send) {
         if (send.to().equals(node.id())) {
-            throw new IllegalStateException(node.id() + " sends to itself: " + send.message());
+            if (!(send.message() instanceof IndexRequest || send.message() instanceof IndexReply)) {
+                throw new IllegalStateException(node.id() + " sends to itself: " + send.message());
+            }
+            process.receive(node.id(), send.message());
+            return;
         }
         partsOf(send.message()).forEach(part -> record(send.to(), part));
         String known = peers == null ? SimNode.address(send.to(), 0) : peers.get(send.to());

@@ -6,7 +6,10 @@ import static dev.gramme.sim.Scenario.of;
 import java.util.List;
 import java.util.Set;
 
-/** Scenarios that have tests of their own. They stay outside {@link Scenario#NAMED}, so that they do not change what a seed does. */
+/**
+ * Scenarios that have tests of their own. They stay outside {@link Scenario#NAMED}, so that they do not change what a
+ * seed does.
+ */
 final class FeatureScenarios {
     static final List<Scenario> ALL = List.of(
             of("background deletes while nodes crash", Fault.CRASH, Fault.CRASH_ALL, Fault.ISOLATE_ONE)
@@ -111,6 +114,18 @@ final class FeatureScenarios {
                     .with(Workload.LISTED),
             of("records beside crashes", Fault.CRASH, Fault.STALL_AND_CRASH, Fault.DROP, Fault.REORDER)
                     .with(Workload.RECORDS),
+            of("indexes", Fault.DUPLICATE, Fault.REORDER).with(Workload.INDEXED),
+            of("indexes while all nodes crash", Fault.CRASH_ALL, Fault.CRASH, Fault.DELAY)
+                    .with(Workload.INDEXED),
+            of("indexes beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.DROP, Fault.CLOCK_SKEW)
+                    .with(Workload.INDEXED),
+            of("indexes beside wiped disks", Fault.WIPE_REPEATEDLY, Fault.DROP, Fault.RESTORE_BACKUP)
+                    .with(Workload.INDEXED)
+                    .withFaultSeconds(20),
+            of("indexes beside a lost disk", Fault.WIPE_ONCE, Fault.FLAPPING, Fault.SPLIT)
+                    .with(Workload.INDEXED),
+            changing("indexes while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.CRASH)
+                    .with(Workload.INDEXED),
             of("records beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE).with(Workload.RECORDS),
             of("records beside wiped disks", Fault.WIPE_REPEATEDLY, Fault.DUPLICATE)
                     .with(Workload.RECORDS)

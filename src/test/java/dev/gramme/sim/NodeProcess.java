@@ -23,11 +23,13 @@ import dev.gramme.ring.ClusterView;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
 import dev.gramme.ring.Topology;
+import dev.gramme.sim.disk.SimDebts;
 import dev.gramme.sim.disk.SimHints;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.wire.GetCommand;
 import dev.gramme.wire.GetOutcome;
+import dev.gramme.wire.IndexRequest;
 import dev.gramme.wire.ListCommand;
 import dev.gramme.wire.ListOutcome;
 import dev.gramme.wire.Message;
@@ -105,6 +107,7 @@ final class NodeProcess {
                     tampering.store(node.id(), new SimStore(node)),
                     tampering.trees(node.id(), new SimStore(node), cluster.partitions()),
                     tampering.hints(node.id(), new SimHints(node.disk())),
+                    tampering.debts(new SimDebts(node.disk())),
                     new RecordingDotSource(cluster, node.id(), tampering.dots(node.id(), node.dots())),
                     incompletePartitions,
                     background));
@@ -196,7 +199,7 @@ final class NodeProcess {
         int loop = loopOf(command.key());
         long asked = cluster.timeline().nowNanos();
         long request = requests.put(loop, outcome -> {
-            if (!Bucket.isStrong(command.key())) {
+            if (!Bucket.isStrong(command.key()) && !Bucket.isAboutIndexes(command.key())) {
                 cluster.acknowledgements().answered(node.id(), command, outcome);
                 cluster.readability().answered(node.id(), command, outcome, asked);
             }
@@ -246,7 +249,12 @@ final class NodeProcess {
                 cluster.acknowledgements().requested(from, node.id(), put);
             }
         }
-        post(loopFor(message), new Event.Received(from, message));
+        if (message instanceof IndexRequest request) {
+            request.byLoop(partition -> DataPlane.loopOf(partition, planes.size()))
+                    .forEach((loop, part) -> post(loop, new Event.Received(from, part)));
+        } else {
+            post(loopFor(message), new Event.Received(from, message));
+        }
     }
 
     void undeliverable(NodeId to, Message message) {
@@ -274,6 +282,7 @@ final class NodeProcess {
             case Message.KeyRequest request -> loopOf(request.key());
             case Message.KeyReply reply -> (int) Long.remainderUnsigned(reply.id(), planes.size());
             case Message.PartitionRequest request -> DataPlane.loopOf(request.partition(), planes.size());
+            case IndexRequest request -> (int) Long.remainderUnsigned(request.id(), planes.size());
             case Message.Control ignored -> CONTROL;
             case Message.Load load -> throw new IllegalArgumentException("no loop handles this message: " + load);
         };

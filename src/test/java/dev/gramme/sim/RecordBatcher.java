@@ -19,8 +19,9 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * A client that writes several records of one key together, as {@code POST /v1/batch} does. Half of its batches are about
- * records that other clients use too. The others write new records, once, which {@link BatchesAreStoredWhole} looks at.
+ * A client that writes several records of one key together, as {@code POST /v1/batch} does. Half of its batches are
+ * about records that other clients use too. The others write new records, once, which {@link BatchesAreStoredWhole}
+ * looks at.
  */
 final class RecordBatcher {
     private static final int MAX_ATTEMPTS = 3;

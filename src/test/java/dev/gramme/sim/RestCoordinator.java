@@ -19,6 +19,7 @@ import dev.gramme.wire.ClientContext;
 import dev.gramme.wire.ContextToken;
 import dev.gramme.wire.GetCommand;
 import dev.gramme.wire.GetOutcome;
+import dev.gramme.wire.Index;
 import dev.gramme.wire.ListCommand;
 import dev.gramme.wire.ListOutcome;
 import dev.gramme.wire.PutCommand;
@@ -158,5 +159,10 @@ final class RestCoordinator implements RequestCoordinator, Buckets, CausalContex
     @Override
     public ClientContext decode(Key key, String encoded) {
         return TOKENS.decode(key, encoded);
+    }
+
+    @Override
+    public void built(String bucket, Index index) {
+        throw new UnsupportedOperationException("these buckets have no indexes");
     }
 }

@@ -38,6 +38,7 @@ public record Scenario(
 
     private static final String WITH_STRONG = ", with background deletes, documents and strong keys";
     private static final String WITH_ALL = ", with all kinds of client";
+    private static final String WITH_INDEXES = ", with all kinds of client and an index";
 
     private static final List<Scenario> FIXED_RING = List.of(
             of("no faults"),
@@ -168,11 +169,11 @@ public record Scenario(
 
     /**
      * Returns the scenario of a seed. Odd seeds run the named scenarios in turn, and even seeds run {@link #SWARM}, all
-     * of them with background deletes, documents, strong keys and records.
+     * of them with background deletes, documents, strong keys, records and an index.
      */
     static Scenario ofSeed(long seed) {
         Scenario scenario = seed % 2 == 0 ? SWARM : NAMED.get((int) Long.remainderUnsigned(seed / 2, NAMED.size()));
-        return scenario.withMoreClients(WITH_ALL);
+        return scenario.withMoreClients(WITH_INDEXES);
     }
 
     /**
@@ -189,18 +190,22 @@ public record Scenario(
     }
 
     private boolean hasMoreClients() {
-        return name.endsWith(WITH_MORE) || name.endsWith(WITH_STRONG) || name.endsWith(WITH_ALL);
+        return name.endsWith(WITH_MORE) || name.endsWith(WITH_STRONG) || name.contains(WITH_ALL);
     }
 
     boolean hasStrongKeys() {
         return name.endsWith(WITH_STRONG)
-                || name.endsWith(WITH_ALL)
+                || name.contains(WITH_ALL)
                 || workloads.contains(Workload.STRONG)
                 || faults.contains(Fault.ROLLING_UPGRADE);
     }
 
     boolean hasRecords() {
-        return name.endsWith(WITH_ALL) || workloads.contains(Workload.RECORDS);
+        return name.contains(WITH_ALL) || workloads.contains(Workload.RECORDS);
+    }
+
+    boolean hasIndexes() {
+        return name.endsWith(WITH_INDEXES) || workloads.contains(Workload.INDEXED);
     }
 
     boolean hasBackgroundDeletes() {
@@ -220,7 +225,7 @@ public record Scenario(
     }
 
     public static Scenario named(String name) {
-        for (String which : List.of(WITH_MORE, WITH_STRONG, WITH_ALL)) {
+        for (String which : List.of(WITH_MORE, WITH_STRONG, WITH_ALL, WITH_INDEXES)) {
             if (name.endsWith(which)) {
                 return named(name.substring(0, name.length() - which.length())).withMoreClients(which);
             }

@@ -363,13 +363,15 @@ final class SimCluster {
             case Mutation.DropPartition drop -> readability.dropping(node, drop.partition());
             case Mutation.QuarantinePartition ignored -> {}
             case Mutation.Barrier ignored -> {}
+            case Mutation.SetDebt ignored -> {}
+            case Mutation.DropDebt ignored -> {}
             case Mutation.Purge purge -> recordPurge(node, purge, nowNanos);
             case Mutation.PromiseFence ignored -> {}
         }
     }
 
     private void recordStored(NodeId node, Key key, VersionSet state, long nowNanos, long aheadMillis) {
-        if (!Bucket.hasDocuments(key) && !Bucket.isStrong(key)) {
+        if (!Bucket.hasDocuments(key) && !Bucket.isStrong(key) && !Bucket.isAboutIndexes(key)) {
             history.ledger().recordStored(node, key, state, nowNanos, aheadMillis);
         }
     }

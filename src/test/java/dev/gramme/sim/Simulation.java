@@ -133,6 +133,8 @@ public final class Simulation {
         documentClients.forEach(DocumentClient::begin);
         List<StrongClient> strongClients = StrongClient.of(cluster);
         strongClients.forEach(StrongClient::begin);
+        List<IndexedBucket> indexed = IndexedBucket.of(cluster);
+        indexed.forEach(IndexedBucket::begin);
         faultInjector.begin();
         advance(cluster.scenario().faultSeconds() * Timeline.SECOND);
         faultInjector.heal();
@@ -144,12 +146,14 @@ public final class Simulation {
         restClients.forEach(RestClient::finish);
         documentClients.forEach(DocumentClient::finish);
         strongClients.forEach(StrongClient::finish);
+        indexed.forEach(IndexedBucket::finish);
         advance(DRAIN_NANOS);
         BulkDeletion endless = deleter == null ? null : deleter.finish();
         if (endless != null) {
             report(ClusterConverges.class, List.of("without faults, " + endless + " does not end"));
         }
         report(ClusterConverges.class, new ClusterConverges(cluster, faultInjector.ringChanges()).await());
+        report(IndexesEqualTheirValues.class, new IndexesEqualTheirValues(cluster, indexed).await());
         cluster.ringChangeRules().ringSettled();
         cluster.readability().hintsDelivered();
         report(RepeatsChangeNothing.class, new RepeatsChangeNothing(cluster).check(restClients));

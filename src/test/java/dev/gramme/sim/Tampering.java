@@ -1,6 +1,7 @@
 package dev.gramme.sim;
 
 import dev.gramme.antientropy.MerkleTrees;
+import dev.gramme.core.Debts;
 import dev.gramme.core.IncompletePartitions;
 import dev.gramme.deletion.LocalClient;
 import dev.gramme.hints.Hints;
@@ -33,6 +34,10 @@ public interface Tampering {
 
     default Hints hints(NodeId self, Hints hints) {
         return hints;
+    }
+
+    default Debts debts(Debts debts) {
+        return debts;
     }
 
     /** Whether a node does not see all its hints. Then it can't tell which events may wait for the disk. */

@@ -63,5 +63,8 @@ record Workload(
     /** Mostly keys of a strong bucket ({@link StrongClient}). */
     static final Workload STRONG = new Workload(1, 1, 5, 400, 0.6, 0, 0.6, 0, 1);
 
+    /** Mostly values with indexes, in buckets of all kinds ({@link IndexedBucket}). */
+    static final Workload INDEXED = new Workload(1, 1, 3, 400, 0.6, 0, 0.6, 0, 1);
+
     static final List<Workload> ALL = List.of(MIXED, FEW_KEYS, WEAK_QUORUMS, BLIND_WRITES);
 }

@@ -24,7 +24,8 @@
  * <pre>mvn test -Dtest=SimulationTest -Dsimulation.seed=59 '-Dsimulation.scenario=full disks'</pre>
  *
  * <p>Without a scenario the seed runs in the one that {@code SimulationTest} gives it. That one also has one or two
- * background deletes, some documents and some strong keys, most of its values are records, and its name says so.
+ * background deletes, some documents, some strong keys and an index, most of its values are records, and its name says
+ * so.
  *
  * <p>A line begins with the simulated time in seconds:
  *

@@ -17,12 +17,13 @@ import java.util.Random;
 import java.util.stream.IntStream;
 
 /**
- * Compares two ways to store a million values of 100 bytes in one partition: as the records of one key, whose states lie
- * in the order of names, and as keys whose states lie by token. It reads pages of 100 in the order of names, and the whole
- * partition by token, as a backup does. To be run by hand on Linux: {@code RecordLayoutBench <empty directory on a disk>}.
+ * Compares two ways to store a million values of 100 bytes in one partition: as the records of one key, whose states
+ * lie in the order of names, and as keys whose states lie by token. It reads pages of 100 in the order of names, and
+ * the whole partition by token, as a backup does. To be run by hand on Linux: {@code RecordLayoutBench <empty directory
+ * on a disk>}.
  *
- * <p>On two cores with a virtual disk, a page by name took 0.77 ms from the disk and 0.13 ms from its cache; by token 31 and
- * 1.75 ms. The whole partition in the order of tokens took 14.9 s instead of 1.8 s.
+ * <p>On two cores with a virtual disk, a page by name took 0.77 ms from the disk and 0.13 ms from its cache; by token
+ * 31 and 1.75 ms. The whole partition in the order of tokens took 14.9 s instead of 1.8 s.
  */
 final class RecordLayoutBench {
     private static final int VALUES = 1_000_000;

@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates random messages of every type, with small and extreme values, from a seed. */
 final class RandomMessages {
-    static final int TYPES = 41;
+    static final int TYPES = 43;
 
     private final RandomGenerator random;
 
@@ -143,6 +143,13 @@ final class RandomMessages {
                         new Message.ReplicaPut(number(), first, state(), nodeOrNone(), fence()),
                         new Message.ReplicaPut(number(), second, state(), null, 0)));
             }
+            case 42 ->
+                new IndexRequest(
+                        number(),
+                        number(),
+                        List.of(new IndexRequest.Item(count(), random.nextInt(256), key(), state())));
+            case 41 ->
+                new IndexReply(number(), List.of(new IndexReply.Answer(count(), random.nextBoolean(), number())));
             case 39 ->
                 new Message.Replies(List.of(
                         new Message.ReplicaPutReply(number(), status()),
@@ -382,6 +389,10 @@ final class RandomMessages {
                     random.nextBoolean() ? 0 : count(),
                     random.nextInt(4) == 0,
                     random.nextInt(8) == 0,
+                    random.nextInt(8) == 0
+                            ? Indexes.of(
+                                    List.of(new Index(text(), List.of(text(), text()), number(), random.nextBoolean())))
+                            : Indexes.NONE,
                     number()));
         }
         return new Message.BucketTable(buckets);

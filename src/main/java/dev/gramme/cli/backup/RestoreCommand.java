@@ -9,6 +9,7 @@ import dev.gramme.cli.ProgressLine;
 import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Units;
 import dev.gramme.core.PurgeFences;
+import dev.gramme.index.Entries;
 import dev.gramme.ring.Key;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -180,6 +181,7 @@ public final class RestoreCommand implements Callable<Integer> {
                         .read((page, bytes) -> page.records().stream()
                                 .filter(record ->
                                         !record.state().unexpired(now).values().isEmpty())
+                                .filter(record -> !Entries.isHidden(record.key().bucket()))
                                 .limit(keys.isEmpty() ? 1 : 0)
                                 .forEach(record -> keys.add(record.key())));
                 for (Key key : keys) {
@@ -236,7 +238,8 @@ public final class RestoreCommand implements Callable<Integer> {
         for (BackupManifest.File file : manifest.files()) {
             new BackedUpPartition(directory, manifest, file)
                     .read((page, encoded) -> page.records().stream()
-                            .filter(record -> record.key().isRecord())
+                            .filter(record -> record.key().isRecord()
+                                    && !Entries.isHidden(record.key().bucket()))
                             .forEach(record -> withRecords.add(record.key().bucket())));
             bytes += file.bytesInAll();
             line.show("checked " + Units.bytes(bytes) + " of " + Units.bytes(manifest.bytes()));

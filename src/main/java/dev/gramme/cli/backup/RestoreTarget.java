@@ -123,11 +123,13 @@ final class RestoreTarget {
                         bucket.ttlSeconds(),
                         // The conflict policy says it too.
                         null,
-                        lacking.remove(bucket.bucket()) ? true : null);
+                        lacking.remove(bucket.bucket()) ? true : null,
+                        bucket.indexes().isEmpty() ? null : bucket.indexes());
                 set(bucket.bucket(), properties);
             }
         }
-        lacking.forEach(bucket -> set(bucket, new BucketChange(null, null, null, null, null, null, null, null, true)));
+        lacking.forEach(
+                bucket -> set(bucket, new BucketChange(null, null, null, null, null, null, null, null, true, null)));
     }
 
     private void set(String bucket, BucketChange properties) {

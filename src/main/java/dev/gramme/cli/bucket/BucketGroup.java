@@ -24,7 +24,10 @@ public final class BucketGroup {
                 .properties()
                 .forEach(property -> lines.append(property.getKey())
                         .append('=')
-                        .append(property.getValue().asText())
+                        .append(
+                                property.getValue().isValueNode()
+                                        ? property.getValue().asText()
+                                        : property.getValue().toString())
                         .append('\n'));
         return lines.toString();
     }

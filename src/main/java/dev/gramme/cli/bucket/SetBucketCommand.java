@@ -5,7 +5,12 @@ import dev.gramme.api.BucketChange;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.Output;
 import dev.gramme.cli.RestClient;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -74,19 +79,47 @@ public final class SetBucketCommand implements Callable<Integer> {
                     + " property for good.")
     private boolean records;
 
+    @Option(
+            names = "--index",
+            paramLabel = "NAME=FIELD[,FIELD]",
+            description =
+                    "Add an index of a JSON field, such as city=/address/city. A second field orders the values. The other indexes stay.")
+    private Map<String, String> addedIndexes = new LinkedHashMap<>();
+
+    @Option(names = "--drop-index", paramLabel = "NAME", description = "Drop an index.")
+    private List<String> droppedIndexes = new ArrayList<>();
+
     @Mixin
     private Output output = new Output();
 
     @Override
     public Integer call() {
         BucketChange change = new BucketChange(
-                null, conflictPolicy, resolve, null, read, write, ttl, consistency, records ? true : null);
-        if (change.equals(new BucketChange(null, null, null, null, null, null, null, null, null))) {
+                null, conflictPolicy, resolve, null, read, write, ttl, consistency, records ? true : null, indexes());
+        if (change.equals(new BucketChange(null, null, null, null, null, null, null, null, null, null))) {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(), "Nothing to change. Name at least one property.");
         }
         Bucket properties = restClient.put(BucketGroup.path(bucket), change, Bucket.class);
         output.print(properties, BucketGroup.text(properties));
         return ExitStatus.OK;
+    }
+
+    /** Returns all indexes that the bucket is to have; null to leave them alone. */
+    private @Nullable Map<String, List<String>> indexes() {
+        if (addedIndexes.isEmpty() && droppedIndexes.isEmpty()) {
+            return null;
+        }
+        Map<String, List<String>> indexes = new TreeMap<>(
+                restClient.get(BucketGroup.path(bucket), Bucket.class).indexes());
+        for (String name : droppedIndexes) {
+            if (indexes.remove(name) == null) {
+                throw new ParameterException(
+                        Objects.requireNonNull(spec).commandLine(),
+                        "The bucket " + bucket + " has no index " + name + ". gramme bucket get shows its indexes.");
+            }
+        }
+        addedIndexes.forEach((name, fields) -> indexes.put(name, List.of(fields.split(", *(?=/)", -1))));
+        return indexes;
     }
 }

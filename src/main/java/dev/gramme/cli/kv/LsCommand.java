@@ -34,7 +34,8 @@ import picocli.CommandLine.Spec;
             "The keys of one partition come in order, and one partition after the other. Control characters are shown"
                     + " as escapes; --json prints every key exactly.",
             "A record is shown as its key, a tab and its sort key. With a KEY, list the sort keys of its records, in"
-                    + " the order of their bytes."
+                    + " the order of their bytes.",
+            "With --index and --equals, list the keys whose values have this field, in the order of the index."
         },
         exitCodeList = {"0:listed", "4:a part of the list is missing, because no node answered"})
 public final class LsCommand implements Callable<Integer> {
@@ -59,10 +60,22 @@ public final class LsCommand implements Callable<Integer> {
             description = "List only keys that begin with this text; with a KEY, only such sort keys.")
     private @Nullable String prefix;
 
+    @Option(
+            names = "--index",
+            paramLabel = "NAME",
+            description = "Find the keys by this index. --from, --to and --prefix are about its second field.")
+    private @Nullable String index;
+
+    @Option(
+            names = "--equals",
+            paramLabel = "VALUE",
+            description = "The text or number that the index's first field has.")
+    private @Nullable String equal;
+
     @Mixin
     private RangeFlags range = new RangeFlags();
 
-    @Option(names = "--reverse", description = "List the records of KEY from the last to the first.")
+    @Option(names = "--reverse", description = "List the records of KEY, or by an index, from the last to the first.")
     private boolean reverse;
 
     @Option(names = "--limit", paramLabel = "NUMBER", description = "List at most this many keys or records.")
@@ -78,8 +91,13 @@ public final class LsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        if (key == null && (range.hasBounds() || range.sortAs.isGiven() || reverse)) {
-            throw wrong("--from, --to, --sort-as and --reverse are for records. Name a BUCKET and a KEY.");
+        if ((index != null || equal != null) && (index == null || equal == null || bucket == null || key != null)) {
+            throw wrong(
+                    "An index needs a BUCKET, --index and --equals, and no KEY, as in: gramme ls orders --index city --equals Rome");
+        }
+        if (key == null && index == null && (range.hasBounds() || range.sortAs.isGiven() || reverse)) {
+            throw wrong(
+                    "--from, --to, --sort-as and --reverse are for records and indexes. Name a BUCKET and a KEY, or an --index.");
         }
         if (limit != null && limit < 1) {
             throw wrong("--limit must be at least 1.");
@@ -101,6 +119,9 @@ public final class LsCommand implements Callable<Integer> {
     private String firstPage(String name) {
         StringJoiner query = new StringJoiner("&", "?", "");
         query.add("prefix=" + KeyArguments.encode(prefix == null ? "" : prefix));
+        if (index != null && equal != null) {
+            query.add("index=" + KeyArguments.encode(index)).add("equals=" + KeyArguments.encode(equal));
+        }
         range.parameters().forEach(query::add);
         if (reverse) {
             query.add("reverse=true");

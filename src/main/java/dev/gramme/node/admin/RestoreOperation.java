@@ -4,6 +4,7 @@ import dev.gramme.core.EventContext;
 import dev.gramme.core.MetricEvent;
 import dev.gramme.core.WriteWaiter;
 import dev.gramme.deletion.BackgroundDeletes;
+import dev.gramme.index.Entries;
 import dev.gramme.node.Effect;
 import dev.gramme.node.Event;
 import dev.gramme.node.PlaneEffects;
@@ -72,6 +73,8 @@ public final class RestoreOperation {
         // A background delete that ran during the backup must not go on, and delete what is restored.
         List<Message.KeyState> records = event.records().stream()
                 .filter(each -> !each.key().equals(BackgroundDeletes.RECORDS))
+                // Indexes follow from the values.
+                .filter(each -> !Entries.isHidden(each.key().bucket()))
                 .toList();
         if (backupRestore.isWaitingForFences(records, context.cluster())) {
             refuse(

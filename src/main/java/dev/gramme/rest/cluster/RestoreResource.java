@@ -2,6 +2,7 @@ package dev.gramme.rest.cluster;
 
 import dev.gramme.api.RestoredPage;
 import dev.gramme.core.PurgeFences;
+import dev.gramme.index.Entries;
 import dev.gramme.node.admin.RestoreOutcome;
 import dev.gramme.rest.AdminBody;
 import dev.gramme.rest.KeyPath;
@@ -117,7 +118,10 @@ public class RestoreResource {
         int number = 0;
         for (Message.KeyState each : page.records()) {
             number++;
-            check(each.key(), "record " + number + " of " + page.records().size() + ": ");
+            // Entries of indexes are not restored.
+            if (!Entries.isHidden(each.key().bucket())) {
+                check(each.key(), "record " + number + " of " + page.records().size() + ": ");
+            }
         }
         return page;
     }

@@ -33,7 +33,9 @@ public final class AcceptHeader {
         return http.get(ACCEPT);
     }
 
-    /** Whether the client accepts this type by name, and prefers it to JSON or likes both the same. Wildcards mean JSON. */
+    /**
+     * Whether the client accepts this type by name, and prefers it to JSON or likes both the same. Wildcards mean JSON.
+     */
     static boolean prefers(@Nullable String accept, String type) {
         double weight = accept == null ? 0 : weight(accept, type);
         return weight > 0 && accept != null && weight >= weight(accept, "application/json");

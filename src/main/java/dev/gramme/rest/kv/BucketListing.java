@@ -1,5 +1,6 @@
 package dev.gramme.rest.kv;
 
+import dev.gramme.index.Entries;
 import dev.gramme.rest.ProblemReply;
 import dev.gramme.runtime.RequestCoordinator;
 import dev.gramme.wire.BucketPage.BucketSize;
@@ -32,7 +33,8 @@ final class BucketListing {
     BucketListing(RequestCoordinator coordinator, int partitions, Set<String> withProperties, String after) {
         this.coordinator = coordinator;
         for (int partition = 0; partition < partitions; partition++) {
-            toAsk.add(new ListCommand.Buckets(partition, after, RequestOptions.DEFAULT));
+            toAsk.add(new ListCommand.Buckets(
+                    partition, after.isEmpty() ? Entries.AFTER_HIDDEN : after, RequestOptions.DEFAULT));
         }
         withProperties.stream()
                 .filter(bucket -> bucket.compareTo(after) > 0)

@@ -18,6 +18,8 @@ import dev.gramme.rest.RestLimits;
 import dev.gramme.runtime.Buckets;
 import dev.gramme.version.ConflictPolicy;
 import dev.gramme.wire.BucketProperties;
+import dev.gramme.wire.Index;
+import dev.gramme.wire.Indexes;
 import dev.gramme.wire.TimeToLive;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.http.HttpHeaders;
@@ -29,7 +31,12 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 @Path("/v1/buckets")
 @Produces(MediaType.WILDCARD)
 public class BucketResource {
-    private static final int MAX_BODY_BYTES = 16 * 1024;
+    private static final int MAX_BODY_BYTES = 64 * 1024;
     /** Fields that an answer has and a request may repeat. Their values are ignored. */
     private static final Set<String> IGNORED = Set.of("bucket", "n");
 
@@ -89,8 +96,9 @@ public class BucketResource {
                     .chain(wanted -> wanted.policy() == ConflictPolicy.STRONG && current.policy() != wanted.policy()
                             ? strongBuckets.begin(wanted)
                             : buckets.set(wanted))
-                    // The client's next request, with a sort key, may go to another member.
-                    .call(set -> set.hasRecords() && !current.hasRecords()
+                    // The client's next request, with a sort key or an index, may go to another member.
+                    .call(set -> set.hasRecords() != current.hasRecords()
+                                    || !set.indexes().equals(current.indexes())
                             ? strongBuckets.uninformedMembers()
                             : Uni.createFrom().voidItem())
                     .map(set -> Reply.json(200, json(set)))
@@ -129,7 +137,20 @@ public class BucketResource {
                 ttl(wanted.ttlSeconds()),
                 latest(wanted.resolve()),
                 wanted.records(),
+                indexes(wanted.indexes()),
                 current.time());
+    }
+
+    private static Indexes indexes(Map<String, List<String>> fields) {
+        List<Index> indexes = new ArrayList<>();
+        fields.forEach((name, pointers) -> {
+            if (pointers == null || pointers.stream().anyMatch(Objects::isNull)) {
+                throw JsonBody.invalid("the index " + name
+                        + " must name its fields. To drop it, send indexes with all others, and without this one");
+            }
+            indexes.add(Index.of(name, pointers));
+        });
+        return Indexes.of(indexes);
     }
 
     private static int ttl(int seconds) {
@@ -185,6 +206,8 @@ public class BucketResource {
     }
 
     public static Bucket json(BucketProperties properties, int replicas) {
+        Map<String, List<String>> fields = new TreeMap<>();
+        properties.indexes().all().forEach(index -> fields.put(index.name(), index.fields()));
         return new Bucket(
                 properties.bucket(),
                 properties.policy().text(),
@@ -194,6 +217,7 @@ public class BucketResource {
                 properties.w(),
                 properties.ttlSeconds(),
                 properties.policy() == ConflictPolicy.STRONG ? Bucket.STRONG : Bucket.EVENTUAL,
-                properties.hasRecords());
+                properties.hasRecords(),
+                fields);
     }
 }

@@ -18,8 +18,8 @@ import java.util.stream.IntStream;
 
 /**
  * The coordinator for those operations of a batch that are about the records of one key. It holds their puts back until
- * each record has come to a put or is done, and then sends them together. So a condition or a read before one of the puts
- * does not part it from the others.
+ * each record has come to a put or is done, and then sends them together. So a condition or a read before one of the
+ * puts does not part it from the others.
  */
 final class GatheredPuts implements RequestCoordinator {
     private record Held(PutCommand command, UniEmitter<? super PutOutcome> answer) {}

@@ -8,6 +8,8 @@ import dev.gramme.rest.Client;
 import dev.gramme.rest.ForwardedPrefix;
 import dev.gramme.rest.KeyPath;
 import dev.gramme.rest.KeyPathFilter;
+import dev.gramme.rest.Problem;
+import dev.gramme.rest.ProblemKind;
 import dev.gramme.rest.Reply;
 import dev.gramme.rest.RestLimits;
 import dev.gramme.ring.Key;
@@ -16,6 +18,7 @@ import dev.gramme.runtime.CausalContexts;
 import dev.gramme.runtime.RequestCoordinator;
 import dev.gramme.version.Bytes;
 import dev.gramme.wire.GetOutcome;
+import dev.gramme.wire.Index;
 import dev.gramme.wire.ListOutcome;
 import io.smallrye.mutiny.Uni;
 import io.vertx.ext.web.RoutingContext;
@@ -23,8 +26,11 @@ import jakarta.enterprise.context.ApplicationScoped;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/** Answers listings of a bucket's keys or of a key's records, one page a request. No node keeps anything between two pages. */
+/**
+ * Answers listings of a bucket's keys, of a key's records, and by an index. No node keeps anything between two pages.
+ */
 @ApplicationScoped
 public class KeyListings {
     private static final String LINES = "application/x-ndjson";
@@ -32,10 +38,17 @@ public class KeyListings {
     private final RequestCoordinator coordinator;
 
     private final Buckets buckets;
+    private final IndexBuilds builds;
     private final CausalContexts contexts;
     private final RestLimits limits;
 
-    public KeyListings(RequestCoordinator coordinator, Buckets buckets, CausalContexts contexts, RestLimits limits) {
+    public KeyListings(
+            RequestCoordinator coordinator,
+            Buckets buckets,
+            IndexBuilds builds,
+            CausalContexts contexts,
+            RestLimits limits) {
+        this.builds = builds;
 
         this.coordinator = coordinator;
 
@@ -48,12 +61,51 @@ public class KeyListings {
         KeyPath path = KeyPathFilter.of(http);
         String bucket = path.bucket();
         int partitions = buckets.partitions();
+        if (!path.isRange() && IndexParameters.areIn(http.request().query())) {
+            return listByIndex(http, bucket);
+        }
         Bytes key = path.isRange() ? path.keyOfRecords(buckets) : null;
         ListQuery query = ListQuery.parse(http.request().query(), bucket, key, buckets, limits.keyBytes());
         Client.check(http, bucket, query.position().range().prefix(), Right.READ);
         return query.parts() > 0
                 ? Uni.createFrom().item(parts(http, query.position(), Math.min(query.parts(), partitions)))
                 : new KeyListing(coordinator, query.position()).read().map(listing -> page(http, listing));
+    }
+
+    private Uni<Reply> listByIndex(RoutingContext http, String bucket) {
+        // An index finds any key, and a link tells of the last one that was looked at.
+        Client.check(http, bucket, Bytes.EMPTY, Right.READ);
+        IndexParameters asked = IndexParameters.parse(
+                String.valueOf(http.request().query()), buckets.properties(bucket), buckets.replicas());
+        return builds.partitionsDone(bucket, asked.query().index())
+                .invoke(done -> refuseUnlessBuilt(asked.query().index(), done))
+                .chain(() -> new IndexListing(
+                                coordinator,
+                                buckets.partitions(),
+                                asked.query(),
+                                asked.after(),
+                                asked.limit(),
+                                asked.values(),
+                                asked.options())
+                        .read())
+                .map(listing -> {
+                    Bytes position = listing.position();
+                    String link = position == null
+                            ? null
+                            : ForwardedPrefix.before(KeyPath.KV + bucket + '?' + asked.next(position), http);
+                    return page(http, bucket, listing.entries(), link);
+                });
+    }
+
+    private void refuseUnlessBuilt(Index index, int done) {
+        int partitions = buckets.partitions();
+        if (done < partitions) {
+            String detail = "the index " + index.name() + " is " + 100 * done / partitions + "% built: " + done + " of "
+                    + partitions + " partitions";
+            throw Problem.of(ProblemKind.INDEX_NOT_BUILT, detail)
+                    .withHeader("Retry-After", "1")
+                    .toException();
+        }
     }
 
     private static Reply parts(RoutingContext http, ListPosition whole, int parts) {
@@ -65,10 +117,13 @@ public class KeyListings {
 
     private Reply page(RoutingContext http, KeyListing listing) {
         ListPosition next = listing.position();
-        String bucket = next.range().bucket();
+        return page(http, next.range().bucket(), listing.entries(), next.isAtEnd() ? null : link(http, next));
+    }
+
+    /** @param link to the next page; null on the last one */
+    private Reply page(RoutingContext http, String bucket, List<ListOutcome.Entry> entries, @Nullable String link) {
         List<KeyList.ListedKey> keys =
-                listing.entries().stream().map(entry -> listed(bucket, entry)).toList();
-        String link = next.isAtEnd() ? null : link(http, next);
+                entries.stream().map(entry -> listed(bucket, entry)).toList();
         Reply reply = AcceptHeader.prefers(AcceptHeader.of(http), LINES)
                 ? lines(keys)
                 : Reply.json(200, new KeyList(bucket, keys, link, null));

@@ -26,7 +26,8 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 
 /**
- * Reads, writes, renews and deletes the values of keys and records. Lists or deletes the keys of a bucket, and the records of a key.
+ * Reads, writes, renews and deletes the values of keys and records. Lists or deletes the keys of a bucket, and the
+ * records of a key.
  */
 @Path("/v1/kv/{bucket}")
 @Produces(MediaType.WILDCARD)
@@ -75,7 +76,9 @@ public class KvResource {
         return requestRunner.run(MeasuredOperation.BULK_DELETE, http, () -> bulkDeletes.begin(http));
     }
 
-    /** Answers {@code HEAD} too; the framework leaves the body out. It also sends a path here that ends with a slash. */
+    /**
+     * Answers {@code HEAD} too; the framework leaves the body out. It also sends a path here that ends with a slash.
+     */
     @GET
     @Path("{key}")
     public Uni<Reply> get(@Context RoutingContext http) {

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Parses the query parameters of a listing. Besides those of a read these are {@code prefix}, {@code from}, {@code
- * limit} and {@code values}, for a bucket {@code parts}, and for the records of a key {@code to} and {@code reverse}. Or
- * {@code cursor} alone stands for all of them.
+ * limit} and {@code values}, for a bucket {@code parts}, and for the records of a key {@code to} and {@code reverse}.
+ * Or {@code cursor} alone stands for all of them.
  *
  * @param parts into how many listings to divide the bucket; 0 to answer the first page
  */

@@ -15,7 +15,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The parameters of a query that say which keys or records it is about, apart from all others. Names may be any bytes. */
+/**
+ * The parameters of a query that say which keys or records it is about, apart from all others. Names may be any bytes.
+ */
 final class RangeParameters {
     private final Map<String, String> own = new LinkedHashMap<>();
     private final List<String> others = new ArrayList<>();

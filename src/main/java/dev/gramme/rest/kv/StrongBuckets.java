@@ -60,7 +60,9 @@ public class StrongBuckets {
                 }));
     }
 
-    /** Tells all members that are up of the buckets, and returns the others. They compare them with their access keys. */
+    /**
+     * Tells all members that are up of the buckets, and returns the others. They compare them with their access keys.
+     */
     Uni<List<NodeId>> uninformedMembers() {
         return accessKeys.compare(true).map(KeyComparison::others);
     }

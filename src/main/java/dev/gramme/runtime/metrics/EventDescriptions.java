@@ -83,6 +83,11 @@ final class EventDescriptions {
             case KEY_COLLECTED -> "Keys whose tombstones this node has purged";
             case COLLECTION_UNKNOWN_HERE ->
                 "Partitions of which this node had missed a purge of tombstones and set its outdated data aside";
+            case INDEX_DEBT_PAID -> "Changes of index entries that this node has delivered to their owners";
+            case INDEX_DEBT_PUT_OFF ->
+                "Changes of index entries that had to wait because their owners did not store them";
+            case INDEX_ENTRY_OVERRIDDEN -> "Index entries that disagreed with their values and were written anew";
+            case INDEX_PARTITION_PASSED -> "Partitions whose entries this node has built or checked, for each index";
         };
     }
 }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,6 +45,9 @@ public final class HintStore implements Hints {
     private final ConcurrentSkipListMap<HintId, MemtableEntry> recent = new ConcurrentSkipListMap<>();
 
     private final ConcurrentSkipListMap<NodeId, AtomicIntegerArray> counts = new ConcurrentSkipListMap<>();
+
+    /** Without those of the {@link DebtStore}. */
+    private final SortedMap<NodeId, AtomicIntegerArray> countsOfNodes = counts.tailMap(NodeId.NOBODY, false);
     /**
      * By owner and partition, a place before which no hint is left. Delivered hints stay in the file until a
      * checkpoint, and without this each batch would pass over all of them again.
@@ -79,7 +83,7 @@ public final class HintStore implements Hints {
         return (long) (total / entries * (file.liveBytes() + recentBytes.get()));
     }
 
-    private long total(NodeId owner) {
+    long total(NodeId owner) {
         AtomicIntegerArray waiting = counts.get(owner);
         long total = 0;
         for (int i = 0; waiting != null && i < partitions; i++) {
@@ -145,8 +149,7 @@ public final class HintStore implements Hints {
     }
 
     private Presence presence(HintId id) {
-        AtomicIntegerArray waiting = counts.get(id.owner());
-        if (waiting == null || waiting.get(id.partition()) == 0) {
+        if (!hasAny(id.owner(), id.partition())) {
             return Presence.ABSENT;
         }
         MemtableEntry newest = recent.get(id);
@@ -164,7 +167,7 @@ public final class HintStore implements Hints {
     @Override
     public VersionSet read(int partition, Key key) {
         VersionSet merged = VersionSet.EMPTY;
-        for (Map.Entry<NodeId, AtomicIntegerArray> owner : counts.entrySet()) {
+        for (Map.Entry<NodeId, AtomicIntegerArray> owner : countsOfNodes.entrySet()) {
             if (owner.getValue().get(partition) > 0) {
                 VersionSet hinted = read(new HintId(owner.getKey(), partition, key));
                 merged = hinted == null ? merged : merged.merge(hinted);
@@ -176,8 +179,7 @@ public final class HintStore implements Hints {
     /** @throws StoreBrokenException while the file can't be read, for the same reason */
     @Override
     public @Nullable VersionSet read(int partition, Key key, NodeId owner) {
-        AtomicIntegerArray waiting = counts.get(owner);
-        return waiting == null || waiting.get(partition) == 0 ? null : read(new HintId(owner, partition, key));
+        return hasAny(owner, partition) ? read(new HintId(owner, partition, key)) : null;
     }
 
     private @Nullable VersionSet read(HintId id) {
@@ -209,8 +211,7 @@ public final class HintStore implements Hints {
 
     @Override
     public List<Hint> first(NodeId owner, int partition, int limit) {
-        AtomicIntegerArray waiting = counts.get(owner);
-        if (waiting == null || waiting.get(partition) == 0) {
+        if (!hasAny(owner, partition)) {
             return List.of();
         }
         List<Hint> found = new ArrayList<>();
@@ -236,15 +237,13 @@ public final class HintStore implements Hints {
         try {
             return firstIds(owner, partition, limit);
         } catch (StoreBrokenException unavailable) {
-            return recentIds(owner, partition, limit);
+            return recentIds(start(owner, partition), limit);
         }
     }
 
     /** The first {@code limit} hints for one owner in one partition. */
     private List<HintId> firstIds(NodeId owner, int partition, int limit) {
-        List<HintId> ids = recentIds(owner, partition, limit);
-        file.first(start(owner, partition), limit, id -> !recent.containsKey(id), ids);
-        Collections.sort(ids);
+        List<HintId> ids = idsFrom(start(owner, partition), limit);
         if (!ids.isEmpty()) {
             startsOf(owner).set(partition, ids.getFirst());
         }
@@ -252,7 +251,30 @@ public final class HintStore implements Hints {
             // These are all. A count that stayed too high would keep the partition from ever being purged.
             countsOf(owner).set(partition, ids.size());
         }
-        return ids.subList(0, Math.min(limit, ids.size()));
+        return ids;
+    }
+
+    private List<HintId> idsFrom(HintId start, int limit) {
+        List<HintId> ids = recentIds(start, limit);
+        file.first(start, limit, id -> !recent.containsKey(id), ids);
+        return ids.stream().sorted().distinct().limit(limit).toList();
+    }
+
+    /** @param after null for the first keys */
+    List<Key> keys(NodeId owner, int partition, @Nullable Key after, int limit) {
+        List<HintId> ids = after == null
+                ? firstIds(owner, partition, limit)
+                : idsFrom(new HintId(owner, partition, after), limit + 1);
+        return ids.stream()
+                .map(HintId::key)
+                .filter(key -> !Objects.equals(key, after))
+                .limit(limit)
+                .toList();
+    }
+
+    boolean hasAny(NodeId owner, int partition) {
+        AtomicIntegerArray waiting = counts.get(owner);
+        return waiting != null && waiting.get(partition) > 0;
     }
 
     private HintId start(NodeId owner, int partition) {
@@ -264,14 +286,13 @@ public final class HintStore implements Hints {
         return starts.computeIfAbsent(owner, o -> new AtomicReferenceArray<>(partitions));
     }
 
-    private List<HintId> recentIds(NodeId owner, int partition, int limit) {
+    private List<HintId> recentIds(HintId start, int limit) {
         List<HintId> ids = new ArrayList<>();
-        HintId start = start(owner, partition);
         for (Map.Entry<HintId, MemtableEntry> entry : recent.tailMap(start).entrySet()) {
             HintId id = entry.getKey();
             if (ids.size() == limit
-                    || id.partition() != partition
-                    || !id.owner().equals(owner)) {
+                    || id.partition() != start.partition()
+                    || !id.owner().equals(start.owner())) {
                 break;
             }
             if (entry.getValue().state != null) {
@@ -283,7 +304,7 @@ public final class HintStore implements Hints {
 
     @Override
     public boolean hasAny(int partition) {
-        for (AtomicIntegerArray waiting : counts.values()) {
+        for (AtomicIntegerArray waiting : countsOfNodes.values()) {
             if (waiting.get(partition) > 0) {
                 return true;
             }
@@ -299,7 +320,7 @@ public final class HintStore implements Hints {
     @Override
     public SortedMap<NodeId, Long> counts() {
         SortedMap<NodeId, Long> totals = new TreeMap<>();
-        counts.keySet().forEach(owner -> {
+        countsOfNodes.keySet().forEach(owner -> {
             long total = total(owner);
             if (total > 0) {
                 totals.put(owner, total);

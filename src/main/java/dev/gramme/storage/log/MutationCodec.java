@@ -26,6 +26,8 @@ public final class MutationCodec {
     private static final int BARRIER = 7;
     private static final int PROMISE = 8;
     private static final int QUARANTINE_PARTITION = 9;
+    private static final int SET_DEBT = 10;
+    private static final int DROP_DEBT = 11;
     /** An empty bucket, an empty name and a digest. */
     private static final int LEAST_PURGED_BYTES = 10;
 
@@ -52,6 +54,8 @@ public final class MutationCodec {
             case Mutation.SetState set -> set.key().sizeBytes() + StateCodec.sizeHint(set.state());
             case Mutation.SetHint hint -> hint.key().sizeBytes() + StateCodec.sizeHint(hint.state());
             case Mutation.DropHint drop -> drop.key().sizeBytes();
+            case Mutation.SetDebt debt -> debt.entry().sizeBytes() + StateCodec.sizeHint(debt.state());
+            case Mutation.DropDebt debt -> debt.entry().sizeBytes();
             case Mutation.DropPartition drop -> 0;
             case Mutation.QuarantinePartition quarantine -> 0;
             case Mutation.Barrier barrier -> 0;
@@ -78,6 +82,10 @@ public final class MutationCodec {
                 start(out, DROP_HINT, drop);
                 out.text(drop.owner().name());
             }
+            case Mutation.SetDebt debt ->
+                StateCodec.write(
+                        FieldCodec.writeKey(out.u8(SET_DEBT).count(debt.partition()), debt.entry()), debt.state());
+            case Mutation.DropDebt debt -> FieldCodec.writeKey(out.u8(DROP_DEBT).count(debt.partition()), debt.entry());
             case Mutation.DropPartition drop -> out.u8(DROP_PARTITION).count(drop.partition());
             case Mutation.QuarantinePartition quarantine ->
                 out.u8(QUARANTINE_PARTITION).count(quarantine.partition()).varint(quarantine.purgedFence());
@@ -128,6 +136,12 @@ public final class MutationCodec {
         }
         if (kind == DROP_HINT) {
             return new Mutation.DropHint(partition, key, owner(in));
+        }
+        if (kind == SET_DEBT) {
+            return new Mutation.SetDebt(partition, key, StateCodec.read(in));
+        }
+        if (kind == DROP_DEBT) {
+            return new Mutation.DropDebt(partition, key);
         }
         throw in.malformed("no mutation is of kind " + kind);
     }

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * Finds the keys of one partition by bucket and name, in bytewise order, while the records themselves lie in the order
  * of their tokens. The index is a map of its own in the partition's file, and is committed together with the records.
  *
- * <p>Keys with a sort key have no entry, because the {@link dev.gramme.storage.record.SortedRecords} are in this order already.
+ * <p>Keys with a sort key have no entry, because the {@link dev.gramme.storage.record.SortedRecords} are in this order
+ * already.
  *
  * <p>An entry holds the {@link Visibility} of the key's state, so that a listing reads no records. It changes only when
  * a key appears, is deleted, written again or purged: to overwrite a value costs nothing here.

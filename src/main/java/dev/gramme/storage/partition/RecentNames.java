@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A copy of the first names of a range that a partition's memtable holds, in the order of the range.
  *
- * <p>Keys without a sort key lie only in the order of their tokens there. So the copy looks at all of the memtable, which
- * is never much, unless that holds none of them in the bucket.
+ * <p>Keys without a sort key lie only in the order of their tokens there. So the copy looks at all of the memtable,
+ * which is never much, unless that holds none of them in the bucket.
  */
 final class RecentNames {
     /** About as many as a page can look at. */

@@ -12,7 +12,7 @@ import java.util.Arrays;
  * {@linkplain FullName#joined joined name}.
  */
 public final class IndexKeys {
-    /** What follows the key in a joined name. */
+    /** The bytes that follow the key in a joined name. */
     private static final int END_OF_KEY_BYTES = 2;
 
     private IndexKeys() {}

@@ -5,8 +5,8 @@ import dev.gramme.wire.ByteWriter;
 import org.h2.mvstore.MVMap;
 
 /**
- * The states that a file keeps apart from their records, by id. So pages stay small, and changing a key does not rewrite
- * its neighbour's megabyte.
+ * The states that a file keeps apart from their records, by id. So pages stay small, and changing a key does not
+ * rewrite its neighbour's megabyte.
  */
 final class LargeStates {
     /**

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The bytes of a record: format (1 byte), kind (1), CRC32C over key, digest and state (4), the state's
  * {@linkplain dev.gramme.wire.StateDigest digest} (8), and then the state itself. A large state is stored apart, and
- * the record ends with its id (8) instead. A record that ends after the digest is a header: its state lies among the {@link
- * SortedRecords}.
+ * the record ends with its id (8) instead. A record that ends after the digest is a header: its state lies among the
+ * {@link SortedRecords}.
  *
  * <p>The lowest bit of the kind tells whether the state is stored apart. The others are the state's {@link Visibility},
  * counted from 1; they are 0 in the records of programs before directory format 11.

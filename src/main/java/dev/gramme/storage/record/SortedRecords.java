@@ -6,8 +6,8 @@ import org.h2.mvstore.MVMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The states of keys with a sort key, in a map of their own by {@link IndexKeys}. So a page of them lies in neighbouring
- * pages of the file. The map by token has only their headers, for Merkle trees and for scans by token.
+ * The states of keys with a sort key, in a map of their own by {@link IndexKeys}. So a page of them lies in
+ * neighbouring pages of the file. The map by token has only their headers, for Merkle trees and for scans by token.
  */
 public final class SortedRecords {
     private static final String MAP = "sorted";
@@ -57,7 +57,9 @@ public final class SortedRecords {
         return map.decode(indexKey, record);
     }
 
-    /** A cursor before {@code first}, or before the key that follows it in this direction; null if there are no keys. */
+    /**
+     * A cursor before {@code first}, or before the key that follows it in this direction; null if there are no keys.
+     */
     public @Nullable RecordCursor cursor(byte[] first, boolean backwards) {
         RecordMap map = records;
         return map == null ? null : new RecordCursor(file.file(), map.cursor(first, backwards), map::decode);

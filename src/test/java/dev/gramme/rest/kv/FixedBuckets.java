@@ -2,6 +2,7 @@ package dev.gramme.rest.kv;
 
 import dev.gramme.runtime.Buckets;
 import dev.gramme.wire.BucketProperties;
+import dev.gramme.wire.Index;
 import io.smallrye.mutiny.Uni;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -21,5 +22,10 @@ record FixedBuckets(int replicas, int partitions) implements Buckets {
     @Override
     public Uni<BucketProperties> set(BucketProperties properties) {
         return Uni.createFrom().failure(new IllegalArgumentException("these buckets do not change"));
+    }
+
+    @Override
+    public void built(String bucket, Index index) {
+        throw new UnsupportedOperationException("these buckets have no indexes");
     }
 }

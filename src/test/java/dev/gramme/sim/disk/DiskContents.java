@@ -8,6 +8,7 @@ import dev.gramme.version.Version;
 import dev.gramme.version.VersionSet;
 import dev.gramme.wire.KeyDigest;
 import dev.gramme.wire.StateDigest;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -20,6 +21,8 @@ public final class DiskContents {
     private final SortedMap<Key, VersionSet> states = new TreeMap<>();
     private final Map<Integer, SortedMap<Key, VersionSet>> byPartition = new HashMap<>();
     private final SortedMap<Key, SortedMap<NodeId, Hint>> hints = new TreeMap<>();
+    private final SortedMap<Integer, SortedMap<Key, VersionSet>> debts = new TreeMap<>();
+
     /** The purged fence of each partition. */
     private final Map<Integer, Long> purgedFences = new HashMap<>();
     /** The promised fence of each partition. */
@@ -30,6 +33,7 @@ public final class DiskContents {
     private DiskContents(DiskContents other) {
         states.putAll(other.states);
         other.byPartition.forEach((partition, keys) -> byPartition.put(partition, new TreeMap<>(keys)));
+        other.debts.forEach((partition, owed) -> debts.put(partition, new TreeMap<>(owed)));
         purgedFences.putAll(other.purgedFences);
         promisedFences.putAll(other.promisedFences);
         other.hints.forEach((key, byOwner) -> hints.put(key, new TreeMap<>(byOwner)));
@@ -55,6 +59,10 @@ public final class DiskContents {
                     purgedFences.put(quarantine.partition(), purgedFence);
                 }
             }
+            case Mutation.SetDebt debt ->
+                debts.computeIfAbsent(debt.partition(), p -> new TreeMap<>()).put(debt.entry(), debt.state());
+            case Mutation.DropDebt debt ->
+                debts.getOrDefault(debt.partition(), new TreeMap<>()).remove(debt.entry());
             case Mutation.Barrier ignored -> {}
             case Mutation.Purge purge -> {
                 SortedMap<Key, VersionSet> keys = partition(purge.partition());
@@ -91,6 +99,15 @@ public final class DiskContents {
 
     void dropAllHints() {
         hints.clear();
+        debts.clear();
+    }
+
+    SortedMap<Key, VersionSet> debts(int partition) {
+        return debts.getOrDefault(partition, Collections.emptySortedMap());
+    }
+
+    public long debtCount() {
+        return debts.values().stream().mapToLong(Map::size).sum();
     }
 
     public VersionSet state(Key key) {

@@ -1,6 +1,8 @@
 package dev.gramme.sim.history;
 
+import dev.gramme.index.Entries;
 import dev.gramme.ring.Key;
+import dev.gramme.version.ConflictPolicy;
 
 /** The buckets of every simulation, one for each conflict policy. */
 public final class Bucket {
@@ -13,10 +15,22 @@ public final class Bucket {
     /** Its keys have a history of their own: {@link StrongOperation}. */
     public static final String STRONG = "accounts";
 
+    private static final String INDEXED = "orders.";
+
     private Bucket() {}
 
+    /** A bucket with indexes for each conflict policy. Their values have no history: only the indexes are checked. */
+    public static String indexed(ConflictPolicy policy) {
+        return INDEXED + policy.text();
+    }
+
+    /** Whether this is an indexed value, or belongs to an index. */
+    public static boolean isAboutIndexes(Key key) {
+        return key.bucket().startsWith(INDEXED) || Entries.isHidden(key.bucket());
+    }
+
     public static boolean isStrong(Key key) {
-        return key.bucket().equals(STRONG);
+        return key.bucket().equals(STRONG) || key.bucket().equals(indexed(ConflictPolicy.STRONG));
     }
 
     public static boolean hasDocuments(Key key) {

@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Checks that no listing shows a key twice or out of order, and that the last ones, made when the cluster had converged, show exactly
- * the keys that have a value. Keys with a value that expires are left out.
+ * Checks that no listing shows a key twice or out of order, and that the last ones, made when the cluster had
+ * converged, show exactly the keys that have a value. Keys with a value that expires are left out.
  */
 public final class ListingsAreComplete implements Checker {
     @Override

@@ -5,6 +5,7 @@ import dev.gramme.sim.AcknowledgementsAreDurable;
 import dev.gramme.sim.BackgroundWorkIsAdmitted;
 import dev.gramme.sim.ClusterConverges;
 import dev.gramme.sim.IdempotencyKeysNameOneWrite;
+import dev.gramme.sim.IndexesEqualTheirValues;
 import dev.gramme.sim.RepeatsChangeNothing;
 import dev.gramme.sim.RingChangesFollowRules;
 import dev.gramme.sim.Scenario;
@@ -40,6 +41,13 @@ import java.util.function.Supplier;
 enum Mutant {
     ACKNOWLEDGES_BEFORE_FORCE(
             "all nodes crash at once", AcknowledgedWritesSurvive.class, DiskMutants.AcknowledgesBeforeForce::new),
+    KEEPS_NO_DEBTS("indexes beside isolated nodes", IndexesEqualTheirValues.class, IndexMutants.KeepsNoDebts::new),
+    IGNORES_CONTRADICTIONS(
+            "indexes beside isolated nodes", IndexesEqualTheirValues.class, IndexMutants.IgnoresContradictions::new),
+    REMOVES_NO_ENTRIES("indexes", IndexesEqualTheirValues.class, IndexMutants.RemovesNoEntries::new),
+    BUILDS_NOTHING("indexes", IndexesEqualTheirValues.class, IndexMutants.BuildsNothing::new),
+    NEVER_CHECKS_ENTRIES(
+            "indexes beside a lost disk", IndexesEqualTheirValues.class, IndexMutants.NeverChecksEntries::new),
     LOSES_HINTS_AT_RESTART(
             "a flapping node crashes", AcknowledgedWritesSurvive.class, DiskMutants.LosesHintsAtRestart::new),
     KEEPS_ACTORS_AFTER_CRASH(

@@ -35,7 +35,9 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A listing shows the visible keys and records of a bucket in bytewise order, whatever of them a checkpoint has stored. */
+/**
+ * A listing shows the visible keys and records of a bucket in bytewise order, whatever of them a checkpoint has stored.
+ */
 class KeyListingTest {
     private static final long NOW = 1_000_000;
     private static final String[] BUCKETS = {"a", "ab", "b"};

@@ -1,0 +1,114 @@
+package dev.gramme.index;
+
+import dev.gramme.core.ClusterState;
+import dev.gramme.core.EventContext;
+import dev.gramme.core.PurgeFences;
+import dev.gramme.core.UnreadableException;
+import dev.gramme.core.WriteWaiter;
+import dev.gramme.ring.Key;
+import dev.gramme.ring.NodeId;
+import dev.gramme.version.VersionSet;
+import dev.gramme.wire.Index;
+import dev.gramme.wire.IndexReply;
+import dev.gramme.wire.IndexRequest;
+import dev.gramme.wire.Message;
+import dev.gramme.wire.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Answers the items of an {@link IndexRequest} that belong to one loop, when what they have written is durable. */
+final class EntryResponder implements WriteWaiter {
+    private final NodeId from;
+    private final IndexRequest request;
+    private final List<IndexReply.Answer> answers = new ArrayList<>();
+    private int writes;
+    private boolean hasFailed;
+
+    private EntryResponder(NodeId from, IndexRequest request) {
+        this.from = from;
+        this.request = request;
+    }
+
+    static void answer(
+            NodeId from, IndexRequest request, NodeId self, IndexStore store, Ledger ledger, EventContext event) {
+        EntryResponder responder = new EntryResponder(from, request);
+        List<Message.KeyState> states = new ArrayList<>();
+        Ledger.Notes doubts = ledger.notes();
+        try {
+            for (IndexRequest.Item item : request.items()) {
+                boolean isDone = store.isWritable() && responder.accepts(item, self, event.cluster());
+                long contradictedAt = 0;
+                if (isDone && item.state().isEmpty()) {
+                    doubtUnlessTrue(item, store, doubts, event.cluster());
+                } else if (isDone) {
+                    contradictedAt = contradiction(store.read(item.partition(), item.entry()), item.state());
+                    states.add(new Message.KeyState(item.entry(), 0, item.state()));
+                }
+                responder.answers.add(new IndexReply.Answer(item.number(), isDone, contradictedAt));
+            }
+            for (long token : store.merge(states, event)) {
+                responder.writes++;
+                event.out().await(token, responder);
+            }
+        } catch (UnreadableException e) {
+            responder.hasFailed = true;
+        }
+        doubts.persist(event.out());
+        responder.replyIfDone(event);
+    }
+
+    private boolean accepts(IndexRequest.Item item, NodeId self, ClusterState cluster) {
+        int partitions = cluster.view().ring().partitions();
+        if (request.rings() != EntryRequests.rings(cluster)
+                || !Entries.isHidden(item.entry().bucket())) {
+            return false;
+        }
+        Key owned = item.state().isEmpty() ? Entries.valueOf(item.entry(), partitions) : item.entry();
+        // A debt is news of any age. But a new owner merges nothing before it knows the fences.
+        return cluster.partitionOf(owned) == item.partition()
+                && cluster.owns(self, item.partition())
+                && cluster.purgeFences().minimumMergeFence(item.partition()) < PurgeFences.HIGHEST;
+    }
+
+    private static long contradiction(VersionSet held, VersionSet sent) {
+        EntryState winner = EntryState.of(held.merge(sent));
+        return winner.agreesWith(EntryState.of(sent)) ? 0 : winner.time();
+    }
+
+    private static void doubtUnlessTrue(
+            IndexRequest.Item item, IndexStore store, Ledger.Notes doubts, ClusterState cluster) {
+        Key key = Entries.valueOf(item.entry(), cluster.view().ring().partitions());
+        List<Index> indexes = cluster.bucket(key.bucket()).indexes().all();
+        boolean isKnown = indexes.stream()
+                .anyMatch(index -> Entries.bucketOf(key.bucket(), index)
+                        .equals(item.entry().bucket()));
+        if (isKnown
+                && !Entries.ofStored(key, store.read(item.partition(), key), indexes, cluster)
+                        .containsKey(item.entry())) {
+            doubts.owe(item.partition(), item.entry(), EntryState.DOUBTED, null);
+        }
+    }
+
+    @Override
+    public void writeEnded(long token, ReplicaStatus status, EventContext event) {
+        writes--;
+        hasFailed |= status != ReplicaStatus.OK;
+        replyIfDone(event);
+    }
+
+    private void replyIfDone(EventContext event) {
+        if (writes == 0) {
+            List<IndexReply.Answer> all = hasFailed
+                    ? request.items().stream()
+                            .map(item -> new IndexReply.Answer(item.number(), false, 0))
+                            .toList()
+                    : answers;
+            event.out().send(from, new IndexReply(request.id(), all));
+        }
+    }
+
+    @Override
+    public boolean mayWaitForDisk() {
+        return false;
+    }
+}

@@ -1,0 +1,36 @@
+package dev.gramme.sim.disk;
+
+import dev.gramme.core.Debts;
+import dev.gramme.ring.Key;
+import dev.gramme.version.VersionSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The debts on a node's simulated disk, as the production node reads them. */
+public record SimDebts(SimDisk disk) implements Debts {
+    @Override
+    public boolean hasAny(int partition) {
+        return !disk.visible().debts(partition).isEmpty();
+    }
+
+    @Override
+    public @Nullable VersionSet read(int partition, Key entry) {
+        if (disk.quickEvents().isHandled() && hasAny(partition)) {
+            disk.quickEvents().diskUsed("reads debts of partition " + partition);
+        }
+        return disk.visible().debts(partition).get(entry);
+    }
+
+    @Override
+    public List<Key> list(int partition, @Nullable Key after, int limit) {
+        return disk.visible().debts(partition).keySet().stream()
+                .filter(entry -> after == null || entry.compareTo(after) > 0)
+                .limit(limit)
+                .toList();
+    }
+
+    @Override
+    public long count() {
+        return disk.visible().debtCount();
+    }
+}

@@ -1,0 +1,108 @@
+package dev.gramme.sim.mutants;
+
+import dev.gramme.core.Mutation;
+import dev.gramme.index.Entries;
+import dev.gramme.node.Effect;
+import dev.gramme.node.Event;
+import dev.gramme.replica.ReplicaStore;
+import dev.gramme.ring.NodeId;
+import dev.gramme.sim.Tampering;
+import dev.gramme.version.Content;
+import dev.gramme.version.Dot;
+import dev.gramme.version.Register;
+import dev.gramme.version.Version;
+import dev.gramme.wire.IndexReply;
+import dev.gramme.wire.IndexRequest;
+import dev.gramme.wire.KeyPage;
+import dev.gramme.wire.KeyRange;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/** Mutants whose indexes drift away from the values. */
+final class IndexMutants {
+    private IndexMutants() {}
+
+    private static List<Effect> withItems(List<Effect> effects, UnaryOperator<IndexRequest.Item> change) {
+        return effects.stream()
+                .map(effect -> effect instanceof Effect.Send(NodeId to, IndexRequest request)
+                        ? new Effect.Send(
+                                to,
+                                new IndexRequest(
+                                        request.id(),
+                                        request.rings(),
+                                        request.items().stream().map(change).toList()))
+                        : effect)
+                .toList();
+    }
+
+    /** Debts are only in memory. */
+    static final class KeepsNoDebts implements Tampering {
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            return effects.stream()
+                    .map(effect -> effect instanceof Effect.Persist(long token, List<Mutation> record)
+                            ? new Effect.Persist(
+                                    token,
+                                    record.stream()
+                                            .filter(each -> !(each instanceof Mutation.SetDebt))
+                                            .toList())
+                            : effect)
+                    .toList();
+        }
+    }
+
+    /** A debt counts as paid although the entry's owners hold a later state that says the opposite. */
+    static final class IgnoresContradictions implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            return event instanceof Event.Received(NodeId from, IndexReply reply)
+                    ? new Event.Received(
+                            from,
+                            new IndexReply(
+                                    reply.id(),
+                                    reply.answers().stream()
+                                            .map(answer -> new IndexReply.Answer(answer.number(), answer.isDone(), 0))
+                                            .toList()))
+                    : event;
+        }
+    }
+
+    /** An entry stays when its value changes, because its removal is dated before everything else. */
+    static final class RemovesNoEntries implements Tampering {
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            return withItems(
+                    effects,
+                    item -> item.state().values().isEmpty() && !item.state().isEmpty()
+                            ? new IndexRequest.Item(
+                                    item.number(),
+                                    item.partition(),
+                                    item.entry(),
+                                    Register.alone(new Version(new Dot(1, 1), 1, Content.delete())))
+                            : item);
+        }
+    }
+
+    /** A pass finds no values, so a new index has only those that are written later. */
+    static final class BuildsNothing implements Tampering {
+        @Override
+        public ReplicaStore store(NodeId self, ReplicaStore store) {
+            return new DelegatingStore(store) {
+                @Override
+                public KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
+                    return Entries.isHidden(range.bucket())
+                            ? super.list(partition, range, maxKeys, withStates, wallMillis)
+                            : KeyPage.EMPTY;
+                }
+            };
+        }
+    }
+
+    /** A repair compares the owners of the entries with each other, and not with the values. */
+    static final class NeverChecksEntries implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            return event instanceof Event.RepairNow ? new Event.Tick() : event;
+        }
+    }
+}
