@@ -11,8 +11,10 @@ import dev.gramme.version.VersionSet;
 import dev.gramme.wire.IndexReply;
 import dev.gramme.wire.IndexRequest;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,7 +25,7 @@ final class EntryRequests {
     private static final int MAX_ITEMS = 128;
 
     private static final int TIMEOUT_MILLIS = 2_000;
-    private static final IndexReply.Answer LOST = new IndexReply.Answer(0, false, 0);
+    private static final IndexReply.Answer LOST = new IndexReply.Answer(0, false, 0, 0);
 
     /** Takes the answer of one node, exactly once. */
     interface Asker {
@@ -44,6 +46,11 @@ final class EntryRequests {
         }
     }
 
+    private record Copy(NodeId node, int partition) {}
+
+    /** The fences that answers have named. An item that repeats one proves that it was sent after that purge. */
+    private final Map<Copy, Long> fences = new HashMap<>();
+
     private final SortedMap<NodeId, Batch> unsent = new TreeMap<>();
 
     /** By id, the oldest first. */
@@ -60,7 +67,8 @@ final class EntryRequests {
     void add(NodeId node, int partition, Key entry, VersionSet state, Asker asker, EventContext event) {
         Batch batch = unsent.computeIfAbsent(node, Batch::new);
         batch.askers.put(batch.items.size(), asker);
-        batch.items.add(new IndexRequest.Item(batch.items.size(), partition, entry, state));
+        long fence = fences.getOrDefault(new Copy(node, partition), 0L);
+        batch.items.add(new IndexRequest.Item(batch.items.size(), partition, entry, state, fence));
         if (batch.items.size() == MAX_ITEMS) {
             unsent.remove(node);
             send(batch, event);
@@ -87,6 +95,9 @@ final class EntryRequests {
         for (IndexReply.Answer answer : reply.answers()) {
             Asker asker = batch.askers.remove(answer.number());
             if (asker != null) {
+                if (answer.fence() != 0) {
+                    fences.put(new Copy(from, batch.items.get(answer.number()).partition()), answer.fence());
+                }
                 asker.answered(from, answer, event);
             }
         }

@@ -2,11 +2,13 @@ package dev.gramme.index;
 
 import dev.gramme.core.ClusterState;
 import dev.gramme.core.EventContext;
+import dev.gramme.core.FenceTimestamps;
 import dev.gramme.core.PurgeFences;
 import dev.gramme.core.UnreadableException;
 import dev.gramme.core.WriteWaiter;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
+import dev.gramme.version.HybridLogicalClock;
 import dev.gramme.version.VersionSet;
 import dev.gramme.wire.Index;
 import dev.gramme.wire.IndexReply;
@@ -36,7 +38,9 @@ final class EntryResponder implements WriteWaiter {
         Ledger.Notes doubts = ledger.notes();
         try {
             for (IndexRequest.Item item : request.items()) {
-                boolean isDone = store.isWritable() && responder.accepts(item, self, event.cluster());
+                boolean isOwner = store.isWritable() && responder.accepts(item, self, event.cluster());
+                long fence = isOwner ? event.cluster().purgeFences().minimumMergeFence(item.partition()) : 0;
+                boolean isDone = isOwner && !mayUndoPurge(item, fence);
                 long contradictedAt = 0;
                 if (isDone && item.state().isEmpty()) {
                     doubtUnlessTrue(item, store, doubts, event.cluster());
@@ -44,7 +48,7 @@ final class EntryResponder implements WriteWaiter {
                     contradictedAt = contradiction(store.read(item.partition(), item.entry()), item.state());
                     states.add(new Message.KeyState(item.entry(), 0, item.state()));
                 }
-                responder.answers.add(new IndexReply.Answer(item.number(), isDone, contradictedAt));
+                responder.answers.add(new IndexReply.Answer(item.number(), isDone, contradictedAt, fence));
             }
             for (long token : store.merge(states, event)) {
                 responder.writes++;
@@ -68,6 +72,17 @@ final class EntryResponder implements WriteWaiter {
         return cluster.partitionOf(owned) == item.partition()
                 && cluster.owns(self, item.partition())
                 && cluster.purgeFences().minimumMergeFence(item.partition()) < PurgeFences.HIGHEST;
+    }
+
+    /**
+     * Whether the item may be a late copy of a message that would bring back an entry whose removal was purged. Its
+     * sender learns the fence from the answer, and sends it again if it still owes it.
+     */
+    private static boolean mayUndoPurge(IndexRequest.Item item, long fence) {
+        EntryState state = EntryState.of(item.state());
+        return state.isPresent()
+                && item.fence() != fence
+                && HybridLogicalClock.millis(state.time()) < FenceTimestamps.millisOf(fence);
     }
 
     private static long contradiction(VersionSet held, VersionSet sent) {
@@ -100,7 +115,7 @@ final class EntryResponder implements WriteWaiter {
         if (writes == 0) {
             List<IndexReply.Answer> all = hasFailed
                     ? request.items().stream()
-                            .map(item -> new IndexReply.Answer(item.number(), false, 0))
+                            .map(item -> new IndexReply.Answer(item.number(), false, 0, 0))
                             .toList()
                     : answers;
             event.out().send(from, new IndexReply(request.id(), all));

@@ -27,6 +27,10 @@
  * entry is therefore some owner's last word on it. That word is right once this owner has the final state of the value,
  * which anti-entropy brings to all of them.
  *
+ * <p>That needs the latest state to stay, but absent entries are purged. A debt may be older than the purge, because
+ * its debtor will correct it. A late copy of a message has no debtor any more. So an entry's owner takes a state from
+ * before its last purge only from a message that names that purge.
+ *
  * <h2>Passes</h2>
  *
  * <p>The argument fails for an owner that loses its disk, or is removed, after a word that no other owner corrects. So

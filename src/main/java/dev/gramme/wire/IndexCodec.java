@@ -9,8 +9,8 @@ final class IndexCodec {
     /** An empty name, no fields, a time and a flag. */
     private static final int MIN_INDEX_BYTES = 11;
 
-    private static final int MIN_ITEM_BYTES = 5;
-    private static final int MIN_ANSWER_BYTES = 3;
+    private static final int MIN_ITEM_BYTES = 6;
+    private static final int MIN_ANSWER_BYTES = 4;
 
     /** The numbers, the names of the buckets, and a state without a value. */
     private static final int ITEM_BYTES = 160;
@@ -47,6 +47,7 @@ final class IndexCodec {
         for (IndexRequest.Item item : request.items()) {
             FieldCodec.writeKey(out.count(item.number()).count(item.partition()), item.entry());
             StateCodec.write(out, item.state());
+            out.varint(item.fence());
         }
     }
 
@@ -58,7 +59,8 @@ final class IndexCodec {
                     in.count("a number", Integer.MAX_VALUE),
                     in.count("a partition", Ring.MAX_PARTITIONS - 1),
                     FieldCodec.readKey(in),
-                    StateCodec.read(in)));
+                    StateCodec.read(in),
+                    in.varint("a fence")));
         }
         return new IndexRequest(id, rings, items);
     }
@@ -72,15 +74,20 @@ final class IndexCodec {
     static void write(ByteWriter out, IndexReply reply) {
         out.count(reply.answers().size());
         reply.answers()
-                .forEach(answer ->
-                        out.count(answer.number()).flag(answer.isDone()).varint(answer.contradictedAt()));
+                .forEach(answer -> out.count(answer.number())
+                        .flag(answer.isDone())
+                        .varint(answer.contradictedAt())
+                        .varint(answer.fence()));
     }
 
     static IndexReply readReply(long id, ByteReader in) {
         List<IndexReply.Answer> answers = new ArrayList<>();
         for (int left = in.items("answers", MIN_ANSWER_BYTES); left > 0; left--) {
             answers.add(new IndexReply.Answer(
-                    in.count("a number", Integer.MAX_VALUE), in.flag("done"), in.varint("a time")));
+                    in.count("a number", Integer.MAX_VALUE),
+                    in.flag("done"),
+                    in.varint("a time"),
+                    in.varint("a fence")));
         }
         return new IndexReply(id, answers);
     }

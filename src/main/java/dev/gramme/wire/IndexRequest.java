@@ -19,8 +19,9 @@ public record IndexRequest(long id, long rings, List<Item> items) implements Mes
      * @param number by which the answer names the item
      * @param partition of the entry; if {@code state} is empty, of the entry's value
      * @param state to merge into that of the entry; empty to ask whether the value still has this entry
+     * @param fence as the receiver has last named it for this partition; 0 if it has not
      */
-    public record Item(int number, int partition, Key entry, VersionSet state) {}
+    public record Item(int number, int partition, Key entry, VersionSet state, long fence) {}
 
     /** Returns the part of the request for each loop, by the number of the loop. */
     public SortedMap<Integer, IndexRequest> byLoop(IntUnaryOperator loopOfPartition) {

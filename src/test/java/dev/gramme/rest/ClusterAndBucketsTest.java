@@ -120,7 +120,7 @@ class ClusterAndBucketsTest {
                 .statusCode(415)
                 .contentType("application/problem+json");
         given().contentType("application/json")
-                .body(" ".repeat(20_000))
+                .body(" ".repeat(70_000))
                 .put("/v1/buckets/b")
                 .then()
                 .statusCode(413);

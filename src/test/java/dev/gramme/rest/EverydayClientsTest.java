@@ -246,7 +246,7 @@ class EverydayClientsTest {
     void bucket_properties_that_are_too_large_are_not_called_a_value() throws IOException {
         try (RawHttp http = new RawHttp(server)) {
             http.write("PUT /v1/buckets/b HTTP/1.1\r\nHost: g\r\nTransfer-Encoding: chunked\r\n\r\n");
-            http.write("5000\r\n" + " ".repeat(0x5000) + "\r\n0\r\n\r\n");
+            http.write("11000\r\n" + " ".repeat(0x11000) + "\r\n0\r\n\r\n");
             Answer answer = http.read();
             assertEquals(413, answer.status());
             assertTrue(answer.isProblem("body-too-large"), answer::text);

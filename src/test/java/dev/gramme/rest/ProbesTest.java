@@ -153,11 +153,14 @@ class ProbesTest {
                 given().accept("application/json").get("/q/openapi").then().statusCode(200);
         String[] operations = {
             "/v1/kv/{bucket}/{key} get head put patch delete",
+            "/v1/kv/{bucket}/{key}/{sort} get head put patch delete",
+            "/v1/kv/{bucket}/{key}/ get delete",
             "/v1/kv/{bucket} get post delete",
             "/v1/batch post",
             "/v1/deletes/{bucket} get",
             "/v1/deletes/{bucket}/{id} get delete",
             "/v1/explain/{bucket}/{key} get",
+            "/v1/explain/{bucket}/{key}/{sort} get",
             "/v1/buckets get",
             "/v1/buckets/{bucket} get put",
             "/v1/cluster/status get",

@@ -147,9 +147,10 @@ final class RandomMessages {
                 new IndexRequest(
                         number(),
                         number(),
-                        List.of(new IndexRequest.Item(count(), random.nextInt(256), key(), state())));
+                        List.of(new IndexRequest.Item(count(), random.nextInt(256), key(), state(), number())));
             case 41 ->
-                new IndexReply(number(), List.of(new IndexReply.Answer(count(), random.nextBoolean(), number())));
+                new IndexReply(
+                        number(), List.of(new IndexReply.Answer(count(), random.nextBoolean(), number(), number())));
             case 39 ->
                 new Message.Replies(List.of(
                         new Message.ReplicaPutReply(number(), status()),

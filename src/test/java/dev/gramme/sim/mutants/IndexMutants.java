@@ -61,7 +61,8 @@ final class IndexMutants {
                             new IndexReply(
                                     reply.id(),
                                     reply.answers().stream()
-                                            .map(answer -> new IndexReply.Answer(answer.number(), answer.isDone(), 0))
+                                            .map(answer -> new IndexReply.Answer(
+                                                    answer.number(), answer.isDone(), 0, answer.fence()))
                                             .toList()))
                     : event;
         }
@@ -78,7 +79,8 @@ final class IndexMutants {
                                     item.number(),
                                     item.partition(),
                                     item.entry(),
-                                    Register.alone(new Version(new Dot(1, 1), 1, Content.delete())))
+                                    Register.alone(new Version(new Dot(1, 1), 1, Content.delete())),
+                                    item.fence())
                             : item);
         }
     }
