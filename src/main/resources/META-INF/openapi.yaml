@@ -720,7 +720,7 @@ paths:
           content: &bucket
             application/json:
               schema: {$ref: "#/components/schemas/Bucket"}
-              example: {bucket: photos, conflictPolicy: siblings, resolve: siblings, n: 3, r: 2, w: 2, ttlSeconds: 0, consistency: eventual, records: false, indexes: {}}
+              example: {bucket: photos, conflictPolicy: siblings, resolve: siblings, n: 3, r: 2, w: 2, ttlSeconds: 0, consistency: eventual, records: false}
         "400": {$ref: "#/components/responses/bad"}
         "503": {$ref: "#/components/responses/unavailable"}
     put:
@@ -1079,7 +1079,7 @@ paths:
           content:
             application/json:
               schema: {$ref: "#/components/schemas/BackupOverview"}
-              example: {cluster: gramme, node: n1, hash: MD5, partitions: 4, replicas: 3, ringVersion: 1, format: 1, roots: true, leaves: true, pages: true, hints: 0, stamps: {"3": 2891301443}, owns: [0, 1, 3], buckets: [{bucket: photos, conflictPolicy: siblings, n: 3, r: 2, w: 2, ttlSeconds: 0, resolve: siblings, consistency: eventual, records: false, indexes: {}}]}
+              example: {cluster: gramme, node: n1, hash: MD5, partitions: 4, replicas: 3, ringVersion: 1, format: 1, roots: true, leaves: true, pages: true, hints: 0, stamps: {"3": 2891301443}, owns: [0, 1, 3], buckets: [{bucket: photos, conflictPolicy: siblings, n: 3, r: 2, w: 2, ttlSeconds: 0, resolve: siblings, consistency: eventual, records: false}]}
         "503": {$ref: "#/components/responses/unavailable"}
   /v1/backup/{partition}:
     get:

@@ -28,7 +28,7 @@ public final class RequiredFields implements OASFilter {
     private static final DotName SCHEMA =
             DotName.createSimple(org.eclipse.microprofile.openapi.annotations.media.Schema.class);
     private static final DotName NULLABLE = DotName.createSimple(Nullable.class);
-    private static final DotName LEFT_OUT_IF_NULL = DotName.createSimple(JsonInclude.class);
+    private static final DotName MAY_BE_LEFT_OUT = DotName.createSimple(JsonInclude.class);
     private static final DotName UNWRAPPED = DotName.createSimple(JsonUnwrapped.class);
     private static final DotName PROPERTY = DotName.createSimple(JsonProperty.class);
 
@@ -61,7 +61,7 @@ public final class RequiredFields implements OASFilter {
             String name = name(field, PROPERTY, "value", field.name());
             boolean nullable = field.type().hasAnnotation(NULLABLE);
             boolean optional =
-                    nullable && (field.hasAnnotation(LEFT_OUT_IF_NULL) || type.hasDeclaredAnnotation(LEFT_OUT_IF_NULL));
+                    field.hasAnnotation(MAY_BE_LEFT_OUT) || (nullable && type.hasDeclaredAnnotation(MAY_BE_LEFT_OUT));
             if (!optional
                     && (schema.getRequired() == null || !schema.getRequired().contains(name))) {
                 schema.addRequired(name);
