@@ -6,6 +6,7 @@ import dev.gramme.core.PurgeFences;
 import dev.gramme.ring.NodeId;
 import dev.gramme.wire.Message;
 import dev.gramme.wire.PutOutcome;
+import dev.gramme.wire.Terms;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.Set;
@@ -79,7 +80,8 @@ final class ForwardedPutFilter {
         long minimum = event.cluster().owns(self, partition)
                 ? fences.minimumMergeFence(partition)
                 : fences.minimumHintFence(partition);
-        if (message.fence() >= minimum) {
+        // A read of a strong key brings no value along.
+        if (message.fence() >= minimum || Terms.READ.equals(message.command().terms())) {
             return false;
         }
         event.out().count(MetricEvent.OUTDATED_REFUSED);
