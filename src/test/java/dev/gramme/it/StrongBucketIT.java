@@ -63,7 +63,7 @@ class StrongBucketIT {
                 .untilAsserted(() -> cluster.nodes()
                         .forEach(node -> assertThat(
                                         node.get("/v1/buckets/accounts").body())
-                                .contains(STRONG.substring(1))));
+                                .contains("\"consistency\":\"strong\"")));
         assertThat(setBucket(cluster.node(3), "accounts", "{\"consistency\":\"eventual\"}")
                         .statusCode())
                 .isEqualTo(409);
