@@ -11,7 +11,9 @@ import dev.gramme.version.VersionSet;
 import dev.gramme.wire.PutOutcome;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -184,10 +186,19 @@ public final class VersionLedger {
                         entry.getKey().actor(), version.version().dot().actor()))
                 .anyMatch(entry -> {
                     long at = entry.getValue().atNanos;
-                    // A dot without a version was minted to tell the last dots.
-                    boolean isTold = !versions.containsKey(entry.getKey());
-                    return (isTold && at >= fromNanos && at <= toNanos) || (at == lastNanos && at < fromNanos);
+                    return at < fromNanos ? at == lastNanos : at <= toNanos && toldAt(version.node(), at);
                 });
+    }
+
+    /** To tell its last dots, a node mints one of each actor, without a version. A strong write may leave one. */
+    private boolean toldAt(NodeId node, long nanos) {
+        Set<Long> actors = new HashSet<>();
+        minted.forEach((dot, made) -> {
+            if (made.node.equals(node) && made.atNanos == nanos && !versions.containsKey(dot)) {
+                actors.add(dot.actor());
+            }
+        });
+        return actors.size() > 1;
     }
 
     private static boolean isSameNode(long actor, long other) {
