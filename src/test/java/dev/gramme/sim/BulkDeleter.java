@@ -110,6 +110,10 @@ final class BulkDeleter {
                         }
                         current = null;
                         begin();
+                    } else if (finished
+                            && answer instanceof DeleteAnswer.Unknown
+                            && bulk.mayBeLost(cluster.history())) {
+                        current = null;
                     } else {
                         timeline.after(PAUSE_NANOS, () -> follow(bulk));
                     }

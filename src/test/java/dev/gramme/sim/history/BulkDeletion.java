@@ -89,6 +89,12 @@ public final class BulkDeletion {
                         > 0;
     }
 
+    /** Returns whether a node crashed before it had to force the record that the delete has begun. */
+    public boolean mayBeLost(History history) {
+        long window = history.maxUnforcedNanos();
+        return window > 0 && history.nodesWith(History.Loss.UNFORCED_WRITES, invokedNanos, begunNanos + window) > 0;
+    }
+
     boolean isCancelledAtEnd() {
         return isCancelledAtEnd;
     }
