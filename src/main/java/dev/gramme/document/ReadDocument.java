@@ -20,8 +20,8 @@ final class ReadDocument {
      * @param direct the client's context
      * @param seen the same, with what the clients of {@linkplain UninformedWrite uninformed writes} had seen whose
      *     results this one has read
-     * @param unsettled the uninformed writes that the client has read as they were at first, with all that their
-     *     clients had read: it has seen what they had written anew
+     * @param unsettled the uninformed writes that the client has read as they were at first, with what each had
+     *     replaced then: it has seen what they had written anew
      * @param tallies of the document, as the client has read them
      */
     ReadDocument(
@@ -46,9 +46,16 @@ final class ReadDocument {
         Dot written = part.written().dot();
         CausalContext known = direct.covers(written) ? direct : seen;
         return known.covers(written)
-                && !part.withoutRemovals(
-                                removal -> removal.by().equals(part.written()) && unsettled.containsKey(written))
-                        .isRemovedIn(known);
+                && !part.withoutRemovals(removal -> cameLater(removal, part)).isRemovedIn(known);
+    }
+
+    /** Whether an unsettled write has made this removal only when it was carried out again. */
+    private boolean cameLater(Removal removal, Part part) {
+        CausalContext replaced = unsettled.get(removal.by().dot());
+        return replaced != null
+                && (removal.by().equals(part.written())
+                        || !replaced.covers(removal.written())
+                                && direct.covers(part.written().dot()));
     }
 
     /**
@@ -72,7 +79,7 @@ final class ReadDocument {
         latest.forEach((path, part) -> values.put(path, comparable(part.leaf())));
         Map<String, BigDecimal> sums = new HashMap<>();
         for (Tally tally : tallies) {
-            BigDecimal amount = tally.amountReadIn(seen, unsettled.values());
+            BigDecimal amount = tally.amountReadIn(unsettled.isEmpty() ? seen : direct, unsettled);
             if (amount != null) {
                 sums.merge(tally.path(), amount, BigDecimal::add);
             }

@@ -164,6 +164,10 @@ record RecentChanges(List<Group> groups, CausalContext forgotten) {
 
     /** Returns what the clients of these uninformed writes had read whose results another client has read. */
     CausalContext readBefore(CausalContext read) {
+        return readBefore(read, groups);
+    }
+
+    private static CausalContext readBefore(CausalContext read, List<Group> groups) {
         CausalContext before = CausalContext.EMPTY;
         for (Group group : groups.reversed()) {
             if (group.isUninformed() && (read.covers(group.dot(0)) || before.covers(group.dot(0)))) {
@@ -175,15 +179,18 @@ record RecentChanges(List<Group> groups, CausalContext forgotten) {
 
     /**
      * Returns the uninformed writes that a client with this context has read before the rest became known, each with
-     * all that its client had read.
+     * what it had replaced then. That lacks what its client had read by way of another uninformed write, unless that
+     * one was known too.
      */
     Map<Dot, CausalContext> unsettledIn(CausalContext seen) {
         Map<Dot, CausalContext> unsettled = new HashMap<>();
         for (Group group : groups) {
             if (group.isUninformed() && seen.covers(group.dot(0)) && !seen.covers(group.read)) {
-                CausalContext before = readBefore(group.read);
-                if (!seen.join(before).covers(group.read)) {
-                    unsettled.put(group.dot(0), group.read.join(before));
+                if (!seen.join(readBefore(group.read)).covers(group.read)) {
+                    List<Group> known = groups.stream()
+                            .filter(other -> seen.covers(other.dot(0)))
+                            .toList();
+                    unsettled.put(group.dot(0), group.read.join(readBefore(group.read, known)));
                 }
             }
         }

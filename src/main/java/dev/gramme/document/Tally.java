@@ -4,9 +4,10 @@ import dev.gramme.version.CausalContext;
 import dev.gramme.version.Dot;
 import java.math.BigDecimal;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,14 +103,16 @@ record Tally(
     /**
      * Returns what it added to the number that a client with this context has read; null if it was no part of that.
      *
-     * @param replaced what the client has seen replaced besides that
+     * @param unsettled writes that the client has read before they were carried out again, each with what it had
+     * replaced
+     *     then
      * @throws RefusedChangeException if that was forgotten
      */
     @Nullable
-    BigDecimal amountReadIn(CausalContext seen, Collection<CausalContext> replaced) {
+    BigDecimal amountReadIn(CausalContext seen, Map<Dot, CausalContext> unsettled) {
         Point upTo = lastSeenIn(seen);
-        Point after = takenIn(seen);
-        for (CausalContext one : replaced) {
+        Point after = takenBy(change -> seen.covers(change) && !unsettled.containsKey(change));
+        for (CausalContext one : unsettled.values()) {
             Point taken = lastKnownIn(one);
             after = taken.counter() > after.counter() ? taken : after;
         }
@@ -123,9 +126,13 @@ record Tally(
 
     /** The point up to which the sum was replaced or removed when the client read it. */
     private Point takenIn(CausalContext seen) {
+        return takenBy(seen::covers);
+    }
+
+    private Point takenBy(Predicate<Dot> changes) {
         Point taken = Point.NONE;
         for (Taking taking : takings) {
-            taken = seen.covers(taking.by()) ? taking.upTo() : taken;
+            taken = changes.test(taking.by()) ? taking.upTo() : taken;
         }
         return taken;
     }

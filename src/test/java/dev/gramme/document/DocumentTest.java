@@ -83,6 +83,19 @@ class DocumentTest {
     }
 
     @Test
+    void a_put_changes_nothing_that_its_client_has_read_between_two_writes_on_both_sides_of_a_split() {
+        one.patch("{\"add\":{\"/items\":[\"tea\"]},\"increment\":{\"/visits\":7}}");
+        two.put("{\"items\":[\"tea\"],\"visits\":7}", one.context());
+        one.patch("{\"add\":{\"/items\":[\"milk\"]},\"increment\":{\"/visits\":25}}");
+        one.delete(two.context());
+        assertThat(one.read()).isEqualTo("{\"items\":[\"tea\",\"milk\"],\"visits\":32}");
+        CausalContext seen = one.context();
+        sync();
+        one.put("{\"items\":[\"tea\",\"milk\",\"rice\"],\"visits\":32}", seen);
+        assertThat(one.read()).isEqualTo("{\"items\":[\"milk\",\"rice\"],\"visits\":25}");
+    }
+
+    @Test
     void a_put_brings_nothing_back_that_was_deleted_at_a_node_that_did_not_know_it() {
         one.patch("{\"add\":{\"/items\":[\"tea\"]},\"increment\":{\"/visits\":1}}");
         CausalContext seen = one.context();
