@@ -153,7 +153,7 @@ public final class Key implements Comparable<Key> {
     public boolean equals(Object other) {
         return this == other
                 || (other instanceof Key key
-                        && token.equals(key.token)
+                        && token.low() == key.token.low()
                         && bucket.equals(key.bucket)
                         && encodedName().equals(key.encodedName()));
     }

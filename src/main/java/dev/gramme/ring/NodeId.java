@@ -26,6 +26,17 @@ public record NodeId(String name) implements Comparable<NodeId> {
         return name.compareTo(other.name);
     }
 
+    /** Written out, because the generated method is slow until the JVM has compiled it fully. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof NodeId id && name.equals(id.name);
+    }
+
+    @Override
+    public int hashCode() {
+        return name.hashCode();
+    }
+
     @Override
     public String toString() {
         return name;

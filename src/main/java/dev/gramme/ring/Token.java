@@ -11,10 +11,12 @@ import java.security.NoSuchAlgorithmException;
  * the keys; it protects nothing.
  */
 public record Token(long high, long low) {
+    /** A copy of it costs much less than a search among the security providers. */
+    private static final MessageDigest UNUSED_MD5 = md5();
 
     /** Hashes the bucket's name, a zero byte, which no bucket name contains, and the bytes of the key. */
     static Token of(String bucket, Bytes name) {
-        MessageDigest md5 = md5();
+        MessageDigest md5 = copyOf(UNUSED_MD5);
         md5.update(bucket.getBytes(StandardCharsets.UTF_8));
         md5.update((byte) 0);
         ByteBuffer digest = ByteBuffer.wrap(md5.digest(name.array()));
@@ -34,6 +36,14 @@ public record Token(long high, long low) {
         long rest = Long.remainderUnsigned(-1, partitions) + 1;
         long first = partition * width + Math.ceilDiv(partition * rest, partitions);
         return new Token(first + Math.unsignedMultiplyHigh(high, width), low);
+    }
+
+    private static MessageDigest copyOf(MessageDigest digest) {
+        try {
+            return (MessageDigest) digest.clone();
+        } catch (CloneNotSupportedException e) {
+            throw new IllegalStateException("this Java platform's MD5 can't be cloned", e);
+        }
     }
 
     private static MessageDigest md5() {

@@ -174,7 +174,9 @@ public final class CausalContext {
 
     /** Adds only these dots. */
     public CausalContext withDots(Collection<Dot> more) {
-        return withRanges(more.stream().map(DotRange::of).toList());
+        return more.isEmpty()
+                ? this
+                : withRanges(more.stream().map(DotRange::of).toList());
     }
 
     /** Adds only the dots of these ranges. */

@@ -32,7 +32,8 @@ final class ConflictRules {
         }
         ReplacedWrites overridden = state.replaced();
         for (Version sibling : siblings) {
-            if (!sibling.equals(winner) && !sibling.content().idempotencyKey().isEmpty()) {
+            if (!sibling.dot().equals(winner.dot())
+                    && !sibling.content().idempotencyKey().isEmpty()) {
                 overridden = overridden.with(ReplacedWrite.of(sibling, sibling.time()));
             }
         }

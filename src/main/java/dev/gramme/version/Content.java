@@ -60,7 +60,9 @@ public record Content(
             throw new IllegalArgumentException(
                     "a value expires at a time after 1970, a tombstone never: not at " + expiresMillis);
         }
-        metadata = Collections.unmodifiableSortedMap(new TreeMap<>(metadata));
+        metadata = metadata.isEmpty()
+                ? Collections.emptySortedMap()
+                : Collections.unmodifiableSortedMap(new TreeMap<>(metadata));
     }
 
     /** Content that never expires. */

@@ -21,6 +21,17 @@ public record Dot(long actor, long counter) implements Comparable<Dot> {
         return byActor != 0 ? byActor : Long.compare(counter, other.counter);
     }
 
+    /** Written out, because the generated method is slow until the JVM has compiled it fully. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Dot dot && actor == dot.actor && counter == dot.counter;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(actor) + Long.hashCode(counter);
+    }
+
     @Override
     public String toString() {
         return Long.toHexString(actor) + ":" + counter;
