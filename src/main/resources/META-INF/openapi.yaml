@@ -1175,6 +1175,7 @@ paths:
                 requestsPerSecond: &requests {type: integer, minimum: 0, description: "The most requests that each node serves. 0 means no limit."}
                 bytesPerSecond: &bytes {type: integer, minimum: 0, description: "The most bytes that each node takes and sends. 0 means no limit."}
                 certificate: &certificate {type: [string, "null"], maxLength: 256, description: "The common name in the certificate of a client, or its alternative name as `dns:NAME`, `uri:NAME` or `email:NAME`. A key with this field has no secret."}
+                dynamodb: &dynamodb {type: boolean, description: "Whether the key has a second secret, which signs requests to DynamoDB's API. Nodes keep it in plain text."}
             example: {name: shop, rights: [read, write], buckets: [carts]}
       responses:
         "201": {description: The key and its secret., content: {application/json: {schema: {$ref: "#/components/schemas/AccessKey"}}}}
@@ -1346,8 +1347,10 @@ components:
         requestsPerSecond: *requests
         bytesPerSecond: *bytes
         certificate: *certificate
+        dynamodb: *dynamodb
         secrets: {type: array, description: "One entry for each valid secret.", items: {type: object, required: [ends], properties: {ends: {type: [string, "null"], format: date-time}}}}
         secret: {type: string, description: "The new secret. Only the answer to the request that made it has this field, and no key for a certificate has one."}
+        dynamodbSecret: {type: string, description: "The new secret for DynamoDB's API, beside `secret`. The access key id is the key's name."}
     Operation:
       type: object
       description: "One operation of a batch. A put needs exactly one of text, json and base64. The other fields mean the same as the headers of a request of its own."

@@ -26,14 +26,26 @@ public record AccessKey(Dot id, Grant grant, long createdMillis, SortedMap<Dot, 
      * @param hash the SHA-256 of the secret
      * @param endsMillis the wall clock's time from which it is not valid any more, or {@link Grant#NEVER}. It only ever
      *     gets earlier
+     * @param forSigning a second secret in plain text, because checking a signature needs that; empty if the key does
+     * not sign
      */
-    public record Secret(Bytes hash, long endsMillis) {
+    public record Secret(Bytes hash, long endsMillis, String forSigning) {
+        /** A new secret, which has no end. */
+        public Secret(Bytes hash, String forSigning) {
+            this(hash, Grant.NEVER, forSigning);
+        }
+
+        @Override
+        public String toString() {
+            return "Secret[endsMillis=" + endsMillis + ']';
+        }
+
         public boolean isValid(long wallMillis) {
             return wallMillis < endsMillis;
         }
 
         private Secret endingAt(long millis) {
-            return millis < endsMillis ? new Secret(hash, millis) : this;
+            return millis < endsMillis ? new Secret(hash, millis, forSigning) : this;
         }
     }
 
@@ -43,11 +55,7 @@ public record AccessKey(Dot id, Grant grant, long createdMillis, SortedMap<Dot, 
 
     /** A new key with one secret, or with none if there is no {@code hash}. */
     public AccessKey(Dot id, Grant grant, long createdMillis, @Nullable Bytes hash) {
-        this(
-                id,
-                grant,
-                createdMillis,
-                new TreeMap<>(hash == null ? Map.of() : Map.of(id, new Secret(hash, Grant.NEVER))));
+        this(id, grant, createdMillis, new TreeMap<>(hash == null ? Map.of() : Map.of(id, new Secret(hash, ""))));
     }
 
     /**
@@ -92,7 +100,15 @@ public record AccessKey(Dot id, Grant grant, long createdMillis, SortedMap<Dot, 
                 next.put(id, ending);
             }
         });
-        next.put(dot, new Secret(hash, Grant.NEVER));
+        next.put(dot, new Secret(hash, ""));
+        return new AccessKey(id, grant, createdMillis, next);
+    }
+
+    /** Adds a secret for signing to the one with this dot, if the key signs. */
+    public AccessKey signingWith(Dot dot, String forSigning) {
+        SortedMap<Dot, Secret> next = new TreeMap<>(secrets);
+        next.computeIfPresent(
+                dot, (same, secret) -> new Secret(secret.hash, secret.endsMillis, grant.signs() ? forSigning : ""));
         return new AccessKey(id, grant, createdMillis, next);
     }
 

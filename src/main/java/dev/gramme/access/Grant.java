@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param requestsPerSecond the most that each node serves; 0 if there is no limit
  * @param bytesPerSecond the most that each node takes and sends; 0 if there is no limit
  * @param certificate the name in a client's certificate by which the holder is known; empty if the key has secrets
+ * @param signs whether the key also has secrets that sign requests to DynamoDB's API
  */
 public record Grant(
         String name,
@@ -28,7 +29,8 @@ public record Grant(
         long endsMillis,
         int requestsPerSecond,
         long bytesPerSecond,
-        String certificate) {
+        String certificate,
+        boolean signs) {
     public static final long NEVER = Long.MAX_VALUE;
     /** Stands for all buckets. */
     public static final String ALL = "*";
@@ -51,7 +53,7 @@ public record Grant(
             long endsMillis,
             int requestsPerSecond,
             long bytesPerSecond) {
-        this(name, rights, buckets, endsMillis, requestsPerSecond, bytesPerSecond, "");
+        this(name, rights, buckets, endsMillis, requestsPerSecond, bytesPerSecond, "", false);
     }
 
     /** A key with secrets, without an end and without limits. */
@@ -133,6 +135,9 @@ public record Grant(
         }
         if (!CERTIFICATE.matcher(certificate).matches()) {
             return "'" + certificate + "' can't be the name in a certificate: at most 256 characters, and no line end";
+        }
+        if (signs && !certificate.isEmpty()) {
+            return "a key for a certificate has no secret, and can't sign: make another key for DynamoDB's API";
         }
         return requestsPerSecond < 0 || bytesPerSecond < 0 ? "a limit can't be negative" : "";
     }

@@ -1,9 +1,6 @@
 package dev.gramme.access;
 
 import dev.gramme.version.Bytes;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 
 /**
@@ -35,10 +32,6 @@ public final class SecretText {
 
     /** The SHA-256 of a secret, which is all that nodes keep of it. */
     public static Bytes hash(String secret) {
-        try {
-            return Bytes.of(MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return Bytes.utf8(secret).sha256();
     }
 }

@@ -1,5 +1,6 @@
 package dev.gramme.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
@@ -12,6 +13,7 @@ public record AccessKeyList(@JsonProperty(required = true) List<Key> keys) {
     /**
      * @param ends null if the key never ends
      * @param certificate the name in a client's certificate to which the key belongs; null if it has secrets
+     * @param dynamodb whether the key can sign requests to DynamoDB's API
      */
     public record Key(
             String name,
@@ -22,6 +24,7 @@ public record AccessKeyList(@JsonProperty(required = true) List<Key> keys) {
             long requestsPerSecond,
             long bytesPerSecond,
             @Nullable String certificate,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean dynamodb,
             List<Secret> secrets) {}
 
     /** A valid secret of a key. */

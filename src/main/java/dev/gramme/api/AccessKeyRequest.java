@@ -10,6 +10,7 @@ public sealed interface AccessKeyRequest {
     /**
      * @param ends the time from which the key is not valid any more; null if it never ends
      * @param certificate the name in a client's certificate to which the key belongs; null if it has a secret
+     * @param dynamodb whether the key gets a second secret, which signs requests to DynamoDB's API
      */
     @RegisterForReflection
     @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -20,7 +21,8 @@ public sealed interface AccessKeyRequest {
             @Nullable String ends,
             int requestsPerSecond,
             long bytesPerSecond,
-            @Nullable String certificate)
+            @Nullable String certificate,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean dynamodb)
             implements AccessKeyRequest {}
 
     /** @param keepSeconds how long the former secrets stay valid; null for a day */

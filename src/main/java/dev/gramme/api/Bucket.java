@@ -6,6 +6,7 @@ import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
 import java.util.Map;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
+import org.jspecify.annotations.Nullable;
 
 /** The properties of a bucket. */
 @RegisterForReflection
@@ -54,7 +55,14 @@ public record Bucket(
                 description =
                         "The secondary indexes by name, each with the JSON Pointers of one field or two. Absent if there are none.")
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
-        Map<String, List<String>> indexes) {
+        Map<String, List<String>> indexes,
+
+        @Schema(
+                description =
+                        "The definition of a table of DynamoDB's API that lies in this bucket, for backups. Absent in other buckets.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable
+        String table) {
     public static final String EVENTUAL = "eventual";
     public static final String STRONG = "strong";
 

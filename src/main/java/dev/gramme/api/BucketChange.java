@@ -36,4 +36,6 @@ public record BucketChange(
 
         @Schema(description = "All indexes of the bucket: those that you leave out of this object are dropped.")
         @Nullable
-        Map<String, List<String>> indexes) {}
+        Map<String, List<String>> indexes,
+
+        @Nullable String table) {}

@@ -11,10 +11,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key null if it has been removed meanwhile
  * @param secret can't be shown again; null if the key belongs to a certificate
+ * @param dynamodbSecret signs requests to DynamoDB's API; null if the key does not
  * @param unaware the members that have not heard of the change, if there are any
  */
 @RegisterForReflection
 public record ChangedAccessKey(
         @JsonUnwrapped AccessKeyList.@Nullable Key key,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String secret,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String dynamodbSecret,
         @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable List<String> unaware) {}

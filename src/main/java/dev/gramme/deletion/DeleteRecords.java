@@ -16,8 +16,6 @@ import dev.gramme.wire.PutOutcome;
 import dev.gramme.wire.RequestOptions;
 import dev.gramme.wire.StateCodec;
 import dev.gramme.wire.TimeToLive;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -153,15 +151,8 @@ final class DeleteRecords {
         ByteWriter write = new ByteWriter(128).bytes(value);
         StateCodec.writeContext(write, seen);
         StateCodec.writeRanges(write, seen);
-        return Bytes.utf8(delete + '/' + HexFormat.of().formatHex(sha256(write.toBytes()), 0, 16));
-    }
-
-    private static byte[] sha256(Bytes bytes) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes.array());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return Bytes.utf8(
+                delete + '/' + HexFormat.of().formatHex(write.toBytes().sha256().array(), 0, 16));
     }
 
     /** Covers these versions and no others. */

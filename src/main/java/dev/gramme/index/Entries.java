@@ -71,7 +71,7 @@ public final class Entries {
      *
      * @param partitions Q
      */
-    static Key valueOf(Key entry, int partitions) {
+    public static Key valueOf(Key entry, int partitions) {
         String bucket = entry.bucket().substring(1, entry.bucket().indexOf(HIDDEN, 1));
         return Key.of(bucket, Parts.of(entry.sort()).value, partitions);
     }
@@ -108,6 +108,16 @@ public final class Entries {
                 DocumentState.resolve(state, cluster.policy(key)),
                 indexes,
                 cluster.view().ring().partitions());
+    }
+
+    /** Returns the key of the entries whose first field is this text or number. */
+    public static Bytes keyOf(Bytes first) {
+        return new Field(first, false).name();
+    }
+
+    /** Returns the bytes with which the sort keys of all entries with this second field begin. */
+    public static Bytes beginningOfSortKeys(Bytes second, boolean isNumber) {
+        return FullName.of(new Field(second, isNumber).ordered()).joined();
     }
 
     private static Bytes sortKey(Bytes second, Key key, Bytes spelling) {

@@ -1,10 +1,9 @@
 package dev.gramme.index;
 
 import dev.gramme.version.Bytes;
+import dev.gramme.version.OrderedNumbers;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -16,15 +15,12 @@ import org.jspecify.annotations.Nullable;
  */
 record Field(Bytes text, boolean isNumber) {
     /** The order of longer texts depends only on their beginning. */
-    static final int MAX_ORDERED_BYTES = 1_024;
+    static final int MAX_ORDERED_BYTES = 2_048;
 
-    /** All numbers come before all texts. */
-    static final byte NEGATIVE = 1;
+    /** Begins the bytes of a text, so that all numbers come before it. */
+    static final byte TEXT = OrderedNumbers.POSITIVE + 1;
 
-    static final byte TEXT = 4;
-
-    private static final byte ZERO = 2;
-    private static final byte POSITIVE = 3;
+    private static final byte HASH = TEXT + 1;
 
     /** A longer text is found by its hash. */
     private static final int MAX_NAME_BYTES = 256;
@@ -47,9 +43,10 @@ record Field(Bytes text, boolean isNumber) {
     Bytes name() {
         BigDecimal number = number();
         if (number != null) {
-            return ordered(number);
+            return OrderedNumbers.of(number);
         }
-        return text.size() <= MAX_NAME_BYTES ? tagged(TEXT, text.array(), text.size()) : hashed();
+        Bytes name = text.size() <= MAX_NAME_BYTES ? text : text.sha256();
+        return tagged(text.size() <= MAX_NAME_BYTES ? TEXT : HASH, name.array(), name.size());
     }
 
     /** Returns the text if it only looks like a number; otherwise nothing. */
@@ -60,35 +57,9 @@ record Field(Bytes text, boolean isNumber) {
     /** Returns bytes in the order of second fields: numbers by their value, and then texts by their bytes. */
     Bytes ordered() {
         BigDecimal number = isNumber ? number() : null;
-        return number != null ? ordered(number) : tagged(TEXT, text.array(), Math.min(text.size(), MAX_ORDERED_BYTES));
-    }
-
-    /** The sign, the exponent and the digits; for a negative number the last two inverted. */
-    private static Bytes ordered(BigDecimal number) {
-        if (number.signum() == 0) {
-            return Bytes.of(new byte[] {ZERO});
-        }
-        byte[] digits = Bytes.utf8(number.unscaledValue().abs().toString()).array();
-        ByteBuffer out =
-                ByteBuffer.allocate(digits.length + Integer.BYTES + 2).put(number.signum() < 0 ? NEGATIVE : POSITIVE);
-        // The last byte is lower than any digit, so that 0.12 comes before 0.123, and -0.12 after -0.123.
-        byte[] bytes = out.putInt((number.precision() - number.scale()) ^ Integer.MIN_VALUE)
-                .put(digits)
-                .put((byte) '.')
-                .array();
-        for (int i = 1; number.signum() < 0 && i < bytes.length; i++) {
-            bytes[i] = (byte) ~bytes[i];
-        }
-        return Bytes.of(bytes);
-    }
-
-    private Bytes hashed() {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.array());
-            return tagged((byte) (TEXT + 1), hash, hash.length);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return number != null
+                ? OrderedNumbers.of(number)
+                : tagged(TEXT, text.array(), Math.min(text.size(), MAX_ORDERED_BYTES));
     }
 
     private static Bytes tagged(byte tag, byte[] bytes, int size) {

@@ -3,6 +3,7 @@ package dev.gramme.index;
 import dev.gramme.ring.FullName;
 import dev.gramme.ring.Key;
 import dev.gramme.version.Bytes;
+import dev.gramme.version.OrderedNumbers;
 import dev.gramme.wire.GetOutcome;
 import dev.gramme.wire.Index;
 import dev.gramme.wire.KeyRange;
@@ -41,7 +42,7 @@ public record IndexQuery(
             return ranges;
         }
         if (prefix == null && isNumberOrOpen(from) && isNumberOrOpen(to)) {
-            add(bound(from, true, Field.NEGATIVE), bound(to, true, Field.TEXT), last, ranges);
+            add(bound(from, true, OrderedNumbers.NEGATIVE), bound(to, true, Field.TEXT), last, ranges);
         }
         Bytes low = bound(from, false, Field.TEXT);
         Bytes high = bound(to, false, Field.TEXT + 1);
@@ -61,17 +62,14 @@ public record IndexQuery(
 
     /** Returns the lowest sort key with this second field. */
     private static Bytes bound(@Nullable Bytes second, boolean isNumber, int otherwise) {
-        return second == null
-                ? Bytes.of(new byte[] {(byte) otherwise})
-                : FullName.of(new Field(second, isNumber).ordered()).joined();
+        return second == null ? Bytes.of(new byte[] {(byte) otherwise}) : Entries.beginningOfSortKeys(second, isNumber);
     }
 
     private void add(Bytes lowest, @Nullable Bytes behind, @Nullable Bytes last, List<KeyRange> ranges) {
         Bytes low = last != null && !backwards && last.compareTo(lowest) >= 0 ? last.next() : lowest;
         Bytes high = last != null && backwards && (behind == null || last.compareTo(behind) < 0) ? last : behind;
         if (high == null || low.compareTo(high) < 0) {
-            ranges.add(KeyRange.ofRecords(
-                    Entries.bucketOf(bucket, index), new Field(equal, false).name(), low, high, backwards));
+            ranges.add(KeyRange.ofRecords(Entries.bucketOf(bucket, index), Entries.keyOf(equal), low, high, backwards));
         }
     }
 

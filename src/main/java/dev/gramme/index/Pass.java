@@ -164,7 +164,7 @@ final class Pass implements Debt.Watcher, EntryRequests.Asker {
         ClusterView view = event.cluster().view();
         int ofValue =
                 event.cluster().partitionOf(Entries.valueOf(entry, view.ring().partitions()));
-        NodeId owner = Passes.firstOwner(view, ofValue);
+        NodeId owner = view.firstWritableOwner(ofValue);
         if (owner == null) {
             hasFailed = true;
         } else {

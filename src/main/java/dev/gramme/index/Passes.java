@@ -3,7 +3,6 @@ package dev.gramme.index;
 import dev.gramme.core.BackgroundBudget;
 import dev.gramme.core.EventContext;
 import dev.gramme.core.UnreadableException;
-import dev.gramme.ring.ClusterView;
 import dev.gramme.ring.FullName;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
@@ -70,14 +69,6 @@ final class Passes {
         this.requests = requests;
     }
 
-    /** Returns null if no owner can write now. */
-    static @Nullable NodeId firstOwner(ClusterView view, int partition) {
-        return view.topology().settled().owners(partition).stream()
-                .filter(view::isWritable)
-                .findFirst()
-                .orElse(null);
-    }
-
     void lookAgain() {
         pauseMillis = FIRST_PAUSE_MILLIS;
         lookNanos = Long.MIN_VALUE;
@@ -107,7 +98,7 @@ final class Passes {
                 running.add(pass);
             }
         }
-        while (next < partitions && !self.equals(firstOwner(event.cluster().view(), next))) {
+        while (next < partitions && !self.equals(event.cluster().view().firstWritableOwner(next))) {
             repairs.remove(next);
             next += loops;
         }
@@ -169,10 +160,13 @@ final class Passes {
             String hidden = Entries.bucketOf(bucket.bucket(), index);
             Key mark = marks().of(hidden, partition);
             EntryState passed = EntryState.of(store.read(partition, mark));
-            long ageMillis = event.now().wallMillis() - HybridLogicalClock.millis(passed.time());
-            if (isAsked || !passed.isPresent() || ageMillis >= CHECK_AFTER_MILLIS) {
+            // An index that began with its bucket is built without a pass.
+            boolean isBuilt = passed.isPresent() || index.isBuilt();
+            long ageMillis =
+                    event.now().wallMillis() - HybridLogicalClock.millis(Math.max(passed.time(), index.createdTime()));
+            if (isAsked || !isBuilt || ageMillis >= CHECK_AFTER_MILLIS) {
                 due.add(index);
-                if (passed.isPresent()) {
+                if (isBuilt) {
                     afterwards.add(new Pass.Doubts(entriesOf(hidden)));
                 }
                 afterwards.add(new Pass.Mark(mark));

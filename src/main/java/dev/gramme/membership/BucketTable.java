@@ -5,6 +5,7 @@ import dev.gramme.wire.BucketProperties;
 import dev.gramme.wire.Indexes;
 import dev.gramme.wire.Message;
 import dev.gramme.wire.MessageCodec;
+import dev.gramme.wire.TableDefinition;
 import dev.gramme.wire.TimeToLive;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -13,13 +14,16 @@ import java.util.Comparator;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The properties of all buckets that differ from the defaults. The table is a join-semilattice, so nodes that exchange
  * their tables in any order end with the same one.
  *
  * <p>It holds at most {@link BucketProperties#MAX_BUCKETS_WITH_PROPERTIES} buckets. If there are more, those whose
- * names come first stay. This choice commutes with merging; "first come, first served" would not.
+ * names come first stay. This choice commutes with merging; "first come, first served" would not. Beside them it holds
+ * as many retired buckets of deleted tables, the latest ones. A member that was away while more tables than that were
+ * deleted brings the first of them back.
  */
 public record BucketTable(SortedMap<String, BucketProperties> byBucket) {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
@@ -39,7 +43,8 @@ public record BucketTable(SortedMap<String, BucketProperties> byBucket) {
             .thenComparing(bucket -> bucket.indexes().all().stream()
                     .map(index -> index.name() + index.fields() + index.createdTime())
                     .toList()
-                    .toString());
+                    .toString())
+            .thenComparing(bucket -> String.valueOf(bucket.table()));
 
     public BucketTable {
         byBucket = Collections.unmodifiableSortedMap(new TreeMap<>(byBucket));
@@ -60,15 +65,24 @@ public record BucketTable(SortedMap<String, BucketProperties> byBucket) {
                 merged.merge(other.bucket(), other, BucketTable::later);
             }
         }
-        while (merged.size() > BucketProperties.MAX_BUCKETS_WITH_PROPERTIES) {
-            merged.remove(merged.lastKey());
-        }
+        Stream<BucketProperties> retired = merged.values().stream()
+                .filter(BucketProperties::isRetired)
+                .sorted(Comparator.comparingLong(BucketProperties::time).reversed());
+        Stream<BucketProperties> used = merged.values().stream().filter(bucket -> !bucket.isRetired());
+        Stream.of(used, retired)
+                .flatMap(kind -> kind.skip(BucketProperties.MAX_BUCKETS_WITH_PROPERTIES))
+                .toList()
+                .forEach(surplus -> merged.remove(surplus.bucket()));
         return new BucketTable(merged);
     }
 
     /** Whether the bucket {@code name} is in the table or still fits into it. */
     public boolean hasRoomFor(String name) {
-        return byBucket.containsKey(name) || byBucket.size() < BucketProperties.MAX_BUCKETS_WITH_PROPERTIES;
+        return byBucket.containsKey(name)
+                || byBucket.values().stream()
+                                .filter(bucket -> !bucket.isRetired())
+                                .count()
+                        < BucketProperties.MAX_BUCKETS_WITH_PROPERTIES;
     }
 
     /** Whether the cluster has room for the indexes of this bucket. */
@@ -78,6 +92,19 @@ public record BucketTable(SortedMap<String, BucketProperties> byBucket) {
                 .mapToInt(bucket -> bucket.indexes().all().size())
                 .sum();
         return asked.indexes().isEmpty() || others + asked.indexes().all().size() <= Indexes.MAX_OF_CLUSTER;
+    }
+
+    /** Whether the cluster has room for the definition of this table. */
+    public boolean hasRoomForDefinition(BucketProperties asked) {
+        Stream<BucketProperties> others =
+                byBucket.values().stream().filter(bucket -> !bucket.bucket().equals(asked.bucket()));
+        return asked.table() == null
+                || asked.isRetired()
+                || Stream.concat(others, Stream.of(asked))
+                                .flatMap(bucket -> Stream.ofNullable(bucket.table()))
+                                .mapToLong(table -> table.text().length())
+                                .sum()
+                        <= TableDefinition.MAX_CHARACTERS_OF_CLUSTER;
     }
 
     /** Returns why these properties are invalid, as text for the client that set them; empty if they are valid. */
@@ -96,7 +123,7 @@ public record BucketTable(SortedMap<String, BucketProperties> byBucket) {
             return "ttlSeconds must be 0 (values never expire) or 1 to " + TimeToLive.MAX_SECONDS + ", not "
                     + properties.ttlSeconds();
         }
-        return properties.indexes().objection();
+        return properties.indexes().objection(properties.table() != null);
     }
 
     public Message.BucketTable asMessage() {

@@ -136,7 +136,11 @@ final class AccessKeyRegistry {
             return ClusterCommandOutcome.refused(
                     "there are " + AccessKeyTable.MAX_KEYS + " keys, which is the most: remove some first");
         }
-        replace(kept.with(new AccessKey(nextDot(), add.grant(), now.wallMillis(), add.hash())), effects);
+        Dot dot = nextDot();
+        replace(
+                kept.with(new AccessKey(dot, add.grant(), now.wallMillis(), add.hash())
+                        .signingWith(dot, add.forSigning())),
+                effects);
         return ClusterCommandOutcome.DONE;
     }
 
@@ -145,7 +149,7 @@ final class AccessKeyRegistry {
         for (MemberRecord member : members) {
             if (member.wireFormat() < AccessKeyCodec.formatOf(grant)) {
                 return member.id() + " runs a program (" + member.program()
-                        + ") that knows neither prefixes nor certificates of access keys yet: start the new program"
+                        + ") that knows no prefixes, certificates and signatures of access keys yet: start the new program"
                         + " there first, or remove it";
             }
         }
@@ -193,12 +197,14 @@ final class AccessKeyRegistry {
         long formerEndMillis = rotate.keepMillis() >= Grant.NEVER - now.wallMillis()
                 ? Grant.NEVER
                 : now.wallMillis() + rotate.keepMillis();
-        AccessKeyTable next = table.rotate(key, nextDot(), rotate.hash(), formerEndMillis, now.wallMillis());
-        if (next.named(rotate.name()).getFirst().secrets().size() > AccessKey.MAX_SECRETS) {
+        Dot dot = nextDot();
+        AccessKeyTable next = table.rotate(key, dot, rotate.hash(), formerEndMillis, now.wallMillis());
+        AccessKey rotated = next.named(rotate.name()).getFirst().signingWith(dot, rotate.forSigning());
+        if (rotated.secrets().size() > AccessKey.MAX_SECRETS) {
             return ClusterCommandOutcome.refused(AccessKey.MAX_SECRETS + " secrets of " + key.name()
                     + " are valid, which is the most: wait until one has ended, or end them now with --keep 0");
         }
-        replace(next, effects);
+        replace(next.with(rotated), effects);
         return ClusterCommandOutcome.DONE;
     }
 

@@ -67,6 +67,9 @@ final class BucketRegistry {
         if (objection.isEmpty() && !table.hasRoomForIndexes(asked)) {
             objection = "a cluster has at most " + Indexes.MAX_OF_CLUSTER + " indexes: drop some first";
         }
+        if (objection.isEmpty() && !table.hasRoomForDefinition(asked)) {
+            objection = "the definitions of all tables would be too large: delete some tables or tags first";
+        }
         if (objection.isEmpty()) {
             objection = objectionToFormat(members.values(), asked);
         }

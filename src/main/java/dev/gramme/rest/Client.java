@@ -147,9 +147,13 @@ public final class Client {
 
     /** @throws ProblemException if the client has the right for no key of the bucket */
     public void requireForSome(Right right, String bucket) {
-        if (!may(right, bucket) && prefixes(needed(right, bucket), bucket).isEmpty()) {
+        if (!mayForSome(right, bucket)) {
             throw lacks(right, bucket).toException();
         }
+    }
+
+    public boolean mayForSome(Right right, String bucket) {
+        return may(right, bucket) || !prefixes(needed(right, bucket), bucket).isEmpty();
     }
 
     private List<String> prefixes(Right right, String bucket) {
@@ -188,7 +192,7 @@ public final class Client {
      *
      * @throws ProblemException if the client has used up what it may use
      */
-    void begin(long nowNanos) {
+    public void begin(long nowNanos) {
         long waitNanos = Math.max(
                 requests == null ? 0 : requests.waitNanos(nowNanos), bytes == null ? 0 : bytes.waitNanos(nowNanos));
         if (waitNanos > 0) {
@@ -220,7 +224,7 @@ public final class Client {
     }
 
     /** @param size the bytes of the request's and the answer's body */
-    void end(long size, long nowNanos) {
+    public void end(long size, long nowNanos) {
         underWay.decrementAndGet();
         if (bytes != null) {
             bytes.take(size, nowNanos);

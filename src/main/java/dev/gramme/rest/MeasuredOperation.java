@@ -22,7 +22,9 @@ public enum MeasuredOperation {
     CLUSTER_CHANGE,
     BACKUP,
     RESTORE,
-    ECHO;
+    ECHO,
+    /** Any operation of DynamoDB's API. */
+    DYNAMODB;
 
     String tag() {
         return name().toLowerCase(Locale.ROOT);

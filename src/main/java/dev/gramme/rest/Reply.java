@@ -69,7 +69,7 @@ public final class Reply {
     }
 
     /** The bytes of the body. */
-    int size() {
+    public int size() {
         return body == null ? 0 : body.length;
     }
 
@@ -85,7 +85,7 @@ public final class Reply {
         return body;
     }
 
-    void writeTo(HttpServerResponse response) {
+    public void writeTo(HttpServerResponse response) {
         writeHeadTo(response);
         if (body == null) {
             response.end();

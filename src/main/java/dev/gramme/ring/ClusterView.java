@@ -214,6 +214,14 @@ public final class ClusterView {
                 && serving.contains(node);
     }
 
+    /** Returns the first of a partition's settled owners that can write now; null if none can. */
+    public @Nullable NodeId firstWritableOwner(int partition) {
+        return topology.settled().owners(partition).stream()
+                .filter(this::isWritable)
+                .findFirst()
+                .orElse(null);
+    }
+
     /** Returns the owners in the ring that reads use, and their fallbacks. */
     public PreferenceList forReads(int partition) {
         PreferenceList list = reads[partition];

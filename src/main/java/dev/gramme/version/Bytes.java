@@ -1,6 +1,8 @@
 package dev.gramme.version;
 
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,14 @@ public final class Bytes implements Comparable<Bytes> {
      */
     public String text() {
         return new String(array, StandardCharsets.UTF_8);
+    }
+
+    public Bytes sha256() {
+        try {
+            return new Bytes(MessageDigest.getInstance("SHA-256").digest(array));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
     }
 
     public boolean startsWith(Bytes prefix) {

@@ -63,7 +63,7 @@ public final class AccessKeyCodec {
 
     /** Returns the oldest format that can express a key with these rights. */
     public static int formatOf(Grant grant) {
-        return grant.hasPrefixes() || !grant.certificate().isEmpty()
+        return grant.hasPrefixes() || !grant.certificate().isEmpty() || grant.signs()
                 ? MessageCodec.FORMAT_OF_KEY_PREFIXES
                 : MessageCodec.FORMAT_OF_ACCESS_KEYS;
     }
@@ -87,6 +87,9 @@ public final class AccessKeyCodec {
             key.secrets().forEach((dot, secret) -> {
                 writeDot(out, dot);
                 out.raw(secret.hash().array(), 0, HASH_BYTES).int64(secret.endsMillis());
+                if (key.grant().signs()) {
+                    out.text(secret.forSigning());
+                }
             });
         }
     }
@@ -100,7 +103,7 @@ public final class AccessKeyCodec {
         grant.buckets().forEach(out::text);
         out.int64(grant.endsMillis()).count(grant.requestsPerSecond()).varint(grant.bytesPerSecond());
         if (format >= MessageCodec.FORMAT_OF_KEY_PREFIXES) {
-            out.text(grant.certificate());
+            out.text(grant.certificate()).flag(grant.signs());
         }
     }
 
@@ -113,7 +116,12 @@ public final class AccessKeyCodec {
             long created = in.int64("the creation of a key");
             SortedMap<Dot, Secret> secrets = new TreeMap<>();
             for (int left = in.items("secrets", MIN_SECRET_BYTES); left > 0; left--) {
-                secrets.put(readDot(in, seen, secrets), new Secret(readHash(in), in.int64("the end of a secret")));
+                secrets.put(
+                        readDot(in, seen, secrets),
+                        new Secret(
+                                readHash(in),
+                                in.int64("the end of a secret"),
+                                grant.signs() ? in.text("a secret for signing") : ""));
             }
             keys.put(id, new AccessKey(id, grant, created, secrets));
         }
@@ -140,7 +148,8 @@ public final class AccessKeyCodec {
         int requests = in.count("requests per second", Integer.MAX_VALUE);
         long bytes = in.varint("bytes per second");
         String certificate = format >= MessageCodec.FORMAT_OF_KEY_PREFIXES ? in.text("a certificate's name") : "";
-        Grant grant = new Grant(name, rights, buckets, ends, requests, bytes, certificate);
+        boolean signs = format >= MessageCodec.FORMAT_OF_KEY_PREFIXES && in.flag("signs");
+        Grant grant = new Grant(name, rights, buckets, ends, requests, bytes, certificate, signs);
         String objection = grant.objection();
         if (!objection.isEmpty()) {
             throw in.malformed(objection);

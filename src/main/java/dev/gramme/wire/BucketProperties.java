@@ -1,6 +1,7 @@
 package dev.gramme.wire;
 
 import dev.gramme.version.ConflictPolicy;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings of a bucket, which are the same on every node. Of two settings, the one with the higher time holds.
@@ -11,6 +12,7 @@ import dev.gramme.version.ConflictPolicy;
  *     they never expire
  * @param resolvesToLatest whether reads return the latest of several siblings by default, and not all of them
  * @param hasRecords whether records may lie beneath its keys. Once true, it stays so
+ * @param table null unless the bucket belongs to DynamoDB's API
  * @param time the hybrid logical time of the change; 0 for the defaults
  */
 public record BucketProperties(
@@ -22,13 +24,14 @@ public record BucketProperties(
         boolean resolvesToLatest,
         boolean hasRecords,
         Indexes indexes,
+        @Nullable TableDefinition table,
         long time) {
     public static final int MAX_BUCKETS_WITH_PROPERTIES = 1_024;
 
     /** A bucket without records and indexes. */
     public BucketProperties(
             String bucket, ConflictPolicy policy, int r, int w, int ttlSeconds, boolean resolvesToLatest, long time) {
-        this(bucket, policy, r, w, ttlSeconds, resolvesToLatest, false, Indexes.NONE, time);
+        this(bucket, policy, r, w, ttlSeconds, resolvesToLatest, false, Indexes.NONE, null, time);
     }
 
     /** A bucket whose reads return all siblings. */
@@ -48,15 +51,26 @@ public record BucketProperties(
     }
 
     public BucketProperties withRecords() {
-        return new BucketProperties(bucket, policy, r, w, ttlSeconds, resolvesToLatest, true, indexes, time);
+        return new BucketProperties(bucket, policy, r, w, ttlSeconds, resolvesToLatest, true, indexes, table, time);
     }
 
     public BucketProperties with(Indexes other) {
-        return new BucketProperties(bucket, policy, r, w, ttlSeconds, resolvesToLatest, hasRecords, other, time);
+        return new BucketProperties(bucket, policy, r, w, ttlSeconds, resolvesToLatest, hasRecords, other, table, time);
+    }
+
+    public BucketProperties with(TableDefinition other) {
+        return new BucketProperties(
+                bucket, policy, r, w, ttlSeconds, resolvesToLatest, hasRecords, indexes, other, time);
+    }
+
+    /** Whether this was the bucket of a table, which nobody uses any more. */
+    public boolean isRetired() {
+        return table != null && table.isDeleted();
     }
 
     public BucketProperties at(long changed) {
-        return new BucketProperties(bucket, policy, r, w, ttlSeconds, resolvesToLatest, hasRecords, indexes, changed);
+        return new BucketProperties(
+                bucket, policy, r, w, ttlSeconds, resolvesToLatest, hasRecords, indexes, table, changed);
     }
 
     /** Returns the format of messages that every member must understand while the bucket is like this; 0 for any. */
@@ -67,6 +81,6 @@ public record BucketProperties(
             case SIBLINGS, LAST_WRITE_WINS -> 0;
         };
         int ofRecords = hasRecords ? MessageCodec.FORMAT_OF_RECORDS : 0;
-        return Math.max(ofPolicy, indexes.wereAny() ? MessageCodec.FORMAT_OF_INDEXES : ofRecords);
+        return Math.max(ofPolicy, indexes.wereAny() || table != null ? MessageCodec.FORMAT_OF_INDEXES : ofRecords);
     }
 }

@@ -14,6 +14,7 @@ final class BucketTableAndRefusalCodec {
 
     private static final int RECORDS = 2;
     private static final int INDEXES = 4;
+    private static final int TABLE = 8;
 
     private static final ConflictPolicy[] POLICIES = ConflictPolicy.values();
 
@@ -22,6 +23,7 @@ final class BucketTableAndRefusalCodec {
     static void writeBuckets(ByteWriter out, int format, Message.BucketTable m) {
         out.count(m.buckets().size());
         for (BucketProperties bucket : m.buckets()) {
+            TableDefinition table = bucket.table();
             out.text(bucket.bucket()).u8(bucket.policy().ordinal());
             out.count(bucket.r()).count(bucket.w());
             if (format > 1) {
@@ -30,10 +32,14 @@ final class BucketTableAndRefusalCodec {
             if (format >= MessageCodec.FORMAT_OF_RESOLVING) {
                 out.u8((bucket.resolvesToLatest() ? RESOLVES : 0)
                         | (bucket.hasRecords() ? RECORDS : 0)
-                        | (bucket.indexes().wereAny() ? INDEXES : 0));
+                        | (bucket.indexes().wereAny() ? INDEXES : 0)
+                        | (table == null ? 0 : TABLE));
             }
             if (bucket.indexes().wereAny()) {
                 IndexCodec.write(out, bucket.indexes());
+            }
+            if (table != null) {
+                out.text(table.text()).flag(table.isDeleted());
             }
             out.int64(bucket.time());
         }
@@ -48,9 +54,12 @@ final class BucketTableAndRefusalCodec {
             int r = in.count("r", Integer.MAX_VALUE);
             int w = in.count("w", Integer.MAX_VALUE);
             int ttlSeconds = format > 1 ? in.count("seconds to live", Integer.MAX_VALUE) : 0;
-            int flags =
-                    format >= MessageCodec.FORMAT_OF_RESOLVING ? in.count("flags", RESOLVES | RECORDS | INDEXES) : 0;
+            int flags = format >= MessageCodec.FORMAT_OF_RESOLVING
+                    ? in.count("flags", RESOLVES | RECORDS | INDEXES | TABLE)
+                    : 0;
             Indexes indexes = (flags & INDEXES) == 0 ? Indexes.NONE : IndexCodec.readIndexes(in);
+            TableDefinition table =
+                    (flags & TABLE) == 0 ? null : new TableDefinition(in.text("a table"), in.flag("deleted"));
             buckets.add(new BucketProperties(
                     name,
                     policy,
@@ -60,6 +69,7 @@ final class BucketTableAndRefusalCodec {
                     (flags & RESOLVES) != 0,
                     (flags & RECORDS) != 0,
                     indexes,
+                    table,
                     in.int64("time")));
         }
         return new Message.BucketTable(List.copyOf(buckets));

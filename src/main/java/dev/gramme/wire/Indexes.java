@@ -15,6 +15,9 @@ public record Indexes(List<Index> all, boolean wereAny) {
     public static final Indexes NONE = new Indexes(List.of(), false);
     public static final int MAX_OF_BUCKET = 20;
 
+    /** A table of DynamoDB's API may have five local ones more. */
+    private static final int MAX_OF_TABLE = 25;
+
     /** So that the properties of all buckets fit into one message. */
     public static final int MAX_OF_CLUSTER = 2_048;
 
@@ -44,7 +47,11 @@ public record Indexes(List<Index> all, boolean wereAny) {
         for (Index index : all) {
             Index before = kept.named(index.name());
             boolean stays = before != null && before.fields().equals(index.fields());
-            next.add(stays ? before : new Index(index.name(), index.fields(), time, false));
+            next.add(
+                    stays
+                            ? before
+                            : new Index(
+                                    index.name(), index.fields(), time, index.isBuilt() && index.createdTime() == 0));
         }
         return new Indexes(next, wereAny);
     }
@@ -60,8 +67,8 @@ public record Indexes(List<Index> all, boolean wereAny) {
     }
 
     /** Returns why the indexes are invalid, as text for the client; empty if they are valid. */
-    public String objection() {
-        if (all.size() > MAX_OF_BUCKET) {
+    public String objection(boolean isOfTable) {
+        if (all.size() > (isOfTable ? MAX_OF_TABLE : MAX_OF_BUCKET)) {
             return "a bucket has at most " + MAX_OF_BUCKET + " indexes, not " + all.size();
         }
         return all.stream()

@@ -165,7 +165,7 @@ class AccessKeyConvergenceTest {
                 new AccessKeyRegistry(1, new StoredAccessKeys(AccessKeyTable.OPEN.with(FIRST), true, false));
         TreeSet<Right> read = new TreeSet<>(List.of(Right.READ));
         Grant limited = new Grant("alice", List.of(Right.READ), List.of("carts/alice-*"));
-        Grant certified = new Grant("shop", read, List.of("carts"), Grant.NEVER, 0, 0, "shop");
+        Grant certified = new Grant("shop", read, List.of("carts"), Grant.NEVER, 0, 0, "shop", false);
         for (Grant grant : List.of(limited, certified)) {
             AccessKeyChange add = new AccessKeyChange.Add(grant, null);
             String refusal = registry.change(

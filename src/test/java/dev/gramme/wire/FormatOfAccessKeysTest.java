@@ -75,7 +75,7 @@ class FormatOfAccessKeysTest {
 
     private static final AccessKey LIMITED = new AccessKey(
             new Dot(5, 2),
-            new Grant("p", new TreeSet<>(List.of(Right.READ)), List.of("b/a*"), 9, 0, 0, "cn"),
+            new Grant("p", new TreeSet<>(List.of(Right.READ)), List.of("b/a*"), 9, 0, 0, "cn", false),
             7,
             new TreeMap<>());
 
@@ -83,7 +83,20 @@ class FormatOfAccessKeysTest {
     void a_key_with_a_prefix_and_a_certificate() {
         AccessKeyTable table = AccessKeyTable.OPEN.closed(new Dot(5, 1)).with(LIMITED);
         byte[] encoded = bytes("0d 01 0000000000000005 02 00 01"
-                + "0000000000000005 02 0170 01 01 04622f612a 0000000000000009 00 00 02636e 0000000000000007 00");
+                + "0000000000000005 02 0170 01 01 04622f612a 0000000000000009 00 00 02636e 00 0000000000000007 00");
+        assertArrayEquals(encoded, AccessKeyCodec.encode(table).array());
+        assertEquals(table, AccessKeyCodec.decode(Bytes.of(encoded)));
+    }
+
+    @Test
+    void a_key_that_signs() {
+        Dot id = new Dot(5, 1);
+        Grant grant = new Grant("p", new TreeSet<>(List.of(Right.READ)), List.of("b"), 9, 0, 0, "", true);
+        AccessKeyTable table =
+                AccessKeyTable.OPEN.with(new AccessKey(id, grant, 7, Bytes.of(bytes(HASH))).signingWith(id, "s"));
+        byte[] encoded = bytes("0d 01 0000000000000005 01 00 01"
+                + "0000000000000005 01 0170 01 01 0162 0000000000000009 00 00 00 01 0000000000000007"
+                + "01 0000000000000005 01" + HASH + "7fffffffffffffff 0173");
         assertArrayEquals(encoded, AccessKeyCodec.encode(table).array());
         assertEquals(table, AccessKeyCodec.decode(Bytes.of(encoded)));
     }

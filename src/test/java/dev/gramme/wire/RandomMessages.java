@@ -394,6 +394,7 @@ final class RandomMessages {
                             ? Indexes.of(
                                     List.of(new Index(text(), List.of(text(), text()), number(), random.nextBoolean())))
                             : Indexes.NONE,
+                    random.nextInt(8) == 0 ? new TableDefinition(text(), random.nextBoolean()) : null,
                     number()));
         }
         return new Message.BucketTable(buckets);
@@ -415,7 +416,8 @@ final class RandomMessages {
                     number(),
                     count(),
                     count(),
-                    random.nextInt(4) == 0 ? "shop" : "");
+                    random.nextInt(4) == 0 ? "shop" : "",
+                    false);
             AccessKey key = new AccessKey(new Dot(number(), 1 + random.nextInt(3)), grant, number(), Bytes.of(hash));
             table = table.with(key).rotate(key, new Dot(number(), 7), Bytes.of(hash), number(), 0);
         }

@@ -124,12 +124,13 @@ final class RestoreTarget {
                         // The conflict policy says it too.
                         null,
                         lacking.remove(bucket.bucket()) ? true : null,
-                        bucket.indexes().isEmpty() ? null : bucket.indexes());
+                        bucket.indexes().isEmpty() ? null : bucket.indexes(),
+                        bucket.table());
                 set(bucket.bucket(), properties);
             }
         }
-        lacking.forEach(
-                bucket -> set(bucket, new BucketChange(null, null, null, null, null, null, null, null, true, null)));
+        lacking.forEach(bucket ->
+                set(bucket, new BucketChange(null, null, null, null, null, null, null, null, true, null, null)));
     }
 
     private void set(String bucket, BucketChange properties) {

@@ -95,8 +95,18 @@ public final class SetBucketCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         BucketChange change = new BucketChange(
-                null, conflictPolicy, resolve, null, read, write, ttl, consistency, records ? true : null, indexes());
-        if (change.equals(new BucketChange(null, null, null, null, null, null, null, null, null, null))) {
+                null,
+                conflictPolicy,
+                resolve,
+                null,
+                read,
+                write,
+                ttl,
+                consistency,
+                records ? true : null,
+                indexes(),
+                null);
+        if (change.equals(new BucketChange(null, null, null, null, null, null, null, null, null, null, null))) {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(), "Nothing to change. Name at least one property.");
         }

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -71,6 +70,12 @@ final class AddKeyCommand implements Callable<Integer> {
                     + " alternative name dns:NAME, uri:NAME or email:NAME.")
     private @Nullable String certificate;
 
+    @Option(
+            names = "--dynamodb",
+            description =
+                    "Also make a secret that signs requests to DynamoDB's API, with NAME as the access key id. Nodes keep this one in plain text.")
+    private boolean dynamodb;
+
     @Mixin
     private NewSecret newSecret = new NewSecret();
 
@@ -84,14 +89,14 @@ final class AddKeyCommand implements Callable<Integer> {
         String end = ends == null
                 ? null
                 : ends.plusDays(1).atStartOfDay().toInstant(ZoneOffset.UTC).toString();
-        AccessKeyRequest.Add body =
-                new AccessKeyRequest.Add(name, rights, buckets, end, requestsPerSecond, bytesPerSecond, certificate);
+        AccessKeyRequest.Add body = new AccessKeyRequest.Add(
+                name, rights, buckets, end, requestsPerSecond, bytesPerSecond, certificate, dynamodb);
         NewKeySecret made = restClient.post(KeyGroup.PATH, body, NewKeySecret.class);
         if (certificate != null) {
             newSecret.omit("made the key " + name + " for the certificate of " + certificate);
             return ExitStatus.OK;
         }
-        newSecret.hand(Objects.requireNonNullElse(made.secret(), ""), "made the key " + name);
+        newSecret.hand(made, name, "made the key " + name);
         return ExitStatus.OK;
     }
 }

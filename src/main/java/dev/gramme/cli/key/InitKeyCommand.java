@@ -2,6 +2,7 @@ package dev.gramme.cli.key;
 
 import dev.gramme.access.Grant;
 import dev.gramme.access.SecretText;
+import dev.gramme.api.NewKeySecret;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.ring.NodeId;
 import dev.gramme.runtime.NewKeyFile;
@@ -79,7 +80,7 @@ final class InitKeyCommand implements Callable<Integer> {
         new SecureRandom().nextBytes(random);
         String secret = SecretText.of(random);
         // First of all: a key whose secret nobody has would close the cluster to everybody.
-        newSecret.hand(secret, "the key " + name + " has all rights");
+        newSecret.hand(new NewKeySecret(secret, null, null), name, "the key " + name + " has all rights");
         file.write(NewKeyFile.key(grant, secret, System.currentTimeMillis()), areMembersLost);
         System.err.println(isTakenUp(file) ? takenUp(file) : "It is valid as soon as a node starts with " + data + ".");
         return ExitStatus.OK;

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -49,18 +50,23 @@ final class NewSecret {
     /** Tells the user about a key without a secret. */
     void omit(String about) {
         System.err.println(about);
-        output.print(new NewKeySecret(null, null));
+        output.print(new NewKeySecret(null, null, null));
     }
 
     /**
-     * The secret goes to the standard output alone, so that a script can take it from there.
+     * The secret is the first line of the standard output, so that a script can take it from there. The variables for
+     * DynamoDB's API follow, also if the secret goes to a file.
      *
      * @param about says what the secret is for
      */
-    void hand(String secret, String about) throws IOException {
+    void hand(NewKeySecret made, String name, String about) throws IOException {
+        String secret = Objects.requireNonNullElse(made.secret(), "");
+        String forSigning = made.dynamodbSecret() == null
+                ? ""
+                : "AWS_ACCESS_KEY_ID=" + name + "\nAWS_SECRET_ACCESS_KEY=" + made.dynamodbSecret() + "\n";
         if (out == null) {
             System.err.println(about + ". This is its secret, which is shown only now:");
-            output.print(new NewKeySecret(secret, null), secret + "\n");
+            output.print(made, secret + "\n" + forSigning);
             if (System.out.checkError()) {
                 throw new IOException(
                         "the secret could not be written, so nobody has it. If 'gramme key list' shows the"
@@ -76,6 +82,6 @@ final class NewSecret {
                 : new FileAttribute<?>[0];
         NewFile.write(NewFile.create(out, ownerOnly), secret + "\n", StandardCharsets.US_ASCII);
         System.err.println(about + ". Its secret is in " + out);
-        output.print(new NewKeySecret(null, out.toString()));
+        output.print(new NewKeySecret(null, out.toString(), made.dynamodbSecret()), forSigning);
     }
 }

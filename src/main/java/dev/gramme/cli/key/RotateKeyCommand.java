@@ -6,7 +6,6 @@ import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KeyArguments;
 import dev.gramme.cli.RestClient;
 import java.io.IOException;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -48,7 +47,8 @@ final class RotateKeyCommand implements Callable<Integer> {
                 new AccessKeyRequest.Rotate(keepSeconds),
                 NewKeySecret.class);
         newSecret.hand(
-                Objects.requireNonNullElse(made.secret(), ""),
+                made,
+                name,
                 "the key " + name + " has a new secret"
                         + (keepSeconds == 0 ? "" : ", and the former one ends in " + keepSeconds + " s"));
         return ExitStatus.OK;

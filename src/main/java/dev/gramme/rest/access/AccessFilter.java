@@ -22,11 +22,13 @@ import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import java.security.cert.CertificateException;
+import java.util.List;
 import java.util.SortedSet;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.jspecify.annotations.Nullable;
@@ -95,7 +97,7 @@ public class AccessFilter {
 
     private void check(RoutingContext http, AccessKeyTable table) {
         KeyPath keyPath = KeyPathFilter.find(http);
-        if (keyPath != null && table.isOpen()) {
+        if ((keyPath != null && table.isOpen()) || isSigned(http)) {
             http.next();
             return;
         }
@@ -131,6 +133,29 @@ public class AccessFilter {
         } else {
             http.next();
         }
+    }
+
+    /** Whether the request is for DynamoDB's API. That checks signatures itself, because they cover the body. */
+    private static boolean isSigned(RoutingContext http) {
+        return http.request().method() == HttpMethod.POST
+                && http.normalizedPath().equals("/");
+    }
+
+    /** The holder of a key for DynamoDB's API, and the secrets with which it may sign now. */
+    public record Signer(Client client, List<String> secrets) {}
+
+    /** Returns null if no valid key of this name can sign. */
+    public @Nullable Signer signer(String keyName) {
+        return clients(keys.table()).signer(keyName, System.currentTimeMillis());
+    }
+
+    private Clients clients(AccessKeyTable table) {
+        Clients known = clients;
+        if (known == null || !known.isOf(table)) {
+            known = new Clients(table, known, System.nanoTime());
+            clients = known;
+        }
+        return known;
     }
 
     /** A record of a background delete, written by hand, could delete any bucket: see {@link Client#require}. */
@@ -211,11 +236,7 @@ public class AccessFilter {
      *     certificate that does not let it in
      */
     private @Nullable Client client(RoutingContext http, AccessKeyTable table) {
-        Clients known = clients;
-        if (known == null || !known.isOf(table)) {
-            known = new Clients(table, known, System.nanoTime());
-            clients = known;
-        }
+        Clients known = clients(table);
         String header = http.request().getHeader(HttpHeaders.AUTHORIZATION);
         long wallMillis = System.currentTimeMillis();
         return header == null ? byCertificate(http, known, wallMillis) : byHeader(header, known, wallMillis);

@@ -31,6 +31,7 @@ final class AccessKeyJson {
                 grant.requestsPerSecond(),
                 grant.bytesPerSecond(),
                 grant.certificate().isEmpty() ? null : grant.certificate(),
+                grant.signs(),
                 key.secrets().values().stream()
                         .map(secret -> new AccessKeyList.Secret(date(secret.endsMillis())))
                         .toList());
@@ -55,7 +56,8 @@ final class AccessKeyJson {
                 ends(wanted.ends()),
                 wanted.requestsPerSecond(),
                 wanted.bytesPerSecond(),
-                wanted.certificate() == null ? "" : wanted.certificate());
+                wanted.certificate() == null ? "" : wanted.certificate(),
+                wanted.dynamodb());
     }
 
     /** How long the former secrets of a key stay valid. */

@@ -69,10 +69,12 @@ public class AccessKeyResource {
         return change(http, AccessKeyRequest.Add.class, wanted -> {
             Grant grant = AccessKeyJson.grant(wanted);
             String secret = grant.certificate().isEmpty() ? newSecret() : null;
-            return keys.change(new AccessKeyChange.Add(grant, secret == null ? null : SecretText.hash(secret)))
+            String forSigning = newSecret();
+            return keys.change(
+                            new AccessKeyChange.Add(grant, secret == null ? null : SecretText.hash(secret), forSigning))
                     .invoke(AccessKeyResource::checkDone)
                     .chain(() -> keys.compare(true))
-                    .map(compared -> shown(201, grant.name(), secret, compared));
+                    .map(compared -> shown(201, grant.name(), secret, forSigning, compared));
         });
     }
 
@@ -93,11 +95,12 @@ public class AccessKeyResource {
     public Uni<Reply> rotate(@PathParam("name") String name, @Context RoutingContext http) {
         return change(http, AccessKeyRequest.Rotate.class, wanted -> {
             String secret = newSecret();
+            String forSigning = newSecret();
             long keepMillis = TimeUnit.SECONDS.toMillis(AccessKeyJson.keepSeconds(wanted));
-            return keys.change(new AccessKeyChange.Rotate(name, SecretText.hash(secret), keepMillis))
+            return keys.change(new AccessKeyChange.Rotate(name, SecretText.hash(secret), keepMillis, forSigning))
                     .invoke(AccessKeyResource::checkDone)
                     .chain(() -> keys.compare(true))
-                    .map(compared -> shown(200, name, secret, compared));
+                    .map(compared -> shown(200, name, secret, forSigning, compared));
         });
     }
 
@@ -115,12 +118,15 @@ public class AccessKeyResource {
     }
 
     /** @param secret null if the key has none */
-    private Reply shown(int status, String name, @Nullable String secret, KeyComparison compared) {
+    private Reply shown(int status, String name, @Nullable String secret, String forSigning, KeyComparison compared) {
         AccessKeyList.Key key = keys.table().named(name).stream()
                 .reduce((first, last) -> last)
                 .map(AccessKeyJson::of)
                 .orElse(null);
-        return Reply.json(status, new ChangedAccessKey(key, secret, unaware(compared)))
+        return Reply.json(
+                        status,
+                        new ChangedAccessKey(
+                                key, secret, key != null && key.dynamodb() ? forSigning : null, unaware(compared)))
                 .header("Pragma", "no-cache");
     }
 

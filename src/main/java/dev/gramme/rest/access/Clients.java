@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -73,6 +74,7 @@ final class Clients {
     private final AccessKeyTable table;
     private final Map<Bytes, Entry> bySecret = new HashMap<>();
     private final Map<Dot, Client> byKey = new HashMap<>();
+    private final Map<String, AccessKey> signing = new HashMap<>();
     private final Map<Holder, HolderEntry> byHolder = new ConcurrentHashMap<>();
 
     /** @param before the clients of the former table. Their use still counts */
@@ -84,6 +86,9 @@ final class Clients {
                     ? Client.ofKeys(List.of(key.grant()), nowNanos)
                     : known;
             byKey.put(key.id(), client);
+            if (key.grant().signs()) {
+                signing.put(key.name(), key);
+            }
             key.secrets().values().forEach(secret -> bySecret.put(secret.hash(), new Entry(key, secret, client)));
         }
         if (before != null) {
@@ -109,6 +114,20 @@ final class Clients {
                         && found.secret().isValid(wallMillis)
                 ? found.client()
                 : null;
+    }
+
+    /** Returns null if no valid key of this name can sign. */
+    AccessFilter.@Nullable Signer signer(String name, long wallMillis) {
+        AccessKey key = signing.get(name);
+        if (key == null || !key.isValid(wallMillis)) {
+            return null;
+        }
+        List<String> secrets = key.secrets().values().stream()
+                .filter(secret ->
+                        secret.isValid(wallMillis) && !secret.forSigning().isEmpty())
+                .map(Secret::forSigning)
+                .toList();
+        return new AccessFilter.Signer(Objects.requireNonNull(byKey.get(key.id())), secrets);
     }
 
     /** Returns the client with all keys that were made for the holder. It may have no right at all. */

@@ -131,6 +131,7 @@ public class BackupResource {
                 backups.promisedFences(),
                 owned,
                 buckets.all().values().stream()
+                        .filter(each -> !each.isRetired())
                         .map(each -> BucketResource.json(each, buckets.replicas()))
                         .toList(),
                 roots);

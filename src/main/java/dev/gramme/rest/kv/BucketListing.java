@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** Adds up what all partitions hold of each bucket, for the first buckets behind a name. */
-final class BucketListing {
+public final class BucketListing {
     private static final int MAX_BUCKETS = 1_000;
     /** Few, because clients' requests wait behind these on their loops. */
     private static final int MAX_PARTITIONS_AT_ONCE = 4;
@@ -30,7 +30,7 @@ final class BucketListing {
      * @param withProperties buckets that are listed even while they are empty
      * @param after a bucket's name, or empty
      */
-    BucketListing(RequestCoordinator coordinator, int partitions, Set<String> withProperties, String after) {
+    public BucketListing(RequestCoordinator coordinator, int partitions, Set<String> withProperties, String after) {
         this.coordinator = coordinator;
         for (int partition = 0; partition < partitions; partition++) {
             toAsk.add(new ListCommand.Buckets(
@@ -41,7 +41,7 @@ final class BucketListing {
                 .forEach(bucket -> add(new BucketSize(bucket, 0, 0)));
     }
 
-    TreeMap<String, BucketSize> sizes() {
+    public TreeMap<String, BucketSize> sizes() {
         return sizes;
     }
 
@@ -50,7 +50,7 @@ final class BucketListing {
         return isCut;
     }
 
-    Uni<BucketListing> read() {
+    public Uni<BucketListing> read() {
         if (toAsk.isEmpty()) {
             return Uni.createFrom().item(this);
         }

@@ -9,10 +9,12 @@ import dev.gramme.rest.Reply;
 import dev.gramme.runtime.Buckets;
 import dev.gramme.runtime.RequestCoordinator;
 import dev.gramme.runtime.RingAdmin;
+import dev.gramme.wire.BucketProperties;
 import io.smallrye.mutiny.Uni;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Answers listings of the buckets, with an estimate of what each holds. */
@@ -34,7 +36,14 @@ public class BucketListings {
     Uni<Reply> list(RoutingContext http) {
         int partitions = ring.view().ring().partitions();
         String after = after(http.request().query());
-        return new BucketListing(coordinator, partitions, buckets.all().keySet(), after)
+        return new BucketListing(
+                        coordinator,
+                        partitions,
+                        buckets.all().values().stream()
+                                .filter(bucket -> !bucket.isRetired())
+                                .map(BucketProperties::bucket)
+                                .collect(Collectors.toSet()),
+                        after)
                 .read()
                 .map(listing -> reply(http, listing));
     }

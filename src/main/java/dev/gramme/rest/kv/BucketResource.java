@@ -20,6 +20,7 @@ import dev.gramme.version.ConflictPolicy;
 import dev.gramme.wire.BucketProperties;
 import dev.gramme.wire.Index;
 import dev.gramme.wire.Indexes;
+import dev.gramme.wire.TableDefinition;
 import dev.gramme.wire.TimeToLive;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.http.HttpHeaders;
@@ -138,6 +139,7 @@ public class BucketResource {
                 latest(wanted.resolve()),
                 wanted.records(),
                 indexes(wanted.indexes()),
+                wanted.table() == null ? current.table() : new TableDefinition(wanted.table(), false),
                 current.time());
     }
 
@@ -206,6 +208,7 @@ public class BucketResource {
     }
 
     public static Bucket json(BucketProperties properties, int replicas) {
+        TableDefinition table = properties.table();
         Map<String, List<String>> fields = new TreeMap<>();
         properties.indexes().all().forEach(index -> fields.put(index.name(), index.fields()));
         return new Bucket(
@@ -218,6 +221,7 @@ public class BucketResource {
                 properties.ttlSeconds(),
                 properties.policy() == ConflictPolicy.STRONG ? Bucket.STRONG : Bucket.EVENTUAL,
                 properties.hasRecords(),
-                fields);
+                fields,
+                table == null || table.isDeleted() ? null : table.text());
     }
 }

@@ -27,7 +27,7 @@ public class IdempotencyKeys {
     private final AtomicLong count = new AtomicLong();
 
     /** The request's own key, or a new one that is unique in the cluster. */
-    Bytes of(@Nullable String header) {
+    public Bytes of(@Nullable String header) {
         if (header == null) {
             return Bytes.utf8(process + Long.toString(count.incrementAndGet(), Character.MAX_RADIX));
         }

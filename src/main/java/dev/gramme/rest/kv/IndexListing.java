@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Collects one page of the values that an index finds. */
-public final class IndexListing {
+final class IndexListing {
     private static final int READS_AT_ONCE = 16;
 
     /** A page ends early when its values have this size. */
@@ -54,7 +54,7 @@ public final class IndexListing {
      * @param after the {@link #position} of the page before; null for the first page
      * @param withValues whether to read each value, and to leave it out if it no longer has its entry
      */
-    public IndexListing(
+    IndexListing(
             RequestCoordinator coordinator,
             int partitions,
             IndexQuery query,
@@ -72,17 +72,18 @@ public final class IndexListing {
         this.unlisted = query.ranges(after);
     }
 
-    public List<ListOutcome.Entry> entries() {
+    List<ListOutcome.Entry> entries() {
         return found;
     }
 
     /** Behind this the next page begins; null on the last page. */
-    public @Nullable Bytes position() {
+    @Nullable
+    Bytes position() {
         return listed.isEmpty() && unlisted.isEmpty() ? null : last;
     }
 
     /** Reads until the page is full, or half of its time is over. Fails with a {@link ProblemException}. */
-    public Uni<IndexListing> read() {
+    Uni<IndexListing> read() {
         long nanos = System.nanoTime() - beganNanos;
         boolean isLate = hasAdvanced && nanos > TimeUnit.MILLISECONDS.toNanos(options.timeoutMillis()) / 2;
         if (found.size() >= limit

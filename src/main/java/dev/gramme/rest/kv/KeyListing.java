@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * Collects one page of a bucket's keys, partition by partition. Where few keys lie in each, it asks for several
  * partitions at once.
  */
-final class KeyListing {
+public final class KeyListing {
     private static final int MAX_PARTITIONS_AT_ONCE = 32;
     /** A page ends early when its values have this size. */
     private static final int MAX_VALUE_BYTES = 1 << 20;
@@ -33,7 +33,7 @@ final class KeyListing {
     private boolean hasFailed;
 
     /** @param position where to begin */
-    KeyListing(RequestCoordinator coordinator, ListPosition position) {
+    public KeyListing(RequestCoordinator coordinator, ListPosition position) {
         this.coordinator = coordinator;
         this.position = position;
         long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(position.options().timeoutMillis());
@@ -41,17 +41,17 @@ final class KeyListing {
         this.untilNanos = deadlineNanos - timeoutNanos / 2;
     }
 
-    List<ListOutcome.Entry> entries() {
+    public List<ListOutcome.Entry> entries() {
         return entries;
     }
 
     /** Where the next page begins. */
-    ListPosition position() {
+    public ListPosition position() {
         return position;
     }
 
     /** Reads until the page is full, or ends for another reason. */
-    Uni<KeyListing> read() {
+    public Uni<KeyListing> read() {
         if (isOver()) {
             return Uni.createFrom().item(this);
         }

@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
  * @param end the partition before which the listing ends
  * @param next the part of {@code range} to go on with, in {@code partition}
  */
-record ListPosition(
+public record ListPosition(
         KeyRange range, int limit, boolean values, RequestOptions options, int partition, int end, KeyRange next) {
     /** Another encoding gets another number. */
     private static final int FORMAT = 1;
@@ -32,7 +32,8 @@ record ListPosition(
     private static final int CHECKSUM_BYTES = 4;
 
     /** @param partitions Q */
-    static ListPosition first(KeyRange range, int limit, boolean values, RequestOptions options, int partitions) {
+    public static ListPosition first(
+            KeyRange range, int limit, boolean values, RequestOptions options, int partitions) {
         return new ListPosition(
                 range, limit, values, options, range.firstPartition(partitions), range.endPartition(partitions), range);
     }
@@ -42,7 +43,7 @@ record ListPosition(
         return other == partition ? next : range;
     }
 
-    ListPosition behind(int listed, FullName last) {
+    public ListPosition behind(int listed, FullName last) {
         return at(listed, end, range.behind(last));
     }
 
@@ -54,14 +55,32 @@ record ListPosition(
         return new ListPosition(range, limit, values, options, first, last, rest);
     }
 
-    boolean isAtEnd() {
+    public boolean isAtEnd() {
         return partition >= end;
     }
 
     /** One of {@code parts} listings that together make up this one. */
-    ListPosition part(int number, int parts) {
-        int partitions = end - partition;
-        return at(partition + number * partitions / parts, partition + (number + 1) * partitions / parts, range);
+    public ListPosition part(int number, int parts) {
+        long partitions = (long) end - partition;
+        return at(
+                partition + (int) (number * partitions / parts),
+                partition + (int) ((number + 1) * partitions / parts),
+                range);
+    }
+
+    /** Whether the listing will still come to this name. */
+    public boolean isYetToList(int itsPartition, FullName name) {
+        return itsPartition >= partition
+                && itsPartition < end
+                && rangeIn(itsPartition).contains(name);
+    }
+
+    public ListPosition withPages(int otherLimit, boolean withValues) {
+        return new ListPosition(range, otherLimit, withValues, options, partition, end, next);
+    }
+
+    public ListPosition with(RequestOptions other) {
+        return new ListPosition(range, limit, values, other, partition, end, next);
     }
 
     String encode() {

@@ -3,6 +3,7 @@ package dev.gramme.cli.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gramme.api.NewKeySecret;
 import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.Terminal;
 import dev.gramme.cli.Terminal.Run;
@@ -137,7 +138,8 @@ class KeyCommandsTest {
             }
         }));
         try {
-            assertThatThrownBy(() -> new NewSecret().hand("secret", "the key")).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> new NewSecret().hand(new NewKeySecret("secret", null, null), "shop", "the key"))
+                    .isInstanceOf(IOException.class);
         } finally {
             System.setOut(out);
         }

@@ -56,8 +56,8 @@ class ClientCertificatesTest {
     private FilteredServer server = server();
 
     private static AccessKey key(String name, String certificate) {
-        Grant grant =
-                new Grant(name, new TreeSet<>(List.of(Right.READ)), List.of("carts"), Grant.NEVER, 0, 0, certificate);
+        Grant grant = new Grant(
+                name, new TreeSet<>(List.of(Right.READ)), List.of("carts"), Grant.NEVER, 0, 0, certificate, false);
         return new AccessKey(new Dot(name.hashCode(), 1), grant, 0, new TreeMap<>());
     }
 
