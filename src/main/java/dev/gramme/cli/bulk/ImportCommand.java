@@ -12,9 +12,12 @@ import dev.gramme.cli.bulk.RecordWrite.OtherValues;
 import dev.gramme.cli.records.ImportRecord;
 import dev.gramme.cli.records.Input;
 import dev.gramme.cli.records.InputLayout;
+import dev.gramme.cli.records.RecordReader;
+import dev.gramme.cli.records.TableItems;
 import dev.gramme.cli.records.Text;
 import dev.gramme.cli.records.WrongEncodingException;
 import dev.gramme.ring.FullName;
+import dev.gramme.table.Table;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -39,7 +42,7 @@ import picocli.CommandLine.Spec;
 /** {@code gramme import}: writes the records of a file or a stream. */
 @Command(
         name = "import",
-        customSynopsis = "gramme import --bucket=BUCKET [OPTIONS] FILE",
+        customSynopsis = "gramme import (--bucket=BUCKET | --table=TABLE) [OPTIONS] FILE",
         mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
@@ -76,8 +79,8 @@ public final class ImportCommand implements Callable<Integer> {
     @Mixin
     private RequestFlags flags = new RequestFlags();
 
-    @Option(names = "--bucket", paramLabel = "BUCKET", required = true, description = "Bucket to write to.")
-    private String bucket = "";
+    @Mixin
+    private ImportTarget importTarget = new ImportTarget();
 
     @Mixin
     private InputFormatFlags formatFlags = new InputFormatFlags();
@@ -122,6 +125,8 @@ public final class ImportCommand implements Callable<Integer> {
     private boolean restart;
 
     private final List<FullName> firstKeys = new ArrayList<>();
+    private String bucket = "";
+    private @Nullable Table table;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -130,6 +135,9 @@ public final class ImportCommand implements Callable<Integer> {
                     Objects.requireNonNull(spec).commandLine(),
                     "--concurrency must be from 1 to " + MAX_CONCURRENCY + ", and --give-up at least 0");
         }
+        ImportTarget.Found found = importTarget.find(restClient);
+        bucket = found.bucket();
+        table = found.table();
         restClient.addresses();
         Input input = Input.of(file);
         Path path = input.isStream() ? null : input.path();
@@ -154,12 +162,8 @@ public final class ImportCommand implements Callable<Integer> {
             System.err.println("continuing after record " + progress.done());
         }
         try (Text text = Text.open(input, formatFlags.charset())) {
-            InputLayout layout = InputLayout.of(text, input.name(), formatFlags.options());
-            if (!layout.description().isEmpty()) {
-                System.err.println("reading " + input.name() + " as " + layout.description());
-            }
-            ValidRecords records =
-                    new ValidRecords(formatFlags.read(text, layout, checks), skipBadRows ? printSkipped() : null);
+            ValidRecords records = new ValidRecords(
+                    read(text, input, checks, System.err::println), skipBadRows ? printSkipped() : null);
             OperationBatches batches = new OperationBatches(restClient, flags.query(), flags.patience());
             NewKeys newKeys = newKeys(progress, total);
             RecordWrite.Target target = target(progress);
@@ -174,6 +178,18 @@ public final class ImportCommand implements Callable<Integer> {
             String failure = run(run, progress, total);
             return failure == null ? done(progress, records, input) : stopped(progress, failure);
         }
+    }
+
+    /** @param tell receives a sentence if it is not obvious how the text is read */
+    private RecordReader read(Text text, Input input, SortKeyChecks checks, Consumer<String> tell) throws IOException {
+        if (table != null) {
+            return new TableItems(text, table);
+        }
+        InputLayout layout = InputLayout.of(text, input.name(), formatFlags.options());
+        if (!layout.description().isEmpty()) {
+            tell.accept("reading " + input.name() + " as " + layout.description());
+        }
+        return formatFlags.read(text, layout, checks);
     }
 
     private int done(ImportProgress progress, ValidRecords records, Input input) throws IOException {
@@ -318,9 +334,8 @@ public final class ImportCommand implements Callable<Integer> {
         long total = 0;
         Instant now = Instant.now();
         try (Text text = Text.open(input, formatFlags.charset())) {
-            InputLayout layout = InputLayout.of(text, input.name(), formatFlags.options());
             ValidRecords records =
-                    new ValidRecords(formatFlags.read(text, layout, checks), skipBadRows ? ignored -> {} : null);
+                    new ValidRecords(read(text, input, checks, unsaid -> {}), skipBadRows ? ignored -> {} : null);
             for (ImportRecord record = next(records); record != null; record = next(records)) {
                 total++;
                 if (firstKeys.size() < MAX_FIRST_KEYS

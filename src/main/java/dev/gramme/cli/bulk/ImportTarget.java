@@ -1,0 +1,61 @@
+package dev.gramme.cli.bulk;
+
+import dev.gramme.api.Bucket;
+import dev.gramme.api.BucketList;
+import dev.gramme.cli.KeyArguments;
+import dev.gramme.cli.RestClient;
+import dev.gramme.table.Table;
+import dev.gramme.table.TableBuckets;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The flags that say where an import writes: to a bucket, or to that of a table of DynamoDB's API. */
+final class ImportTarget {
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec spec;
+
+    @Option(names = "--bucket", paramLabel = "BUCKET", description = "Bucket to write to.")
+    private @Nullable String bucket;
+
+    @Option(
+            names = "--table",
+            paramLabel = "TABLE",
+            description = "Table of DynamoDB's API to write to, from a file of an export of DynamoDB.")
+    private @Nullable String table;
+
+    /** @param table null unless the input has the items of one */
+    record Found(String bucket, @Nullable Table table) {}
+
+    Found find(RestClient nodes) throws IOException {
+        if (bucket != null && table == null) {
+            return new Found(bucket, null);
+        }
+        if (bucket != null || table == null) {
+            throw new ParameterException(
+                    Objects.requireNonNull(spec).commandLine(),
+                    bucket == null
+                            ? "Missing required option: '--bucket=BUCKET'"
+                            : "Give --bucket or --table, not both.");
+        }
+        String prefix = TableBuckets.prefix(table);
+        List<BucketList.BucketSize> following = nodes.get(
+                        "/v1/buckets?after=" + KeyArguments.encodeBucket(prefix), BucketList.class)
+                .buckets();
+        for (BucketList.BucketSize each : following.reversed()) {
+            String definition = each.bucket().startsWith(prefix)
+                    ? nodes.get("/v1/buckets/" + each.bucket(), Bucket.class).table()
+                    : null;
+            if (definition != null) {
+                return new Found(each.bucket(), Table.parse(each.bucket(), definition));
+            }
+        }
+        throw new IOException("there is no table " + table
+                + ". Create it first, with the key and the indexes that it has in DynamoDB");
+    }
+}
