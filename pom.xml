@@ -20,6 +20,7 @@
     <antrun-plugin.version>3.1.0</antrun-plugin.version>
     <clean-plugin.version>3.5.0</clean-plugin.version>
     <assembly-plugin.version>3.8.0</assembly-plugin.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <jdeb.version>1.14</jdeb.version>
     <spotless-plugin.version>3.11.0</spotless-plugin.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
@@ -84,6 +85,16 @@
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>3.27.6</version><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>1.4.1</version><scope>test</scope></dependency>
+    <!-- For the tests of DynamoDB's API, with the JDK's own HTTP client. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId><artifactId>dynamodb-enhanced</artifactId><version>${aws-sdk.version}</version><scope>test</scope>
+      <exclusions>
+        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>netty-nio-client</artifactId></exclusion>
+        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache-client</artifactId></exclusion>
+        <exclusion><groupId>software.amazon.awssdk</groupId><artifactId>apache5-client</artifactId></exclusion>
+      </exclusions>
+    </dependency>
+    <dependency><groupId>software.amazon.awssdk</groupId><artifactId>url-connection-client</artifactId><version>${aws-sdk.version}</version><scope>test</scope></dependency>
     <!-- For the tests of the console in Chromium. -->
     <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><version>4.55.0</version><scope>test</scope></dependency>
   </dependencies>
@@ -240,6 +251,8 @@
                     <include>dev/gramme/tombstone/**</include>
                     <include>dev/gramme/deletion/**</include>
                     <include>dev/gramme/index/**</include>
+                    <include>dev/gramme/table/**</include>
+                    <include>dev/gramme/expression/**</include>
                     <include>dev/gramme/antientropy/**</include>
                     <include>dev/gramme/membership/**</include>
                     <include>dev/gramme/node/**</include>

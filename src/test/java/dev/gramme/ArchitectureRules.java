@@ -35,7 +35,7 @@ final class ArchitectureRules {
     private static final Map<String, List<String>> PURE_MAY_USE = new LinkedHashMap<>();
 
     /** Packages that act. They may use the pure packages and {@code runtime}, which connects them. */
-    static final List<String> OUTER = List.of("storage", "transport", "rest", "cli", "console");
+    static final List<String> OUTER = List.of("storage", "transport", "rest", "dynamodb", "cli", "console");
 
     /**
      * Packages that outer packages share, and that use no other package: {@code tls} makes and checks certificates,
@@ -52,6 +52,8 @@ final class ArchitectureRules {
         PURE_MAY_USE.put("access", List.of("version"));
         PURE_MAY_USE.put("wire", List.of("version", "ring", "access"));
         PURE_MAY_USE.put("document", List.of("version", "wire"));
+        PURE_MAY_USE.put("table", List.of("version", "ring", "wire"));
+        PURE_MAY_USE.put("expression", List.of("version", "table"));
         PURE_MAY_USE.put("strong", List.of("version", "ring", "wire", "document"));
         PURE_MAY_USE.put("core", List.of("version", "ring", "wire"));
         for (String stateMachine : STATE_MACHINES) {
@@ -129,8 +131,8 @@ final class ArchitectureRules {
                 .or(DescribedPredicate.describe("TimeUnit", c -> c.isEquivalentTo(TimeUnit.class)))
                 .or(DescribedPredicate.describe(
                         "a reader of JSON in memory",
-                        c -> Set.of("document", "index").contains(packageName)
-                                && (c.getPackageName().startsWith("com.fasterxml.jackson.core")
+                        c -> Set.of("document", "index", "table").contains(packageName)
+                                && (c.getPackageName().startsWith("com.fasterxml.jackson")
                                         || c.isEquivalentTo(IOException.class))))
                 .or(DescribedPredicate.describe(
                         "a primitive", c -> componentOf(c).isPrimitive()))
@@ -176,6 +178,8 @@ final class ArchitectureRules {
     ArchRule meetsOuterPackagesOnlyInRuntime(String packageName) {
         String[] others = OUTER.stream()
                 .filter(other -> !other.equals(packageName))
+                // DynamoDB's API is served on the port of the REST API, to its clients and within its limits.
+                .filter(other -> !(packageName.equals("dynamodb") && other.equals("rest")))
                 .map(this::in)
                 .toArray(String[]::new);
         return noClasses()

@@ -54,8 +54,8 @@ class DocumentationTest {
     void classes_and_members_that_the_manual_names_exist() throws IOException {
         List<String> missing = new ArrayList<>();
         for (Path page : pages()) {
-            if (page.startsWith("deploy")) {
-                continue; // It names Kubernetes' features.
+            if (page.startsWith("deploy") || page.endsWith("dynamodb.md")) {
+                continue; // These name the features of Kubernetes and DynamoDB.
             }
             Matcher name = NAME.matcher(read(page));
             while (name.find()) {

@@ -21,15 +21,24 @@ public final class NodeOfOne implements QuarkusTestResourceLifecycleManager {
     public Map<String, String> start() {
         deleteData();
         return Map.of(
-                "gramme.node-id", "n1",
-                "gramme.data", DATA.toString(),
-                "gramme.replicas", "1",
-                "gramme.bridge", "127.0.0.1:0",
-                "gramme.memory", "1g",
+                "gramme.node-id",
+                "n1",
+                "gramme.data",
+                DATA.toString(),
+                "gramme.replicas",
+                "1",
+                "gramme.bridge",
+                "127.0.0.1:0",
+                "gramme.memory",
+                "1g",
+                "gramme.dynamodb",
+                "true",
                 // Much shorter than in production, so that a test can wait for it.
-                "quarkus.http.idle-timeout", "3s",
+                "quarkus.http.idle-timeout",
+                "3s",
                 // The same value as in the command {@code server}.
-                "vertx.disableURIValidation", "true");
+                "vertx.disableURIValidation",
+                "true");
     }
 
     /** Deletes the data of the last run. */

@@ -19,11 +19,13 @@ import io.quarkus.test.junit.QuarkusIntegrationTest;
 import java.io.IOException;
 import java.net.URL;
 import java.time.Duration;
+import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 
 /**
  * Tries all parts of the packaged program, jar or native binary, and finds code that works only on a class path with
@@ -62,6 +64,21 @@ class PackagedIT {
         given().head(path).then().statusCode(200).header("Content-Length", "5");
         given().header("Gramme-Context", context).delete(path).then().statusCode(204);
         given().get(path).then().statusCode(404).header("Gramme-Context", notNullValue());
+    }
+
+    @Test
+    void an_item_of_dynamodb_is_updated_and_read() {
+        try (DynamoDbClient client =
+                DynamoDb.builder(server.toString(), "any", "any").build()) {
+            client.createTable(DynamoDb.simpleTable("smoke").build());
+            client.updateItem(update -> update.tableName("smoke")
+                    .key(Map.of("id", DynamoDb.s("ann")))
+                    .updateExpression("ADD hits :n")
+                    .expressionAttributeValues(Map.of(":n", DynamoDb.n(2))));
+            assertThat(client.scan(scan -> scan.tableName("smoke")).items())
+                    .singleElement()
+                    .isEqualTo(Map.of("id", DynamoDb.s("ann"), "hits", DynamoDb.n(2)));
+        }
     }
 
     @Test

@@ -114,7 +114,7 @@ public final class DemoCommand implements Callable<Integer> {
         checkSameNodes(nodes, root);
         String members = nodes.stream().map(DemoNode::member).collect(Collectors.joining(","));
         for (DemoNode node : nodes) {
-            node.prepare(OwnExecutable.smallNodeCommand(), members, Math.min(REPLICAS, nodeCount));
+            node.prepare(OwnExecutable.smallNodeCommand(), members, Math.min(REPLICAS, nodeCount), "--dynamodb");
         }
         return nodes;
     }

@@ -9,6 +9,7 @@ import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.NodeConfig.Given;
 import dev.gramme.runtime.settings.QuarkusProperties;
 import dev.gramme.runtime.settings.Setting;
+import dev.gramme.runtime.settings.SettingType;
 import dev.gramme.runtime.settings.Settings;
 import dev.gramme.tls.BadCertificateException;
 import io.quarkus.runtime.Quarkus;
@@ -84,6 +85,8 @@ public final class ServerCommand implements Callable<Integer> {
             String preset = setting.preset().isEmpty() ? "" : " (default: " + setting.preset() + ")";
             own.addOption(OptionSpec.builder(setting.flag())
                     .type(String.class)
+                    .arity(setting.type().equals(SettingType.SWITCH) ? "0..1" : "1")
+                    .fallbackValue("true")
                     .paramLabel(setting.type().label())
                     .description(setting.description().replaceFirst("[.]$", "").replace("%", "%%") + preset + ".")
                     .build());

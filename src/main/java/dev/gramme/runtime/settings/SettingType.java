@@ -22,6 +22,14 @@ import java.util.stream.Collectors;
  */
 public record SettingType<T>(String label, String form, String unit, Function<String, T> parser) {
 
+    /** Its flag alone means true. */
+    public static final SettingType<Boolean> SWITCH =
+            of("true|false", "true or false", text -> switch (text.toLowerCase(Locale.ROOT)) {
+                case "true" -> true;
+                case "false" -> false;
+                default -> throw new IllegalArgumentException(text);
+            });
+
     static <T> SettingType<T> of(String label, String form, Function<String, T> parser) {
         return new SettingType<>(label, form, "", parser);
     }

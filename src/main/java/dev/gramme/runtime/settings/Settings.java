@@ -171,6 +171,9 @@ public final class Settings {
             "roles",
             "Claim that lists a token's roles, such as groups, scope or realm_access.roles.");
 
+    public static final Setting<Boolean> DYNAMODB =
+            declare("dynamodb", SettingType.SWITCH, "false", "Serve DynamoDB's API on the HTTP port too.");
+
     public static final Setting<Optional<MemorySize>> MEMORY = optional(
             "memory",
             bytes("384m", "1024t"),

@@ -1,0 +1,212 @@
+package dev.gramme.it;
+
+import static dev.gramme.it.DynamoDb.assertRefused;
+import static dev.gramme.it.DynamoDb.n;
+import static dev.gramme.it.DynamoDb.s;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.JavaScript;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.enhanced.dynamodb.AttributeValueType;
+import software.amazon.awssdk.enhanced.dynamodb.DynamoDbEnhancedClient;
+import software.amazon.awssdk.enhanced.dynamodb.DynamoDbTable;
+import software.amazon.awssdk.enhanced.dynamodb.TableMetadata;
+import software.amazon.awssdk.enhanced.dynamodb.TableSchema;
+import software.amazon.awssdk.enhanced.dynamodb.document.EnhancedDocument;
+import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
+import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
+import software.amazon.awssdk.services.dynamodb.model.BillingMode;
+import software.amazon.awssdk.services.dynamodb.model.Tag;
+
+/** DynamoDB's API with AWS's own SDKs, at three nodes that ask for access keys. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class DynamoDbIT {
+    private static final Map<String, AttributeValue> ANN = Map.of("id", s("ann"));
+
+    private Path directory;
+    private TestCluster cluster;
+    private String secret;
+    private DynamoDbClient first;
+    private DynamoDbClient second;
+
+    @BeforeAll
+    void start(@TempDir Path temporary) throws IOException {
+        directory = temporary;
+        Path firstKey = Files.writeString(directory.resolve("first.key"), TestNode.SECRET);
+        cluster = TestCluster.start(
+                directory, 3, "--dynamodb", "--partitions", "16", "--first-key-file", firstKey.toString());
+        Members.awaitAllUp(cluster);
+        Members.awaitComplete(cluster);
+        secret = addKey("shop", "[\"read\",\"write\",\"admin\"]", "*", true).getString("dynamodbSecret");
+        first = DynamoDb.at(cluster.node(1), "shop", secret);
+        second = DynamoDb.at(cluster.node(2), "shop", secret);
+    }
+
+    @AfterAll
+    void stop() {
+        cluster.close();
+    }
+
+    private JsonObject addKey(String name, String rights, String bucket, boolean signs) {
+        String key = "{\"name\":\"%s\",\"rights\":%s,\"buckets\":[\"%s\"],\"dynamodb\":%b}"
+                .formatted(name, rights, bucket, signs);
+        return new JsonObject(Retries.untilAnswered(() -> cluster.node(1).post("/v1/keys", key))
+                .body());
+    }
+
+    @Nested
+    class Items extends DynamoDbItemRequests {
+        Items() {
+            super(first, second);
+        }
+    }
+
+    @Test
+    void requests_are_answered_and_refused_in_the_words_of_aws() throws IOException {
+        DynamoDbConversation.holdWith(cluster.node(1), "shop", secret);
+    }
+
+    @Test
+    void a_table_is_changed_and_deleted_and_one_of_the_same_name_is_empty() {
+        String arn = first.createTable(DynamoDb.simpleTable("life").build())
+                .tableDescription()
+                .tableArn();
+        second.putItem(put -> put.tableName("life").item(ANN));
+        assertRefused(() -> second.createTable(DynamoDb.simpleTable("life").build()), "ResourceInUseException", "life");
+        first.tagResource(tag -> tag.resourceArn(arn)
+                .tags(
+                        Tag.builder().key("a").value("1").build(),
+                        Tag.builder().key("b").value("2").build()));
+        second.untagResource(untag -> untag.resourceArn(arn).tagKeys("a"));
+        assertThat(first.listTagsOfResource(list -> list.resourceArn(arn)).tags())
+                .map(Tag::key)
+                .containsExactly("b");
+        first.updateTable(update -> update.tableName("life")
+                .billingMode(BillingMode.PROVISIONED)
+                .provisionedThroughput(units -> units.readCapacityUnits(3L).writeCapacityUnits(4L)));
+        assertThat(second.describeTable(describe -> describe.tableName("life"))
+                        .table()
+                        .provisionedThroughput()
+                        .writeCapacityUnits())
+                .isEqualTo(4);
+        assertThat(second.listTablesPaginator(list -> list.limit(1)).tableNames())
+                .contains("life");
+
+        first.deleteTable(delete -> delete.tableName("life"));
+        assertRefused(
+                () -> second.getItem(get -> get.tableName("life").key(ANN)), "ResourceNotFoundException", "not found");
+        second.createTable(DynamoDb.simpleTable("life").build());
+        assertThat(first.scan(scan -> scan.tableName("life")).items()).isEmpty();
+    }
+
+    @Test
+    void expired_items_are_deleted() {
+        first.createTable(DynamoDb.simpleTable("sessions").build());
+        long now = System.currentTimeMillis() / 1_000;
+        first.putItem(put -> put.tableName("sessions").item(Map.of("id", s("old"), "ends", n(now - 9))));
+        first.putItem(put -> put.tableName("sessions").item(Map.of("id", s("new"), "ends", n(now + 999))));
+        first.updateTimeToLive(update -> update.tableName("sessions")
+                .timeToLiveSpecification(ttl -> ttl.enabled(true).attributeName("ends")));
+
+        assertThat(second.describeTimeToLive(describe -> describe.tableName("sessions"))
+                        .timeToLiveDescription()
+                        .attributeName())
+                .isEqualTo("ends");
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(
+                                second.scan(scan -> scan.tableName("sessions")).items())
+                        .map(item -> item.get("id").s())
+                        .containsExactly("new"));
+    }
+
+    @Test
+    void only_a_key_for_this_api_signs_and_only_within_its_rights() {
+        first.createTable(DynamoDb.simpleTable("guarded").build());
+        DynamoDbClient reader = DynamoDb.at(
+                cluster.node(3),
+                "reader",
+                addKey("reader", "[\"read\"]", "guard*", true).getString("dynamodbSecret"));
+        DynamoDbClient plain = DynamoDb.at(
+                cluster.node(3),
+                "plain",
+                addKey("plain", "[\"read\"]", "*", false).getString("secret"));
+
+        assertThat(reader.listTables().tableNames()).containsExactly("guarded");
+        assertRefused(
+                () -> reader.putItem(put -> put.tableName("guarded").item(ANN)),
+                "AccessDeniedException",
+                "lacks the right write");
+        assertRefused(plain::listTables, "UnrecognizedClientException", "security token");
+        assertRefused(
+                DynamoDb.at(cluster.node(3), "shop", secret + "x")::listTables,
+                "InvalidSignatureException",
+                "does not match");
+        cluster.node(1).post("/v1/keys/reader/rotate", "{\"keepSeconds\":0}");
+        assertRefused(reader::listTables, "InvalidSignatureException", "does not match");
+        assertRefused(
+                () -> first.executeStatement(statement -> statement.statement("SELECT 1")),
+                "UnknownOperationException",
+                "ExecuteStatement");
+        assertRefused(
+                () -> first.getItem(get -> get.tableName("guarded").key(Map.of("id", n(1)))),
+                "ValidationException",
+                "The provided key element does not match the schema");
+    }
+
+    @Test
+    void an_export_of_dynamodb_is_imported_and_read_by_the_enhanced_client() throws Exception {
+        DynamoDbTable<EnhancedDocument> table = DynamoDbEnhancedClient.builder()
+                .dynamoDbClient(second)
+                .build()
+                .table(
+                        "moved",
+                        TableSchema.documentSchemaBuilder()
+                                .addIndexPartitionKey(TableMetadata.primaryIndexName(), "id", AttributeValueType.S)
+                                .build());
+        table.createTable();
+        Path file = Files.writeString(
+                directory.resolve("export.json"), "{\"Item\":{\"id\":{\"S\":\"ann\"},\"age\":{\"N\":\"7\"}}}\n");
+        ProcessBuilder command = new ProcessBuilder(
+                        cluster.node(1).commandBeside("import", "--table", "moved", file.toString()))
+                .redirectErrorStream(true);
+        command.environment().put("GRAMME_KEY", TestNode.SECRET);
+
+        assertThat(command.start().inputReader().lines()).anyMatch(line -> line.contains("1 record is in"));
+        assertThat(table.getItem(get -> get.key(key -> key.partitionValue("ann")))
+                        .toMap())
+                .containsEntry("age", n(7));
+    }
+
+    @Test
+    void the_sdk_for_javascript_works() throws Exception {
+        Path built = Files.createDirectories(Path.of("target/dynamodb-js"));
+        for (String name : List.of("package.json", "package-lock.json", "client.js")) {
+            Files.copy(Path.of("src/test/dynamodb", name), built.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+        }
+        JavaScript.requirePrograms("node", "npm");
+        JavaScript.ProgramResult npm = JavaScript.run(
+                built, List.of("npm", "ci", "--prefer-offline", "--ignore-scripts", "--no-audit", "--no-fund"));
+        JavaScript.requireInCi(npm.status() == 0, "npm can't install what the test needs:\n" + npm.printed());
+
+        assertThat(JavaScript.run(
+                                built,
+                                List.of("node", "client.js", cluster.node(1).url(), "shop", secret))
+                        .printed())
+                .contains("all operations work");
+    }
+}
