@@ -57,6 +57,9 @@ class MutantsTest {
             long seed = 1 + (likely - 1 + tried) % MAX_SEEDS;
             Simulation.Verdict verdict = Simulation.run(seed, mutant.scenario(), mutant.tampering(), null);
             if (verdict.findings().stream().anyMatch(finding -> finding.startsWith(checker + ":"))) {
+                if (tried > 1) {
+                    System.out.println(mutant + " was only noticed at seed " + seed + ": put that into LIKELY_SEEDS");
+                }
                 return "";
             }
             verdict.findings().forEach(finding -> others.add(finding.split(":")[0]));
