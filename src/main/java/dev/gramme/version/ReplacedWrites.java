@@ -248,9 +248,9 @@ public final class ReplacedWrites {
         return new ReplacedWrites(without);
     }
 
-    /** Returns the entries whose actors are in the context's vector. A state can refer only to these. */
-    ReplacedWrites ofActorsIn(CausalContext context) {
-        return filtered(index -> context.contiguousCounterOf(actor(index)) > 0);
+    /** Returns the entries whose dots the context's vector covers. A state can be encoded only with these. */
+    ReplacedWrites coveredBy(CausalContext context) {
+        return filtered(index -> context.contiguousCounterOf(actor(index)) >= counter(index));
     }
 
     /** Returns all entries except the one for this idempotency key. */

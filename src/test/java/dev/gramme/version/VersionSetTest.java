@@ -88,6 +88,16 @@ class VersionSetTest {
     }
 
     @Test
+    void a_replaced_write_behind_a_removed_sibling_of_its_actor_is_forgotten() {
+        Content content = Content.value(Bytes.utf8("v"), "").withIdempotencyKey(Bytes.utf8("key"));
+        VersionSet state = first.put(first.context(), version(A, 5))
+                .put(CausalContext.EMPTY, new Version(new Dot(A, 7), 7, content))
+                .put(CausalContext.EMPTY.withDot(new Dot(A, 7)), version(B, 1));
+        assertEquals(1, state.replaced().size());
+        assertTrue(state.restrictedTo(dot -> dot.actor() == B).replaced().isEmpty());
+    }
+
+    @Test
     void a_known_dot_is_refused() {
         assertThrows(IllegalStateException.class, () -> first.put(CausalContext.EMPTY, version(A, 1)));
         assertThrows(IllegalStateException.class, () -> first.put(CausalContext.of(new Dot(B, 7)), version(B, 7)));
