@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** Makes the parts of an expression from operands that suit them, and remembers the first rule that was broken. */
 final class Rules {
     private static final int MAX_ALTERNATIVES = 100;
-    private static final Set<String> OF_UPDATES = Set.of("if_not_exists", "list_append");
+    private static final List<String> OF_UPDATES = List.of("if_not_exists", "list_append");
     private static final String SIZE = "size";
     private static final Set<Value.Type> ORDERED = EnumSet.of(Value.Type.S, Value.Type.N, Value.Type.B);
     private static final Set<Value.Type> SETS = EnumSet.of(Value.Type.SS, Value.Type.NS, Value.Type.BS);
@@ -102,7 +102,7 @@ final class Rules {
                                 : null);
             case EXISTS, NOT_EXISTS -> requirePath(operator.text, first);
             case HAS_TYPE -> checkTypeName(operands.getLast());
-            case BEGINS_WITH -> requireTypes(operator.text, operands, Set.of(Value.Type.S, Value.Type.B));
+            case BEGINS_WITH -> requireTypes(operator.text, operands, EnumSet.of(Value.Type.S, Value.Type.B));
             case EQUAL, NOT_EQUAL, CONTAINS -> {}
         }
         if (first instanceof Path && operands.lastIndexOf(first) > 0) {

@@ -3,15 +3,14 @@ package dev.gramme.expression;
 import dev.gramme.table.Refusal;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /** The tokens of one expression, and how far the parser has read them. */
 final class Tokens {
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z][A-Za-z0-9_]*|[#:][A-Za-z0-9_]+|[0-9]+|<>|<=|>=|\\S");
-    private static final Set<String> KEYWORDS =
-            Set.of("AND", "OR", "NOT", "BETWEEN", "IN", "SET", "ADD", "DELETE", "REMOVE");
+    private static final List<String> KEYWORDS =
+            List.of("AND", "OR", "NOT", "BETWEEN", "IN", "SET", "ADD", "DELETE", "REMOVE");
     private static final String END = "<EOF>";
 
     private final String parameter;

@@ -5,6 +5,7 @@ import dev.gramme.version.OrderedNumbers;
 import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,8 +38,8 @@ public sealed interface Value permits Value.Scalar, Value.Bool, Value.Null, Valu
             return BY_NAME.get(name);
         }
 
-        private static final Map<String, Type> BY_NAME =
-                Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(Type::name, type -> type));
+        private static final Map<String, Type> BY_NAME = Arrays.stream(values())
+                .collect(Collectors.toMap(Type::name, type -> type, (one, other) -> one, LinkedHashMap::new));
 
         /** Of a set, the type of its elements. */
         Type ofElements() {
