@@ -5,6 +5,7 @@ import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.UUID;
 import org.assertj.core.api.SoftAssertions;
 import software.amazon.awssdk.http.ContentStreamProvider;
 import software.amazon.awssdk.http.SdkHttpMethod;
@@ -30,18 +31,21 @@ final class DynamoDbConversation {
             } else if (!line.isEmpty() && !line.startsWith("#")) {
                 request = line;
                 String[] parts = line.split(" ", 2);
-                answer = send(node, AwsCredentialsIdentity.create(keyName, secret), parts[0], parts[1]);
+                answer = send(
+                        node, AwsCredentialsIdentity.create(keyName, secret), parts[0], parts[1], UUID.randomUUID());
             }
         }
         all.assertAll();
     }
 
-    private static String send(TestNode node, AwsCredentialsIdentity key, String operation, String json) {
+    /** Returns the body of the answer. Attempts at one call have the same {@code invocation}. */
+    static String send(TestNode node, AwsCredentialsIdentity key, String operation, String json, UUID invocation) {
         SdkHttpRequest signed = AwsV4HttpSigner.create()
                 .sign(signing -> signing.identity(key)
                         .request(SdkHttpRequest.builder()
                                 .method(SdkHttpMethod.POST)
                                 .uri(URI.create(node.url() + "/"))
+                                .putHeader("amz-sdk-invocation-id", invocation.toString())
                                 .putHeader("X-Amz-Target", "DynamoDB_20120810." + operation)
                                 .build())
                         .payload(ContentStreamProvider.fromUtf8String(json))

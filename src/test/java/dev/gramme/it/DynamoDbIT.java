@@ -8,12 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.JavaScript;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,12 +23,15 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.enhanced.dynamodb.AttributeValueType;
 import software.amazon.awssdk.enhanced.dynamodb.DynamoDbEnhancedClient;
 import software.amazon.awssdk.enhanced.dynamodb.DynamoDbTable;
 import software.amazon.awssdk.enhanced.dynamodb.TableMetadata;
 import software.amazon.awssdk.enhanced.dynamodb.TableSchema;
 import software.amazon.awssdk.enhanced.dynamodb.document.EnhancedDocument;
+import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.BillingMode;
@@ -113,6 +118,28 @@ class DynamoDbIT {
         assertThat(first.scan(scan -> scan.tableName("life")).items()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void attempts_at_one_call_count_once_also_at_other_nodes_and_after_other_writes(boolean isAlwaysWritable) {
+        String table = "retries-" + isAlwaysWritable;
+        first.createTable(DynamoDb.simpleTable(table, isAlwaysWritable));
+        String add =
+                "{'TableName':'%s','Key':{'id':{'S':'ann'}},'UpdateExpression':'ADD hits :n','ExpressionAttributeValues':{':n':{'N':'1'}}}"
+                        .formatted(table)
+                        .replace('\'', '"');
+        List<UUID> calls = List.of(UUID.randomUUID(), UUID.randomUUID());
+        for (TestNode node : cluster.nodes()) {
+            for (UUID call : calls) {
+                assertThat(DynamoDbConversation.send(
+                                node, AwsCredentialsIdentity.create("shop", secret), "UpdateItem", add, call))
+                        .isEqualTo("{}");
+            }
+        }
+        assertThat(second.getItem(get -> get.tableName(table).key(ANN).consistentRead(true))
+                        .item())
+                .containsEntry("hits", n(2));
+    }
+
     @Test
     void expired_items_are_deleted() {
         first.createTable(DynamoDb.simpleTable("sessions").build());
@@ -158,6 +185,8 @@ class DynamoDbIT {
                 "does not match");
         cluster.node(1).post("/v1/keys/reader/rotate", "{\"keepSeconds\":0}");
         assertRefused(reader::listTables, "InvalidSignatureException", "does not match");
+        cluster.node(1).send("/v1/keys/reader", HttpRequest.Builder::DELETE);
+        assertRefused(reader::listTables, "UnrecognizedClientException", "security token");
         assertRefused(
                 () -> first.executeStatement(statement -> statement.statement("SELECT 1")),
                 "UnknownOperationException",
