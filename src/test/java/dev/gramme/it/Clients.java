@@ -59,10 +59,15 @@ final class Clients implements AutoCloseable {
     void setPolicy(String bucket, String policy) {
         String path = "/v1/buckets/" + bucket;
         insist(path, request -> withJson(request, "PUT", "{\"conflictPolicy\":\"" + policy + "\"}"));
-        Awaitility.await("all nodes know the policy of " + bucket)
+        awaitEverywhere(path, "\"conflictPolicy\":\"" + policy + "\"");
+    }
+
+    /** Waits until the answers of all nodes contain the text. */
+    void awaitEverywhere(String path, String text) {
+        Awaitility.await("all nodes show " + text + " at " + path)
                 .atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(cluster.nodes())
-                        .allMatch(node -> node.get(path).body().contains("\"conflictPolicy\":\"" + policy + "\"")));
+                        .allMatch(node -> node.get(path).body().contains(text)));
     }
 
     static HttpRequest.Builder withJson(HttpRequest.Builder request, String method, String json) {

@@ -137,6 +137,7 @@ class TortureIT {
         Probes.assertMetricsExist(stage.cluster().node(1));
         workloads.start(new DocumentWorkload(clients, requests));
         workloads.start(new StrongWorkload(clients));
+        workloads.start(new RecordWorkload(clients));
         workloads.start(new BatchWorkload(clients, requests, BUCKETS));
         workloads.start(new ListingWorkload(clients, requests, BUCKETS));
         workloads.start(new BackgroundDeleteWorkload(clients, requests, BUCKETS));
