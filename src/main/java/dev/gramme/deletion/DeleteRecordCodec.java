@@ -5,10 +5,10 @@ import dev.gramme.ring.Ring;
 import dev.gramme.version.Bytes;
 import dev.gramme.wire.ByteReader;
 import dev.gramme.wire.ByteWriter;
+import dev.gramme.wire.ContextCodec;
 import dev.gramme.wire.KeyRange;
 import dev.gramme.wire.ListCodec;
 import dev.gramme.wire.MalformedException;
-import dev.gramme.wire.StateCodec;
 
 /** Encodes the records of background deletes for the store. */
 final class DeleteRecordCodec {
@@ -26,7 +26,7 @@ final class DeleteRecordCodec {
         out.u8(hasRecords ? FORMAT_OF_RECORDS : FORMAT)
                 .text(delete.id())
                 .int64(delete.began().wallMillis());
-        StateCodec.writeContext(out, delete.began().lastDots());
+        ContextCodec.writeContext(out, delete.began().lastDots());
         out.count(delete.r()).u8(delete.state().ordinal()).text(delete.node().name());
         out.varint(delete.revision()).count(delete.partition()).varint(delete.deleted());
         ListCodec.writeRange(out, delete.left());
@@ -45,7 +45,7 @@ final class DeleteRecordCodec {
         }
         String id = in.text("id");
         long wallMillis = in.int64("time");
-        Moment began = new Moment(StateCodec.readContext(in), wallMillis);
+        Moment began = new Moment(ContextCodec.readContext(in), wallMillis);
         int r = in.count("r", Integer.MAX_VALUE);
         BackgroundDelete.State[] states = BackgroundDelete.State.values();
         BackgroundDelete.State state = states[in.count("state", states.length - 1)];

@@ -8,13 +8,13 @@ import dev.gramme.version.Now;
 import dev.gramme.version.ReplacedWrites;
 import dev.gramme.version.Version;
 import dev.gramme.wire.ByteWriter;
+import dev.gramme.wire.ContextCodec;
 import dev.gramme.wire.GetCommand;
 import dev.gramme.wire.GetOutcome;
 import dev.gramme.wire.MalformedException;
 import dev.gramme.wire.PutCommand;
 import dev.gramme.wire.PutOutcome;
 import dev.gramme.wire.RequestOptions;
-import dev.gramme.wire.StateCodec;
 import dev.gramme.wire.TimeToLive;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -149,8 +149,8 @@ final class DeleteRecords {
      */
     static Bytes idempotencyKey(String delete, Bytes value, CausalContext seen) {
         ByteWriter write = new ByteWriter(128).bytes(value);
-        StateCodec.writeContext(write, seen);
-        StateCodec.writeRanges(write, seen);
+        ContextCodec.writeContext(write, seen);
+        ContextCodec.writeRanges(write, seen);
         return Bytes.utf8(
                 delete + '/' + HexFormat.of().formatHex(write.toBytes().sha256().array(), 0, 16));
     }

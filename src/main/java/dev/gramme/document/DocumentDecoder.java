@@ -4,7 +4,7 @@ import dev.gramme.version.Bytes;
 import dev.gramme.version.CausalContext;
 import dev.gramme.version.Dot;
 import dev.gramme.wire.ByteReader;
-import dev.gramme.wire.StateCodec;
+import dev.gramme.wire.ContextCodec;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,8 +42,8 @@ final class DocumentDecoder {
     private Document decode() {
         checkFormat(in);
         String json = in.text("JSON");
-        CausalContext context = StateCodec.readRanges(in, StateCodec.readContext(in));
-        CausalContext forgotten = StateCodec.readContext(in);
+        CausalContext context = ContextCodec.readRanges(in, ContextCodec.readContext(in));
+        CausalContext forgotten = ContextCodec.readContext(in);
         actors = new long[in.items("actors", 8)];
         for (int i = 0; i < actors.length; i++) {
             actors[i] = in.int64("an actor");
@@ -197,7 +197,7 @@ final class DocumentDecoder {
             keyHashes[i] = in.int64("the hash of a key");
             digests[i] = (short) (in.u8("a digest") << 8 | in.u8("a digest"));
         }
-        CausalContext read = StateCodec.readRanges(in, StateCodec.readContext(in));
+        CausalContext read = ContextCodec.readRanges(in, ContextCodec.readContext(in));
         return new RecentChanges.Group(actor, changed, counters, keyHashes, digests, read);
     }
 }

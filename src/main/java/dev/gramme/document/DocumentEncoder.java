@@ -3,7 +3,7 @@ package dev.gramme.document;
 import dev.gramme.version.Bytes;
 import dev.gramme.version.Dot;
 import dev.gramme.wire.ByteWriter;
-import dev.gramme.wire.StateCodec;
+import dev.gramme.wire.ContextCodec;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,9 +58,9 @@ final class DocumentEncoder {
     private Bytes encode() {
         ShownTexts shown = new ShownTexts();
         out.u8(FORMAT).text(document.view().toJson(shown));
-        StateCodec.writeContext(out, document.context());
-        StateCodec.writeRanges(out, document.context());
-        StateCodec.writeContext(out, document.changes().forgotten().vector());
+        ContextCodec.writeContext(out, document.context());
+        ContextCodec.writeRanges(out, document.context());
+        ContextCodec.writeContext(out, document.changes().forgotten().vector());
         collect();
         out.count(actors.size());
         actors.keySet().forEach(out::int64);
@@ -210,7 +210,7 @@ final class DocumentEncoder {
             out.u8(group.digests()[i] >> 8).u8(group.digests()[i]);
             counter = group.counters()[i];
         }
-        StateCodec.writeContext(out, group.read());
-        StateCodec.writeRanges(out, group.read());
+        ContextCodec.writeContext(out, group.read());
+        ContextCodec.writeRanges(out, group.read());
     }
 }

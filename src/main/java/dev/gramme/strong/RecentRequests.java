@@ -4,8 +4,8 @@ import dev.gramme.version.Bytes;
 import dev.gramme.version.ReplacedWrite;
 import dev.gramme.wire.ByteReader;
 import dev.gramme.wire.ByteWriter;
+import dev.gramme.wire.ContextCodec;
 import dev.gramme.wire.PutCommand;
-import dev.gramme.wire.StateCodec;
 import dev.gramme.wire.Terms;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -98,7 +98,7 @@ final class RecentRequests {
         Terms terms = command.terms();
         if (result != Result.DONE && terms != null) {
             ByteWriter conditions = new ByteWriter(64);
-            StateCodec.writeContext(conditions, command.seen());
+            ContextCodec.writeContext(conditions, command.seen());
             write(terms.match(), conditions);
             write(terms.noneMatch(), conditions);
             crc.update(conditions.array(), 0, conditions.size());

@@ -77,8 +77,8 @@ public final class AccessKeyCodec {
     }
 
     static void write(ByteWriter out, int format, AccessKeyTable table) {
-        StateCodec.writeContext(out, table.seen());
-        StateCodec.writeDots(out, table.seen());
+        ContextCodec.writeContext(out, table.seen());
+        ContextCodec.writeDots(out, table.seen());
         out.count(table.keys().size());
         for (AccessKey key : table.keys().values()) {
             writeDot(out, key.id());
@@ -108,7 +108,7 @@ public final class AccessKeyCodec {
     }
 
     static AccessKeyTable read(ByteReader in, int format) {
-        CausalContext seen = StateCodec.readDots(in, StateCodec.readContext(in));
+        CausalContext seen = ContextCodec.readDots(in, ContextCodec.readContext(in));
         SortedMap<Dot, AccessKey> keys = new TreeMap<>();
         for (int size = in.items("access keys", MIN_KEY_BYTES); size > 0; size--) {
             Dot id = readDot(in, seen, keys);

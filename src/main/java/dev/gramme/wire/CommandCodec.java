@@ -18,7 +18,7 @@ final class CommandCodec {
 
     static void writePut(ByteWriter out, int format, PutCommand command) {
         FieldCodec.writeKey(out, command.key());
-        StateCodec.writeContext(out, command.seen());
+        ContextCodec.writeContext(out, command.seen());
         out.int64(command.seenTime());
         StateCodec.writeContent(out, command.content());
         RequestOptions options = command.options();
@@ -43,7 +43,7 @@ final class CommandCodec {
 
     static PutCommand readPut(ByteReader in, int format) {
         Key key = FieldCodec.readKey(in);
-        CausalContext seen = StateCodec.readContext(in);
+        CausalContext seen = ContextCodec.readContext(in);
         long seenTime = in.int64("time seen");
         Content content = StateCodec.readContent(in);
         RequestOptions options = new RequestOptions(
@@ -72,16 +72,16 @@ final class CommandCodec {
 
     private static void writeRanges(ByteWriter out, int format, CausalContext context) {
         if (format >= MessageCodec.FORMAT_OF_RANGES) {
-            StateCodec.writeRanges(out, context);
+            ContextCodec.writeRanges(out, context);
         } else {
-            StateCodec.writeDots(out, context);
+            ContextCodec.writeDots(out, context);
         }
     }
 
     private static CausalContext readRanges(ByteReader in, int format, CausalContext vector) {
         return format >= MessageCodec.FORMAT_OF_RANGES
-                ? StateCodec.readRanges(in, vector)
-                : StateCodec.readDots(in, vector);
+                ? ContextCodec.readRanges(in, vector)
+                : ContextCodec.readDots(in, vector);
     }
 
     private static int readTtl(ByteReader in) {
@@ -96,7 +96,7 @@ final class CommandCodec {
         switch (outcome) {
             case PutOutcome.Written w -> {
                 out.u8(WRITTEN).int64(w.dot().actor()).varint(w.dot().counter()).int64(w.time());
-                StateCodec.writeContext(out, w.context());
+                ContextCodec.writeContext(out, w.context());
                 FieldCodec.writeNode(out, w.coordinator())
                         .count(w.acks())
                         .count(w.hints())
@@ -147,7 +147,7 @@ final class CommandCodec {
     private static PutOutcome readWritten(ByteReader in, int format) {
         Dot dot = readDot(in);
         long time = in.int64("time");
-        CausalContext context = StateCodec.readContext(in);
+        CausalContext context = ContextCodec.readContext(in);
         NodeId coordinator = FieldCodec.readNode(in);
         int acks = in.count("acks", Integer.MAX_VALUE);
         int hints = in.count("hints", Integer.MAX_VALUE);

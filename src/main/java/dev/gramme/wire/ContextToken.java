@@ -101,11 +101,11 @@ public final class ContextToken {
         };
         int format = seen.ranges().isEmpty() ? FORMAT_OF_VECTORS : seen.hasLongRanges() ? FORMAT : FORMAT_OF_DOTS;
         ByteWriter payload = new ByteWriter(48 + 18 * seen.size());
-        StateCodec.writeContext(payload, seen);
+        ContextCodec.writeContext(payload, seen);
         if (format == FORMAT_OF_DOTS) {
-            StateCodec.writeDots(payload, seen);
+            ContextCodec.writeDots(payload, seen);
         } else if (format > FORMAT_OF_DOTS) {
-            StateCodec.writeRanges(payload, seen);
+            ContextCodec.writeRanges(payload, seen);
         }
         payload.int64(context.time());
         FieldCodec.writeNodeOrNone(payload, context.fastest());
@@ -180,11 +180,11 @@ public final class ContextToken {
     }
 
     private static ClientContext readPayload(int format, ByteReader in) {
-        CausalContext vector = StateCodec.readContext(in);
+        CausalContext vector = ContextCodec.readContext(in);
         CausalContext seen = switch (format) {
             case FORMAT_OF_VECTORS -> vector;
-            case FORMAT_OF_DOTS -> StateCodec.readDots(in, vector);
-            default -> StateCodec.readRanges(in, vector);
+            case FORMAT_OF_DOTS -> ContextCodec.readDots(in, vector);
+            default -> ContextCodec.readRanges(in, vector);
         };
         long time = in.int64("time");
         NodeId fastest = FieldCodec.readNodeOrNone(in);

@@ -156,11 +156,11 @@ public final class ListCodec {
     }
 
     static void writeLastDots(ByteWriter out, ListReply.Dots m) {
-        StateCodec.writeContext(out.u8(m.status().ordinal()), m.last());
+        ContextCodec.writeContext(out.u8(m.status().ordinal()), m.last());
     }
 
     static ListReply.Dots readLastDots(long id, ByteReader in) {
-        return new ListReply.Dots(id, FieldCodec.readStatus(in), StateCodec.readContext(in));
+        return new ListReply.Dots(id, FieldCodec.readStatus(in), ContextCodec.readContext(in));
     }
 
     private static int readPartition(ByteReader in) {

@@ -9,7 +9,7 @@ import dev.gramme.version.HybridLogicalClock;
 import dev.gramme.version.Version;
 import dev.gramme.version.VersionSet;
 import dev.gramme.wire.ByteWriter;
-import dev.gramme.wire.StateCodec;
+import dev.gramme.wire.ContextCodec;
 import java.util.Locale;
 import java.util.Map;
 
@@ -46,7 +46,7 @@ final class ContextFigure {
 
     private static int bytes(CausalContext context) {
         ByteWriter out = new ByteWriter(1_024);
-        StateCodec.writeContext(out, context);
+        ContextCodec.writeContext(out, context);
         return out.toBytes().size();
     }
 }
