@@ -171,7 +171,7 @@ class AccessKeyConvergenceTest {
             String refusal = registry.change(
                             add, List.of(BucketConvergenceTest.member(12)), cluster.now(), new ArrayList<>())
                     .refusal();
-            assertTrue(refusal.startsWith("n12 runs a program (gramme 12) that knows neither"), refusal);
+            assertTrue(refusal.startsWith("n12 runs a program (gramme 12) that knows no prefixes"), refusal);
             assertEquals(
                     ClusterCommandOutcome.DONE,
                     registry.change(add, List.of(BucketConvergenceTest.member(13)), cluster.now(), new ArrayList<>()));
