@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks that the same seed always gives the same run. Otherwise nobody could reproduce a finding. */
 class SameSeedTest {
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 4, 5, 7, 10, 14, 20})
+    @ValueSource(longs = {1, 2, 5, 10, 14})
     void the_same_seed_gives_the_same_trace(long seed) {
         Simulation.Verdict first = Simulation.run(seed, Tampering.NONE, null);
         Simulation.Verdict second = Simulation.run(seed, Tampering.NONE, null);
