@@ -19,13 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <pre>mvn -Dit.test=IndexMeasurement failsafe:integration-test</pre>
  *
- * <p>System properties: {@code gramme.index.requests}, the requests in each block (6,000), and {@code
+ * <p>System properties: {@code gramme.index.requests}, the requests in each block (4,000), and {@code
  * gramme.index.values}, the number of values over which an index is built (a million; 0 for none).
  */
 class IndexMeasurement {
-    private static final int REQUESTS = Integer.getInteger("gramme.index.requests", 6_000);
+    private static final int REQUESTS = Integer.getInteger("gramme.index.requests", 4_000);
     private static final int VALUES = Integer.getInteger("gramme.index.values", 1_000_000);
-    private static final int PAIRS = 5;
+    private static final int PAIRS = 11;
     private static final int CITIES = 10_000;
     private static final int BATCH = 1_000;
     private static final String PLAIN = "{\"conflictPolicy\":\"last-write-wins\"}";
