@@ -57,6 +57,10 @@ final class Payments {
         private int waiting;
         private boolean hasMajority;
         private boolean hasFailed;
+
+        /** Whether an owner has refused the state only because the message did not name its last purge. */
+        private boolean hasMissedPurge;
+
         private long contradictedAt;
         private long readNanos;
 
@@ -68,7 +72,8 @@ final class Payments {
 
         @Override
         public void answered(NodeId node, IndexReply.Answer answer, EventContext event) {
-            hasFailed |= !answer.isDone();
+            hasFailed |= !answer.isDone() && answer.fence() == 0;
+            hasMissedPurge |= !answer.isDone() && answer.fence() != 0;
             contradictedAt = Math.max(contradictedAt, answer.contradictedAt());
             if (--waiting == 0) {
                 underWay--;
@@ -126,6 +131,10 @@ final class Payments {
             event.out().count(MetricEvent.INDEX_DEBT_PUT_OFF);
             // The view may have changed meanwhile, and the search after that has passed over this debt.
             ledger.putOff(debt, attempt.hasFailed || !event.cluster().view().equals(attempt.view));
+        } else if (attempt.hasMissedPurge) {
+            // At once, because the next purge may come before a later attempt, and so a pass would never end.
+            debt.unsent = debt.unsent == null ? attempt.state : debt.unsent;
+            ledger.release(debt);
         } else if (attempt.contradictedAt == 0
                 || PassMarks.isMark(entry)
                 || Entries.isDropped(entry.bucket(), event.cluster())) {
