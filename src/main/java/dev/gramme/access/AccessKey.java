@@ -27,7 +27,7 @@ public record AccessKey(Dot id, Grant grant, long createdMillis, SortedMap<Dot, 
      * @param endsMillis the wall clock's time from which it is not valid any more, or {@link Grant#NEVER}. It only ever
      *     gets earlier
      * @param forSigning a second secret in plain text, because checking a signature needs that; empty if the key does
-     * not sign
+     *     not sign
      */
     public record Secret(Bytes hash, long endsMillis, String forSigning) {
         /** A new secret, which has no end. */

@@ -104,8 +104,7 @@ record Tally(
      * Returns what it added to the number that a client with this context has read; null if it was no part of that.
      *
      * @param unsettled writes that the client has read before they were carried out again, each with what it had
-     * replaced
-     *     then
+     *     replaced then
      * @throws RefusedChangeException if that was forgotten
      */
     @Nullable

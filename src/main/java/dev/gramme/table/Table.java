@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A table, as its definition describes it.
  *
  * @param definition an object with the {@code Table} as DescribeTable shows it, the {@code Tags} by their keys, and
- * maybe
- *     the {@code TimeToLiveAttribute}. Nobody changes it
+ *     maybe the {@code TimeToLiveAttribute}. Nobody changes it
  */
 public record Table(String name, KeySchema key, List<TableIndex> indexes, ObjectNode definition) {
     public static final String ALWAYS_WRITABLE = "gramme:always-writable";
