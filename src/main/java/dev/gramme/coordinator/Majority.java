@@ -50,6 +50,10 @@ record Majority(Topology topology, int partition, List<List<NodeId>> quorums) {
         return topology.latest().version();
     }
 
+    boolean isOutdated(ClusterView view) {
+        return ring() < view.topology().latest().version();
+    }
+
     /** How many of the old owners are needed. */
     int size() {
         return quorums.getFirst().size() / 2 + 1;

@@ -252,6 +252,12 @@ final class Round extends Operation {
             // This node may have lost its own vote with a damaged file.
             poll = null;
             againNanos = event.nanos();
+        } else if (asked.isWon()
+                && asked.ballot().step() == 0
+                && asked.majority().isOutdated(event.cluster().view())) {
+            // This node has learned of a new ring since it asked, and would refuse its own proposal.
+            poll = null;
+            againNanos = event.nanos();
         } else if (asked.isWon() && asked.ballot().step() == 0) {
             propose(asked.majority(), asked.ballot().next(), asked.latest(), event);
         } else if (asked.isWon()) {

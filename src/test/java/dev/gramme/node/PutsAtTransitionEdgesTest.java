@@ -13,8 +13,10 @@ import dev.gramme.ring.Phase;
 import dev.gramme.ring.Ring;
 import dev.gramme.ring.Topology;
 import dev.gramme.version.CausalContext;
+import dev.gramme.version.ConflictPolicy;
 import dev.gramme.wire.PutCommand;
 import dev.gramme.wire.PutOutcome;
+import dev.gramme.wire.Terms;
 import java.util.BitSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -185,6 +187,24 @@ class PutsAtTransitionEdgesTest {
         assertNull(five.nodes.puts.get(request), "only its coordinator has it");
         five.nodes.pass(1_100);
         assertInstanceOf(PutOutcome.Indeterminate.class, five.nodes.puts.get(request));
+    }
+
+    @Test
+    void a_strong_put_succeeds_if_its_proposer_learns_of_a_transition_while_it_waits_for_promises() {
+        TransitionCluster four = TransitionCluster.of(4, 4);
+        four.nodes.bucket("b", ConflictPolicy.STRONG);
+        four.propose(four.nodes.ids.subList(0, 3));
+        Key key = ownedBy(four, four.id(1), four.id(2), four.id(3));
+        List<NodeId> owners = four.nodes.owners(key);
+        owners.subList(1, 3).forEach(four.nodes::silentlyDown);
+        PutCommand command = four.nodes.command(key, CausalContext.EMPTY, "v").withTerms(Terms.NONE);
+        long request = four.nodes.send(owners.getFirst(), with(command, options(2, 2, true, 1_000)));
+
+        four.setPhase(owners.getFirst(), null, false, new BitSet());
+        four.nodes.heal();
+        four.nodes.pass(300);
+
+        assertInstanceOf(PutOutcome.Written.class, four.nodes.puts.get(request));
     }
 
     private static Key ownedBy(TransitionCluster ring, NodeId... owners) {
