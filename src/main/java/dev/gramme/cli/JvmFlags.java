@@ -11,9 +11,9 @@ public final class JvmFlags {
 
     private static final List<String> COLLECTOR = List.of(
             "-XX:+UseG1GC",
-            "-XX:MaxGCPauseMillis=20",
-            "-XX:+UnlockExperimentalVMOptions",
-            "-XX:G1NewSizePercent=20",
+            "-XX:MaxGCPauseMillis=10",
+            "-XX:NewSize=32m",
+            "-XX:MaxTenuringThreshold=1",
             "-XX:G1PeriodicGCInterval=60000");
 
     private static final List<String> SMALL_COLLECTOR = List.of("-XX:+UseSerialGC");
@@ -41,6 +41,7 @@ public final class JvmFlags {
         if (!given.matches("(?s).*-XX:\\+Use\\w*GC.*")) {
             flags.addAll(collector);
         }
+        flags.add("-XX:FreqInlineSize=100");
         if (javaVersion >= 25) {
             flags.add("-XX:+UseCompactObjectHeaders");
         }
