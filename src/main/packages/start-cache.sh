@@ -3,9 +3,9 @@
 # and linked, in APP/gramme.aot (from JDK 25 on) or APP/gramme.jsa. A node starts in half the time with it, and its first
 # requests wait less. APP/client.jsa is for the other commands, which take up to 0.7 s less with it. It takes a minute.
 #
-# The first cache holds what a node loads that joins another one, works under load for a while and stops, and the second
-# one what a backup loads. They fit only this JVM and these jars, at any place. A program without a cache works as well, so
-# the script warns and succeeds if it can't make one.
+# The first cache holds what a node loads that joins another one, serves clients with and without TLS for a while and
+# stops, and the second one what a backup loads. They fit only this JVM and these jars, at any place. A program without a
+# cache works as well, so the script warns and succeeds if it can't make one.
 set -u
 java_home=$1 app=$2
 # The settings of this machine's own node are not for these two, which must stay alone.
@@ -53,7 +53,7 @@ start() {
   shift 2
   "$java_home/bin/java" "${flags[@]}" -jar "$app/quarkus-run.jar" server --node-id "$name" --cluster start-cache \
     --partitions 16 --replicas 2 --http 127.0.0.1:0 --bridge "127.0.0.1:$bridge" --data "$work/$name" \
-    --drain-timeout 100 "$@" >"$work/$name.log" 2>&1 </dev/null &
+    --cluster-key-file "$work/tls/127.0.0.1/cluster.key" --drain-timeout 100 "$@" >"$work/$name.log" 2>&1 </dev/null &
 }
 
 is_up() {
@@ -61,7 +61,8 @@ is_up() {
   grep -q ' is up: ' "$work/$2.log"
 }
 
-http_port() { sed -n 's|.*Listening on: http://127.0.0.1:\([0-9]*\).*|\1|p' "$work/$1.log"; }
+# Prints the port at which the node $1 speaks the protocol $2.
+port_of() { sed -n "s|.*Listening on:.* $2://127.0.0.1:\\([0-9]*\\).*|\\1|p" "$work/$1.log"; }
 
 # Lets n2 join, if it has asked for that.
 join() {
@@ -72,6 +73,38 @@ join() {
 
 has_joined() { request "$first" GET /v1/cluster/status '' | grep -q '"ring":{"version":2,.*"change":null'; }
 
+# Runs another command of the program.
+client() {
+  "$java_home/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -jar "$app/quarkus-run.jar" "$@" \
+    >"$work/client.log" 2>&1 </dev/null
+}
+
+# Sends each of the rarer requests to both nodes.
+ask_around() {
+  local port method path body
+  while read -r method path body; do
+    for port in "$first" "$second"; do
+      request "$port" "$method" "$path" "$body" >/dev/null || fail "no answer to $method $path"
+    done
+  done <<'REQUESTS'
+PUT /v1/kv/b/k value
+GET /v1/kv/b/k
+GET /v1/kv/b/none
+PUT /v1/kv/b/k/record value
+GET /v1/kv/b/k/?values=true
+GET /v1/kv/b?limit=10
+DELETE /v1/kv/b/k
+PATCH /v1/kv/documents/k {"set":{"/name":"value"},"increment":{"/count":1},"add":{"/items":["item"]}}
+GET /v1/kv/documents/k
+PUT /v1/kv/strong/k value
+GET /v1/kv/strong/k
+GET /q/health/ready
+GET /v1/cluster/status
+GET /v1/cluster/members
+GET /q/metrics
+REQUESTS
+}
+
 # Runs the backup that the second cache is made of, with further flags for the JVM. The launcher's flags for modules would
 # not fit it.
 backup() {
@@ -81,10 +114,11 @@ backup() {
 
 rm -f "$app/gramme.aot" "$app/gramme.jsa" "$app/client.jsa" "$app/gramme.jvm"
 # A cache is of use only to a JVM with the same flags for modules and headers: those that the launcher sets.
-launcher=(-Xmx256m -XX:+UseG1GC)
+launcher=(-Xmx256m -XX:+UseG1GC -XX:FreqInlineSize=100)
 if [ "$version" -ge 22 ]; then launcher+=(--enable-native-access=ALL-UNNAMED); fi
 if [ "$version" -ge 24 ]; then launcher+=(--sun-misc-unsafe-memory-access=allow); fi
 if [ "$version" -ge 25 ]; then launcher+=(-XX:+UseCompactObjectHeaders); fi
+client tls init "$work/tls" --cluster start-cache --hosts 127.0.0.1 || fail "no certificates"
 flags=("${launcher[@]}" -XX:TieredStopAtLevel=1)
 bridge=$(free_port)
 start n1 "$bridge"
@@ -100,27 +134,33 @@ else
   cache=$app/gramme.jsa
   flags+=("-XX:ArchiveClassesAtExit=$cache" "-Xlog:cds*=off")
 fi
-start n2 "$(free_port)" --seeds "127.0.0.1:$bridge"
+second=$(free_port)
+start n2 "$(free_port)" --seeds "127.0.0.1:$bridge" --tls "$work/tls/127.0.0.1" --plain-bridge accept \
+  --plain-http-port "$second"
 node=$!
 await is_up "$helper" n1
 await is_up "$node" n2
-first=$(http_port n1)
-second=$(http_port n2)
+first=$(port_of n1 http)
 
 # Something to transfer.
 for key in {1..20}; do request "$first" PUT "/v1/kv/b/$key?w=1" value >/dev/null || fail "no answer to a put"; done
 await join
 await has_joined
-for asked in 'POST /v1/cluster/repair' 'GET /q/health/ready' 'PUT /v1/kv/b/k' 'GET /v1/kv/b/k' 'GET /v1/kv/b/none' \
-  'GET /v1/kv/b' 'DELETE /v1/kv/b/k' 'GET /v1/cluster/status' 'GET /v1/cluster/members' 'GET /q/metrics'; do
-  for port in "$first" "$second"; do
-    request "$port" ${asked} "$([[ $asked != PUT* ]] || echo value)" >/dev/null || fail "no answer to $asked"
-  done
-done
+request "$first" PUT /v1/buckets/b '{"records":true}' >/dev/null || fail "no bucket"
+request "$first" PUT /v1/buckets/documents '{"conflictPolicy":"merge"}' >/dev/null || fail "no bucket"
+request "$first" PUT /v1/buckets/strong '{"conflictPolicy":"strong"}' >/dev/null || fail "no bucket"
+client get b 1 --url "https://127.0.0.1:$(port_of n2 https)" --ca "$work/tls/ca.crt" || fail "no answer with TLS"
 if [ "$version" -ge 25 ]; then
-  "$java_home/bin/java" -XX:+UseSerialGC -jar "$app/quarkus-run.jar" bench --url "http://127.0.0.1:$second" \
-    --keys 5000 --warmup 0 --seconds 25 >"$work/bench.log" 2>&1 </dev/null || fail "no load"
+  # Both nodes get load, because n2 must learn the work of a replica too. The rarer requests come in between: code that
+  # was compiled without them is thrown away at the first one.
+  client bench --url "http://127.0.0.1:$first,http://127.0.0.1:$second" --keys 2000 --distribution zipfian \
+    --warmup 0 --seconds 25 &
+  load=$!
+  while sleep 3 && kill -0 "$load" 2>/dev/null; do ask_around; done
+  wait "$load" || fail "no load"
 fi
+request "$second" POST /v1/cluster/repair '' >/dev/null || fail "no repair"
+ask_around
 # The second backup reads only what has changed, if the partition is large enough.
 request "$first" PUT /v1/kv/b/large "$(printf '%0100000d' 0)" >/dev/null || fail "no answer to a put"
 backup || fail "no backup"
