@@ -139,8 +139,8 @@
         <version>${surefire-plugin.version}</version>
         <configuration>
           <!-- Without H2's own assertions, as in a node: one can fail when a store is closed beside a reader. -->
-          <!-- The serial collector takes the least processor time. -->
-          <argLine>@{argLine} -da:org.h2.mvstore.MVStore -XX:+UseSerialGC</argLine>
+          <!-- The serial collector takes the least processor time, and so does a compiler that inlines less. -->
+          <argLine>@{argLine} -da:org.h2.mvstore.MVStore -XX:+UseSerialGC -XX:FreqInlineSize=100</argLine>
           <systemPropertyVariables>
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
             <!-- As the server command sets it. -->
