@@ -10,6 +10,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -19,6 +20,7 @@ class SimulationTest {
     private static final int SEEDS = Integer.getInteger("simulation.seeds", ENOUGH_SEEDS_FOR_RARE_CASES);
     private static final long FIRST = Long.getLong("simulation.first", 1);
     private static final int MAX_REPORTED = 5;
+    private static final int SEEDS_PER_PROGRESS_LINE = 100;
 
     /** {@link TombstonePurgeSimulationTest} looks for these in scenarios where they are likely. */
     private static final Set<MetricEvent> EVENTS_WITH_OWN_TESTS = EnumSet.of(MetricEvent.OUTDATED_ANSWER_PASSED_OVER);
@@ -93,9 +95,23 @@ class SimulationTest {
 
     /** Returns the results in the order of the seeds. The runs share nothing, so all cores work on them. */
     private static List<Simulation.Verdict> verdicts() {
+        AtomicInteger ended = new AtomicInteger();
         return LongStream.range(FIRST, FIRST + SEEDS)
                 .parallel()
-                .mapToObj(seed -> Simulation.run(seed, Tampering.NONE, null))
+                .mapToObj(seed -> runAndReport(seed, ended))
                 .toList();
+    }
+
+    /** Many seeds take hours, so failures and progress are printed at once. */
+    private static Simulation.Verdict runAndReport(long seed, AtomicInteger ended) {
+        Simulation.Verdict verdict = Simulation.run(seed, Tampering.NONE, null);
+        if (!verdict.findings().isEmpty()) {
+            System.out.println(verdict.report());
+        }
+        int count = ended.incrementAndGet();
+        if (count % SEEDS_PER_PROGRESS_LINE == 0) {
+            System.out.println(count + " of " + SEEDS + " seeds have run");
+        }
+        return verdict;
     }
 }
