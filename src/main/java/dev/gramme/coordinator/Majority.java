@@ -54,6 +54,10 @@ record Majority(Topology topology, int partition, List<List<NodeId>> quorums) {
         return ring() < view.topology().latest().version();
     }
 
+    boolean hasOtherOwnersIn(ClusterView view) {
+        return !quorums.equals(view.topology().quorums(partition));
+    }
+
     /** How many of the old owners are needed. */
     int size() {
         return quorums.getFirst().size() / 2 + 1;

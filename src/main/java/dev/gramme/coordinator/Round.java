@@ -317,9 +317,14 @@ final class Round extends Operation {
         if (over || endIfUnwanted(event)) {
             return;
         }
-        if (event.nanos() >= againNanos) {
+        boolean isRepeatDue = event.nanos() >= repeatNanos;
+        // A poll must not go on waiting for the owners of a ring change that another one has replaced.
+        if (event.nanos() >= againNanos
+                || (poll != null
+                        && isRepeatDue
+                        && poll.majority().hasOtherOwnersIn(event.cluster().view()))) {
             begin(event);
-        } else if (poll != null && event.nanos() >= repeatNanos) {
+        } else if (poll != null && isRepeatDue) {
             repeatMillis = Math.min(2 * repeatMillis, context.limits().replicaTimeoutMillis());
             repeatNanos = event.nanosIn(repeatMillis);
             poll.send(event);
