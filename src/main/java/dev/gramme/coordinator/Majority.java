@@ -50,12 +50,10 @@ record Majority(Topology topology, int partition, List<List<NodeId>> quorums) {
         return topology.latest().version();
     }
 
+    /** Whether this node now knows of a newer ring, or would ask other owners. */
     boolean isOutdated(ClusterView view) {
-        return ring() < view.topology().latest().version();
-    }
-
-    boolean hasOtherOwnersIn(ClusterView view) {
-        return !quorums.equals(view.topology().quorums(partition));
+        return ring() < view.topology().latest().version()
+                || !quorums.equals(view.topology().quorums(partition));
     }
 
     /** How many of the old owners are needed. */

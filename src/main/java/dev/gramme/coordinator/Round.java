@@ -35,6 +35,10 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>If another proposer has a higher ballot, or too few owners can vote, the round pauses and begins again.
+ *
+ * <p>If the ring changes, votes that are on their way still count. But the round sends nothing more to a majority that
+ * is {@linkplain Majority#isOutdated outdated}, and begins again instead: the owners, this node included, would refuse
+ * the old ring, or be owners no longer.
  */
 final class Round extends Operation {
     private static final int MAX_COMMANDS = 256;
@@ -252,14 +256,8 @@ final class Round extends Operation {
             // This node may have lost its own vote with a damaged file.
             poll = null;
             againNanos = event.nanos();
-        } else if (asked.isWon()
-                && asked.ballot().step() == 0
-                && asked.majority().isOutdated(event.cluster().view())) {
-            // This node has learned of a new ring since it asked, and would refuse its own proposal.
-            poll = null;
-            againNanos = event.nanos();
         } else if (asked.isWon() && asked.ballot().step() == 0) {
-            propose(asked.majority(), asked.ballot().next(), asked.latest(), event);
+            goOn(asked, event, () -> propose(asked.majority(), asked.ballot().next(), asked.latest(), event));
         } else if (asked.isWon()) {
             end(outcomes, event);
         } else if (asked.isLost() && lostPolls == MAX_LOST_POLLS) {
@@ -271,6 +269,16 @@ final class Round extends Operation {
         } else if (againNanos == NEVER && asked.outbidBy().isAbove(Ballot.NONE)) {
             // The other owners may still be enough, so the poll stays open during the pause.
             outbid(asked.outbidBy(), event);
+        }
+    }
+
+    /** Takes the next step after a poll, unless its majority is outdated. */
+    private void goOn(Poll asked, EventContext event, Runnable step) {
+        if (asked.majority().isOutdated(event.cluster().view())) {
+            poll = null;
+            againNanos = event.nanos();
+        } else {
+            step.run();
         }
     }
 
@@ -317,17 +325,13 @@ final class Round extends Operation {
         if (over || endIfUnwanted(event)) {
             return;
         }
-        boolean isRepeatDue = event.nanos() >= repeatNanos;
-        // A poll must not go on waiting for the owners of a ring change that another one has replaced.
-        if (event.nanos() >= againNanos
-                || (poll != null
-                        && isRepeatDue
-                        && poll.majority().hasOtherOwnersIn(event.cluster().view()))) {
+        Poll asked = poll;
+        if (event.nanos() >= againNanos) {
             begin(event);
-        } else if (poll != null && isRepeatDue) {
+        } else if (asked != null && event.nanos() >= repeatNanos) {
             repeatMillis = Math.min(2 * repeatMillis, context.limits().replicaTimeoutMillis());
             repeatNanos = event.nanosIn(repeatMillis);
-            poll.send(event);
+            goOn(asked, event, () -> asked.send(event));
         }
     }
 

@@ -207,6 +207,27 @@ class PutsAtTransitionEdgesTest {
         assertInstanceOf(PutOutcome.Written.class, four.nodes.puts.get(request));
     }
 
+    @Test
+    void a_strong_put_that_waits_for_new_owners_succeeds_when_the_transition_is_withdrawn() {
+        TransitionCluster five = TransitionCluster.of(5, 3);
+        five.nodes.bucket("b", ConflictPolicy.STRONG);
+        five.propose(five.nodes.ids);
+        Key key = movingTwoPlaces(five);
+        NodeId proposer = stayingOwners(five, key).getFirst();
+        five.setPhase(proposer, null, false, new BitSet());
+        five.nodes.ids.subList(3, 5).forEach(five.nodes::silentlyDown);
+        PutCommand command = five.nodes.command(key, CausalContext.EMPTY, "v").withTerms(Terms.NONE);
+        long request = five.nodes.send(proposer, with(command, options(2, 2, true, 1_000)));
+        five.nodes.pass(50);
+        assertNull(five.nodes.puts.get(request));
+
+        five.withdraw();
+        five.setPhase(proposer, null, false, new BitSet());
+        five.nodes.pass(300);
+
+        assertInstanceOf(PutOutcome.Written.class, five.nodes.puts.get(request));
+    }
+
     private static Key ownedBy(TransitionCluster ring, NodeId... owners) {
         for (int i = 0; ; i++) {
             Key key = Key.of("b", "k" + i);
