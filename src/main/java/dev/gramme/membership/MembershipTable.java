@@ -73,9 +73,12 @@ final class MembershipTable {
 
     /** Returns the accusation that currently holds against a member; null if there is none. */
     Rumour.@Nullable Accused accusation(NodeId id) {
-        MemberRecord record = records.get(id);
         Rumour.Accused accused = accusations.get(id);
-        return record != null && accused != null && accused.incarnation() >= record.incarnation() ? accused : null;
+        if (accused == null) {
+            return null;
+        }
+        MemberRecord record = records.get(id);
+        return record != null && accused.incarnation() >= record.incarnation() ? accused : null;
     }
 
     MemberStatus status(NodeId id) {

@@ -59,6 +59,7 @@ public final class ControlPlane {
     private final SortedMap<NodeId, String> persistedBridges;
     private Effect.PublishPeers peers = new Effect.PublishPeers(new TreeMap<>());
     private long lastPeersChange = -1;
+    private long lastViewChange = -1;
     private @Nullable ControlMessageHandler controlMessageHandler;
     private ClusterView view;
     private boolean published;
@@ -319,17 +320,22 @@ public final class ControlPlane {
         Topology topology = ring.topology();
         MemberStatusEvaluator memberStatusEvaluator = memberStatusView(messages);
         SortedMap<NodeId, Liveness> liveness = memberStatusEvaluator.livenessForRouting();
+        boolean current =
+                ringConfirmation.isCurrent(topology, messages.swim().records().values());
+        boolean seemsSame =
+                liveness.equals(view.liveness()) && topology.equals(view.topology()) && current == view.isCurrent();
+        // The rest of the view follows from the topology and the members' records.
+        if (seemsSame && messages.swim().changes() == lastViewChange) {
+            return;
+        }
+        lastViewChange = messages.swim().changes();
         SortedSet<NodeId> outsiders = memberStatusEvaluator.nonMembers();
         SortedMap<NodeId, Integer> olderFormats = formerFormats(messages);
         SortedMap<NodeId, Long> runIds = runIds(messages);
-        boolean current =
-                ringConfirmation.isCurrent(topology, messages.swim().records().values());
-        if (liveness.equals(view.liveness())
-                && topology.equals(view.topology())
+        if (seemsSame
                 && outsiders.equals(view.nonMembers())
                 && olderFormats.equals(view.olderFormats())
-                && runIds.equals(view.runIds())
-                && current == view.isCurrent()) {
+                && runIds.equals(view.runIds())) {
             return;
         }
         liveness.forEach((id, verdict) -> countLivenessChange(id, verdict, messages, effects));

@@ -43,11 +43,10 @@ final class RingConfirmation {
 
     /** @param records what the members say of themselves */
     boolean isCurrent(Topology topology, Collection<MemberRecord> records) {
-        SortedSet<NodeId> members = topology.members();
         for (MemberRecord record : records) {
-            if (members.contains(record.id())
+            if (record.progress().settled() > topology.readRing().version()
                     && !record.id().equals(self)
-                    && record.progress().settled() > topology.readRing().version()) {
+                    && topology.members().contains(record.id())) {
                 return false;
             }
         }

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 
 /**
@@ -21,6 +22,7 @@ public final class Ring {
     private final long version;
     private final int replicas;
     private final SortedMap<NodeId, RingMember> members;
+    private final SortedSet<NodeId> memberIds;
     private final List<List<NodeId>> owners;
     private final SortedMap<NodeId, Integer> ownedPartitions = new TreeMap<>();
     private final long hash;
@@ -35,7 +37,9 @@ public final class Ring {
     public Ring(long version, int replicas, SortedMap<NodeId, RingMember> members, List<List<NodeId>> owners) {
         this.version = version;
         this.replicas = replicas;
-        this.members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
+        TreeMap<NodeId, RingMember> byId = new TreeMap<>(members);
+        this.members = Collections.unmodifiableSortedMap(byId);
+        this.memberIds = Collections.unmodifiableSortedSet(byId.navigableKeySet());
         Map<NodeId, Integer> indexes = new HashMap<>();
         for (NodeId member : members.keySet()) {
             indexes.put(member, indexes.size());
@@ -84,6 +88,11 @@ public final class Ring {
     /** By id; unmodifiable. */
     public SortedMap<NodeId, RingMember> members() {
         return members;
+    }
+
+    /** The keys of {@link #members}; unmodifiable. */
+    public SortedSet<NodeId> memberIds() {
+        return memberIds;
     }
 
     /** Returns one list for each partition; unmodifiable. */

@@ -207,10 +207,11 @@ public record Topology(
 
     /** Returns the members of both rings in order of id. */
     public SortedSet<NodeId> members() {
-        SortedSet<NodeId> members = new TreeSet<>(settled.members().keySet());
-        if (proposal != null) {
-            members.addAll(latest().members().keySet());
+        if (proposal == null) {
+            return settled.memberIds();
         }
+        SortedSet<NodeId> members = new TreeSet<>(settled.memberIds());
+        members.addAll(latest().memberIds());
         return Collections.unmodifiableSortedSet(members);
     }
 
