@@ -9,6 +9,7 @@ import dev.gramme.wire.KeyDigest;
 import dev.gramme.wire.Message;
 import dev.gramme.wire.StateDigest;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -53,6 +54,14 @@ public final class ReferenceTrees implements MerkleTrees {
     @Override
     public long[] children(int partition, int level, int index) {
         return tree(partition).children(level, index);
+    }
+
+    @Override
+    public long[] leaves(int partition) {
+        MerkleTree tree = tree(partition);
+        long[] leaves = new long[MerkleTree.LEAVES];
+        Arrays.setAll(leaves, tree::leaf);
+        return leaves;
     }
 
     @Override

@@ -87,14 +87,16 @@ public final class ClusterConverges {
     /** No client has read anything before this check, so only anti-entropy can have made the states equal. */
     private void checkEqualStates(Ring settled, List<String> remaining) {
         for (int partition = 0; partition < settled.partitions(); partition++) {
-            NodeId first = settled.owners(partition).getFirst();
-            for (NodeId owner : settled.owners(partition)) {
-                SortedMap<Key, VersionSet> expected = states(first, partition);
+            List<NodeId> owners = settled.owners(partition);
+            NodeId first = owners.getFirst();
+            SortedMap<Key, VersionSet> expected = states(first, partition);
+            long root = trees(first).root(partition);
+            for (NodeId owner : owners.subList(1, owners.size())) {
                 SortedMap<Key, VersionSet> states = states(owner, partition);
                 if (!states.equals(expected) && !compared(states).equals(compared(expected))) {
                     remaining.add(owner + " and " + first + " still had different states of partition " + partition
                             + ": " + states + " and " + expected);
-                } else if (trees(owner).root(partition) != trees(first).root(partition)) {
+                } else if (trees(owner).root(partition) != root) {
                     remaining.add(
                             owner + " and " + first + " had different trees over the same partition " + partition);
                 }

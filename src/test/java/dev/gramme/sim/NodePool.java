@@ -28,6 +28,7 @@ final class NodePool {
     private final SortedMap<NodeId, SimNode> all = new TreeMap<>();
     private final SortedSet<NodeId> founders = new TreeSet<>();
     private final SortedSet<NodeId> destroyed = new TreeSet<>();
+    private List<SimNode> remaining = List.of();
 
     /** @param shape draws the number of nodes, their zones and their weights */
     NodePool(SimCluster cluster, Randomness shape) {
@@ -45,6 +46,7 @@ final class NodePool {
         this.founding = Claim.first(shape.chance(0.5) ? 16 : 64, scenario.replicas(), claims);
         claims.forEach(claim -> all.put(claim.id(), new SimNode(cluster, claim)));
         all.values().forEach(node -> cluster.network().attach(node.id(), node));
+        nodesChanged();
     }
 
     private RingMember claim(int number, Randomness dice) {
@@ -77,7 +79,7 @@ final class NodePool {
 
     /** Returns the nodes that are not destroyed, up or down, ordered by id. */
     List<SimNode> remaining() {
-        return all.values().stream().filter(n -> !destroyed.contains(n.id())).toList();
+        return remaining;
     }
 
     /** Returns a node, destroyed or not. */
@@ -103,7 +105,13 @@ final class NodePool {
         SimNode node = new SimNode(cluster, claim);
         all.put(claim.id(), node);
         cluster.network().attach(claim.id(), node);
+        nodesChanged();
         return node;
+    }
+
+    private void nodesChanged() {
+        remaining =
+                all.values().stream().filter(n -> !destroyed.contains(n.id())).toList();
     }
 
     boolean hasRoom() {
@@ -115,6 +123,7 @@ final class NodePool {
         node.crash();
         node.note("is destroyed for good");
         destroyed.add(node.id());
+        nodesChanged();
         cluster.recordDataLoss(node.disk().visible());
     }
 

@@ -8,106 +8,130 @@ import dev.gramme.version.Version;
 import dev.gramme.version.VersionSet;
 import dev.gramme.wire.KeyDigest;
 import dev.gramme.wire.StateDigest;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The data on one disk: the states of the keys that the node owns, its hints, and the fences of its partitions. */
 public final class DiskContents {
-    private final SortedMap<Key, VersionSet> states = new TreeMap<>();
-    private final Map<Integer, SortedMap<Key, VersionSet>> byPartition = new HashMap<>();
-    private final SortedMap<Key, SortedMap<NodeId, Hint>> hints = new TreeMap<>();
-    private final SortedMap<Integer, SortedMap<Key, VersionSet>> debts = new TreeMap<>();
+    private static final class Partition {
+        final SortedMap<Key, VersionSet> states = new TreeMap<>();
+        final SortedMap<Key, VersionSet> debts = new TreeMap<>();
+        final SortedMap<Key, SortedMap<NodeId, Hint>> hints = new TreeMap<>();
+        long purgedFence;
+        long promisedFence;
+    }
 
-    /** The purged fence of each partition. */
-    private final Map<Integer, Long> purgedFences = new HashMap<>();
-    /** The promised fence of each partition. */
-    private final Map<Integer, Long> promisedFences = new HashMap<>();
+    private final List<Partition> partitions = new ArrayList<>();
+
+    // The same once more, so that the questions which nodes ask all the time need no search.
+    private final Map<Key, VersionSet> states = new HashMap<>();
+    private final Map<Key, SortedMap<NodeId, Hint>> hints = new HashMap<>();
+    private final SortedMap<NodeId, Long> hintCounts = new TreeMap<>();
 
     DiskContents() {}
 
-    private DiskContents(DiskContents other) {
-        states.putAll(other.states);
-        other.byPartition.forEach((partition, keys) -> byPartition.put(partition, new TreeMap<>(keys)));
-        other.debts.forEach((partition, owed) -> debts.put(partition, new TreeMap<>(owed)));
-        purgedFences.putAll(other.purgedFences);
-        promisedFences.putAll(other.promisedFences);
-        other.hints.forEach((key, byOwner) -> hints.put(key, new TreeMap<>(byOwner)));
+    DiskContents copy() {
+        DiskContents copy = new DiskContents();
+        copy.states.putAll(states);
+        for (int number = 0; number < partitions.size(); number++) {
+            Partition from = at(number);
+            Partition to = copy.at(number);
+            to.states.putAll(from.states);
+            to.debts.putAll(from.debts);
+            from.hints.values().forEach(byOwner -> byOwner.values().forEach(copy::set));
+            to.purgedFence = from.purgedFence;
+            to.promisedFence = from.promisedFence;
+        }
+        return copy;
     }
 
-    DiskContents copy() {
-        return new DiskContents(this);
+    private Partition at(int partition) {
+        while (partitions.size() <= partition) {
+            partitions.add(new Partition());
+        }
+        return partitions.get(partition);
     }
 
     void apply(Mutation mutation) {
+        Partition partition = at(mutation.partition());
         switch (mutation) {
             case Mutation.SetState set -> {
                 states.put(set.key(), set.state());
-                byPartition
-                        .computeIfAbsent(set.partition(), p -> new TreeMap<>())
-                        .put(set.key(), set.state());
+                partition.states.put(set.key(), set.state());
             }
-            case Mutation.DropPartition drop -> drop(drop.partition());
-            case Mutation.QuarantinePartition quarantine -> {
-                long purgedFence = Math.max(quarantine.purgedFence(), purgedFence(quarantine.partition()));
-                drop(quarantine.partition());
-                if (purgedFence > 0) {
-                    purgedFences.put(quarantine.partition(), purgedFence);
-                }
-            }
-            case Mutation.SetDebt debt ->
-                debts.computeIfAbsent(debt.partition(), p -> new TreeMap<>()).put(debt.entry(), debt.state());
-            case Mutation.DropDebt debt ->
-                debts.getOrDefault(debt.partition(), new TreeMap<>()).remove(debt.entry());
+            case Mutation.DropPartition ignored -> dropStates(partition, 0);
+            case Mutation.QuarantinePartition quarantine ->
+                dropStates(partition, Math.max(quarantine.purgedFence(), partition.purgedFence));
+            case Mutation.SetDebt debt -> partition.debts.put(debt.entry(), debt.state());
+            case Mutation.DropDebt debt -> partition.debts.remove(debt.entry());
             case Mutation.Barrier ignored -> {}
             case Mutation.Purge purge -> {
-                SortedMap<Key, VersionSet> keys = partition(purge.partition());
                 for (KeyDigest purged : purge.keys()) {
-                    VersionSet state = keys.get(purged.key());
+                    VersionSet state = partition.states.get(purged.key());
                     if (state != null && StateDigest.of(state) == purged.digest()) {
-                        keys.remove(purged.key());
+                        partition.states.remove(purged.key());
                         states.remove(purged.key());
                     }
                 }
-                purgedFences.merge(purge.partition(), purge.purgedFence(), Math::max);
+                partition.purgedFence = Math.max(partition.purgedFence, purge.purgedFence());
             }
-            case Mutation.PromiseFence promise -> promisedFences.merge(promise.partition(), promise.fence(), Math::max);
-            case Mutation.SetHint set ->
-                hints.computeIfAbsent(set.key(), k -> new TreeMap<>())
-                        .put(set.owner(), new Hint(set.partition(), set.key(), set.owner(), set.state()));
-            case Mutation.DropHint drop -> {
-                SortedMap<NodeId, Hint> byOwner = hintsOf(drop.key());
-                byOwner.remove(drop.owner());
-                if (byOwner.isEmpty()) {
-                    hints.remove(drop.key());
-                }
-            }
+            case Mutation.PromiseFence promise ->
+                partition.promisedFence = Math.max(partition.promisedFence, promise.fence());
+            case Mutation.SetHint set -> set(new Hint(set.partition(), set.key(), set.owner(), set.state()));
+            case Mutation.DropHint drop -> dropHint(partition, drop.key(), drop.owner());
         }
     }
 
-    private void drop(int partition) {
-        SortedMap<Key, VersionSet> dropped = byPartition.remove(partition);
-        if (dropped != null) {
-            dropped.keySet().forEach(states::remove);
+    private void dropStates(Partition partition, long purgedFence) {
+        partition.states.keySet().forEach(states::remove);
+        partition.states.clear();
+        partition.purgedFence = purgedFence;
+    }
+
+    private void set(Hint hint) {
+        SortedMap<NodeId, Hint> byOwner = hints.computeIfAbsent(hint.key(), key -> new TreeMap<>());
+        at(hint.partition()).hints.put(hint.key(), byOwner);
+        if (byOwner.put(hint.owner(), hint) == null) {
+            hintCounts.merge(hint.owner(), 1L, Long::sum);
         }
-        purgedFences.remove(partition);
+    }
+
+    private void dropHint(Partition partition, Key key, NodeId owner) {
+        SortedMap<NodeId, Hint> byOwner = hints.get(key);
+        if (byOwner != null && byOwner.remove(owner) != null) {
+            hintCounts.computeIfPresent(owner, (id, count) -> count == 1 ? null : count - 1);
+            if (byOwner.isEmpty()) {
+                hints.remove(key);
+                partition.hints.remove(key);
+            }
+        }
     }
 
     void dropAllHints() {
         hints.clear();
-        debts.clear();
+        hintCounts.clear();
+        for (Partition partition : partitions) {
+            partition.hints.clear();
+            partition.debts.clear();
+        }
     }
 
     SortedMap<Key, VersionSet> debts(int partition) {
-        return debts.getOrDefault(partition, Collections.emptySortedMap());
+        return at(partition).debts;
     }
 
     public long debtCount() {
-        return debts.values().stream().mapToLong(Map::size).sum();
+        return partitions.stream()
+                .mapToLong(partition -> partition.debts.size())
+                .sum();
     }
 
     public VersionSet state(Key key) {
@@ -116,16 +140,15 @@ public final class DiskContents {
 
     /** Returns the states of one partition, ordered by key; empty if there are none. */
     public SortedMap<Key, VersionSet> partition(int partition) {
-        SortedMap<Key, VersionSet> keys = byPartition.get(partition);
-        return keys == null ? new TreeMap<>() : keys;
+        return at(partition).states;
     }
 
     public long purgedFence(int partition) {
-        return purgedFences.getOrDefault(partition, 0L);
+        return at(partition).purgedFence;
     }
 
     public long promisedFence(int partition) {
-        return promisedFences.getOrDefault(partition, 0L);
+        return at(partition).promisedFence;
     }
 
     /** Returns the hints of one key, by owner; empty if there are none. */
@@ -134,24 +157,37 @@ public final class DiskContents {
         return byOwner == null ? new TreeMap<>() : byOwner;
     }
 
-    /** Returns the hints of all keys, each as a map by owner. */
-    public Iterable<SortedMap<NodeId, Hint>> hints() {
-        return hints.values();
+    /** Returns the hints of all keys in their order, each as a map by owner. */
+    public List<SortedMap<NodeId, Hint>> hints() {
+        return hints(0, 1);
+    }
+
+    /** Returns those of {@link #hints()} that lie in the partitions of one loop. */
+    List<SortedMap<NodeId, Hint>> hints(int loop, int loops) {
+        List<SortedMap<NodeId, Hint>> found = new ArrayList<>();
+        for (long partition = loop; partition < partitions.size(); partition += loops) { found.addAll(at((int) partition).hints.values()); }
+        return found;
+    }
+
+    boolean hasHints(int partition) {
+        return !at(partition).hints.isEmpty();
+    }
+
+    /** Returns the number of hints for each owner that has some. */
+    SortedMap<NodeId, Long> hintCounts() {
+        return new TreeMap<>(hintCounts);
     }
 
     public long hintCount() {
-        long count = 0;
-        for (SortedMap<NodeId, Hint> byOwner : hints.values()) {
-            count += byOwner.size();
-        }
-        return count;
+        return hintCounts.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /** Returns the partitions that have at least one state. */
     public SortedSet<Integer> partitionsWithStates() {
-        SortedSet<Integer> partitions = new TreeSet<>(byPartition.keySet());
-        partitions.removeIf(partition -> partition(partition).isEmpty());
-        return partitions;
+        return IntStream.range(0, partitions.size())
+                .filter(partition -> !partition(partition).isEmpty())
+                .boxed()
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Returns whether both have equal states and hints. */

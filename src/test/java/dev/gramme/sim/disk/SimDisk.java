@@ -144,10 +144,14 @@ public final class SimDisk {
 
     /** Returns whether a crash could bring back hints of this partition that are no longer visible. */
     public boolean mayBringBackHints(int partition) {
-        return refusedHints.contains(partition)
-                || unforced.stream()
-                        .flatMap(appended -> appended.mutations().stream())
-                        .anyMatch(m -> m instanceof Mutation.DropHint && m.partition() == partition);
+        for (Appended appended : unforced) {
+            for (Mutation mutation : appended.mutations()) {
+                if (mutation instanceof Mutation.DropHint drop && drop.partition() == partition) {
+                    return true;
+                }
+            }
+        }
+        return refusedHints.contains(partition);
     }
 
     /** Makes the next force fail. Its records are not durable, and the node must stop. */

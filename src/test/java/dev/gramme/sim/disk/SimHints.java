@@ -8,7 +8,6 @@ import dev.gramme.wire.StateCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The hints on a node's simulated disk, as the production node reads them. */
@@ -41,9 +40,9 @@ public record SimHints(SimDisk disk) implements Hints {
     public List<Hint> next(NodeId owner, int loop, int loops, int limit, long maxBytes) {
         List<Hint> next = new ArrayList<>();
         long bytes = 0;
-        for (SortedMap<NodeId, Hint> byOwner : disk.visible().hints()) {
+        for (SortedMap<NodeId, Hint> byOwner : disk.visible().hints(loop, loops)) {
             Hint hint = byOwner.get(owner);
-            if (hint != null && hint.partition() % loops == loop && next.size() < limit && bytes < maxBytes) {
+            if (hint != null && next.size() < limit && bytes < maxBytes) {
                 next.add(hint);
                 bytes += StateCodec.sizeHint(hint.state());
             }
@@ -53,14 +52,7 @@ public record SimHints(SimDisk disk) implements Hints {
 
     @Override
     public boolean hasAny(int partition) {
-        for (SortedMap<NodeId, Hint> byOwner : disk.visible().hints()) {
-            for (Hint hint : byOwner.values()) {
-                if (hint.partition() == partition) {
-                    return true;
-                }
-            }
-        }
-        return mayReappear(partition);
+        return disk.visible().hasHints(partition) || mayReappear(partition);
     }
 
     @Override
@@ -82,10 +74,6 @@ public record SimHints(SimDisk disk) implements Hints {
 
     @Override
     public SortedMap<NodeId, Long> counts() {
-        SortedMap<NodeId, Long> counts = new TreeMap<>();
-        for (SortedMap<NodeId, Hint> byOwner : disk.visible().hints()) {
-            byOwner.keySet().forEach(owner -> counts.merge(owner, 1L, Long::sum));
-        }
-        return counts;
+        return disk.visible().hintCounts();
     }
 }

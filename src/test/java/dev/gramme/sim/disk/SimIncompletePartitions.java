@@ -1,13 +1,12 @@
 package dev.gramme.sim.disk;
 
 import dev.gramme.core.IncompletePartitions;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.Arrays;
 
 /** The incomplete partitions that one simulated disk records. On an empty disk all partitions are incomplete. */
 public final class SimIncompletePartitions implements IncompletePartitions {
-    private final Map<Integer, Long> byPartition = new HashMap<>();
-    /** Applies to the partitions that are not in {@link #byPartition}. */
+    private long[] byPartition = {};
+    /** Applies to the partitions beyond the end of {@link #byPartition}. */
     private long defaultLoss = 1;
 
     private long lastLoss = 1;
@@ -15,7 +14,7 @@ public final class SimIncompletePartitions implements IncompletePartitions {
     SimIncompletePartitions() {}
 
     private SimIncompletePartitions(SimIncompletePartitions other) {
-        byPartition.putAll(other.byPartition);
+        byPartition = other.byPartition.clone();
         defaultLoss = other.defaultLoss;
         lastLoss = other.lastLoss;
     }
@@ -26,24 +25,33 @@ public final class SimIncompletePartitions implements IncompletePartitions {
 
     @Override
     public long lossOf(int partition) {
-        return byPartition.getOrDefault(partition, defaultLoss);
+        return partition < byPartition.length ? byPartition[partition] : defaultLoss;
     }
 
     @Override
     public void markIncomplete(int partition) {
-        byPartition.put(partition, ++lastLoss);
+        set(partition, ++lastLoss);
     }
 
     @Override
     public void markAllIncomplete(long epoch) {
-        byPartition.clear();
+        byPartition = new long[0];
         defaultLoss = ++lastLoss;
     }
 
     @Override
     public void markComplete(int partition, long loss, long epoch) {
         if (lossOf(partition) == loss) {
-            byPartition.put(partition, NONE);
+            set(partition, NONE);
         }
+    }
+
+    private void set(int partition, long loss) {
+        int before = byPartition.length;
+        if (partition >= before) {
+            byPartition = Arrays.copyOf(byPartition, partition + 1);
+            Arrays.fill(byPartition, before, partition, defaultLoss);
+        }
+        byPartition[partition] = loss;
     }
 }

@@ -11,8 +11,10 @@ import dev.gramme.version.VersionSet;
 import dev.gramme.wire.PutOutcome;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -50,6 +52,8 @@ public final class VersionLedger {
 
     private final SortedMap<Dot, MintedDot> minted = new TreeMap<>();
     private final SortedMap<Dot, KnownVersion> versions = new TreeMap<>();
+    private final Map<Integer, List<KnownVersion>> byWrite = new HashMap<>();
+    private final Map<Key, List<KnownVersion>> byKey = new HashMap<>();
     private final SortedSet<Dot> altered = new TreeSet<>();
     /** Numbers of the versions that all nodes have lost and none has received again. */
     private final BitSet lost = new BitSet();
@@ -70,17 +74,15 @@ public final class VersionLedger {
         for (Version sibling : state.siblings()) {
             KnownVersion before = versions.get(sibling.dot());
             if (before == null) {
-                versions.put(
-                        sibling.dot(),
-                        new KnownVersion(
-                                versions.size(),
-                                key,
-                                sibling,
-                                writeNumber(sibling),
-                                state.siblings().size(),
-                                node,
-                                nowNanos,
-                                aheadMillis));
+                add(new KnownVersion(
+                        versions.size(),
+                        key,
+                        sibling,
+                        writeNumber(sibling),
+                        state.siblings().size(),
+                        node,
+                        nowNanos,
+                        aheadMillis));
             } else if (before.write != writeNumber(sibling) || !before.key.equals(key)) {
                 duplicateDots.add("dot " + sibling.dot() + " is " + before + " of " + before.key + " and also w"
                         + writeNumber(sibling) + " of " + key + " at " + node + " at " + History.seconds(nowNanos));
@@ -88,6 +90,16 @@ public final class VersionLedger {
                 lost.clear(before.number);
             }
         }
+    }
+
+    private void add(KnownVersion version) {
+        versions.put(version.version().dot(), version);
+        byWrite.computeIfAbsent(version.write(), write -> new ArrayList<>()).add(version);
+        byKey.computeIfAbsent(version.key(), key -> new ArrayList<>()).add(version);
+    }
+
+    private List<KnownVersion> ofWrite(int write) {
+        return byWrite.getOrDefault(write, List.of());
     }
 
     /** Marks versions as lost that no node has any more, neither in a state nor among its replaced writes. */
@@ -105,10 +117,8 @@ public final class VersionLedger {
     public boolean isProvablySeen(KnownVersion version, CausalPast seen) {
         return seen.versions().get(version.number())
                 || seen.writes().get(version.write())
-                        && versions.values().stream()
-                                .anyMatch(m -> m.write() == version.write()
-                                        && seen.versions().get(m.number())
-                                        && !lost.get(m.number()));
+                        && ofWrite(version.write()).stream()
+                                .anyMatch(m -> seen.versions().get(m.number()) && !lost.get(m.number()));
     }
 
     /** Records that a node stores another value under this dot than was written, and can't notice. */
@@ -122,9 +132,8 @@ public final class VersionLedger {
 
     /** Returns whether any version of this write was altered. */
     boolean isAnyAltered(Write write) {
-        return versions.values().stream()
-                .anyMatch(m ->
-                        m.write() == write.number() && isAltered(m.version().dot()));
+        return ofWrite(write.number()).stream()
+                .anyMatch(m -> isAltered(m.version().dot()));
     }
 
     public @Nullable KnownVersion find(Dot dot) {
@@ -153,14 +162,14 @@ public final class VersionLedger {
      */
     public boolean isRetryRecognised(KnownVersion version) {
         KnownVersion first = version;
-        for (KnownVersion other : versions.values()) {
-            if (other.write() == version.write() && other.atNanos() < first.atNanos()) {
+        for (KnownVersion other : ofWrite(version.write())) {
+            if (other.atNanos() < first.atNanos()) {
                 first = other;
             }
         }
         long since = first.atNanos();
-        long later = versions.values().stream()
-                .filter(m -> m.key().equals(version.key()) && m.atNanos() >= since)
+        long later = byKey.get(version.key()).stream()
+                .filter(m -> m.atNanos() >= since)
                 .count();
         return first.siblings() + later <= ReplacedWrites.MAX_REPLACED / 2;
     }
