@@ -168,12 +168,13 @@ public record Scenario(
     static final Scenario SWARM = new Scenario("swarm", new Range(3, 6), 3, Set.of(), true, 0, 12, false, Workload.ALL);
 
     /**
-     * Returns the scenario of a seed. Odd seeds run the named scenarios in turn, and even seeds run {@link #SWARM}, all
-     * of them with background deletes, documents, strong keys, records and an index.
+     * Returns the scenario of a seed. Odd seeds run the named scenarios in turn, and even seeds run {@link #SWARM}. Half
+     * of all seeds add background deletes, documents, strong keys, records and an index. The others show a cluster
+     * without that traffic and without the upkeep of indexes, and take a third of the time.
      */
     static Scenario ofSeed(long seed) {
         Scenario scenario = seed % 2 == 0 ? SWARM : NAMED.get((int) Long.remainderUnsigned(seed / 2, NAMED.size()));
-        return scenario.withMoreClients(WITH_INDEXES);
+        return new Randomness(seed).fork("clients").chance(0.5) ? scenario.withMoreClients(WITH_INDEXES) : scenario;
     }
 
     /**
