@@ -156,6 +156,8 @@
           <!-- One class at a time: on two cores, the nodes of two clusters take each other for dead. -->
           <forkCount>1</forkCount>
           <runOrder>alphabetical</runOrder>
+          <!-- Tests read damaged files as a node does, which runs without H2's own assertions. -->
+          <argLine>@{argLine} -da:org.h2...</argLine>
           <systemPropertyVariables>
             <!-- 1 or 2. Maven would replace the variable alone with nothing, before Surefire knows the number. -->
             <gramme.it.fork>0${surefire.forkNumber}</gramme.it.fork>
