@@ -165,7 +165,9 @@ public final class DiskContents {
     /** Returns those of {@link #hints()} that lie in the partitions of one loop. */
     List<SortedMap<NodeId, Hint>> hints(int loop, int loops) {
         List<SortedMap<NodeId, Hint>> found = new ArrayList<>();
-        for (long partition = loop; partition < partitions.size(); partition += loops) { found.addAll(at((int) partition).hints.values()); }
+        for (long partition = loop; partition < partitions.size(); partition += loops) {
+            found.addAll(at((int) partition).hints.values());
+        }
         return found;
     }
 

@@ -29,7 +29,9 @@ public final class BulkDeletesSpareLaterWrites implements Checker {
             if (!write.key().equals(delete.key()) || write.delete() || !bulk.isBefore(write)) {
                 continue;
             }
-            if (delete.seen().versions().get(known.number()) && bulk.canDate(known, history)) {
+            if (delete.seen().versions().get(known.number())
+                    && bulk.canDate(known, history)
+                    && !wasReplaced(known, delete, history)) {
                 found.add(bulk + " has deleted " + known + ", which was written later");
             } else if (Bucket.isLastWriteWins(write.key())
                     && history.clocksAgree()
@@ -37,6 +39,22 @@ public final class BulkDeletesSpareLaterWrites implements Checker {
                 found.add(bulk + " hides " + known + ", which was written later");
             }
         }
+    }
+
+    /** Whether the delete covers a value that had replaced this one. Then that value is the one to judge. */
+    private static boolean wasReplaced(VersionLedger.KnownVersion known, Write delete, History history) {
+        for (VersionLedger.KnownVersion other : history.ledger().all()) {
+            Write write = history.writes().get(other.write());
+            boolean replaces = write.seen().versions().get(known.number())
+                    || (Bucket.isLastWriteWins(known.key()) && other.version().isLaterThan(known.version()));
+            if (replaces
+                    && !write.delete()
+                    && other.key().equals(known.key())
+                    && delete.seen().versions().get(other.number())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isBeaten(VersionLedger.KnownVersion known, Write delete, History history) {
