@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * for all owners, and drops them only if an owner has purged something since that promise.
  *
  * <p>A member that starts also asks, but waits for no answer. It would hear of missed purges anyway; the sooner it
- * does, the less data it must set aside.
+ * does, the less data it must set aside. It asks again if it learns of a ring without having seen the change: a
+ * founder that has lost its disk starts with the first ring, whose owners may know nothing.
  */
 final class FenceDiscovery {
     static final int FIRST_RETRY_MILLIS = 50;
@@ -119,13 +120,17 @@ final class FenceDiscovery {
     }
 
     void topologyChanged(Topology next) {
+        long version = next.settled().version();
+        boolean hasMissedChange = version != topology.settled().version()
+                && version != topology.latest().version();
         topology = next;
         if (off) {
             return;
         }
         Proposal committed = next.proposal();
         Proposal.Id id = committed == null || next.target() == null ? null : committed.id();
-        if (!Objects.equals(id, proposal)) {
+        askedAtStart &= !hasMissedChange;
+        if (hasMissedChange || !Objects.equals(id, proposal)) {
             proposal = id;
             reset();
             if (id != null && next.serves(self) && !isPrepared(next)) {

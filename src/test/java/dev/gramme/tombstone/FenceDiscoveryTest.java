@@ -20,7 +20,9 @@ import dev.gramme.core.Mutation;
 import dev.gramme.core.PurgeFences;
 import dev.gramme.ring.NodeId;
 import dev.gramme.ring.Proposal;
+import dev.gramme.ring.Ring;
 import dev.gramme.ring.RingMember;
+import dev.gramme.ring.Topology;
 import dev.gramme.ring.claim.Claim;
 import dev.gramme.wire.PurgeReply;
 import dev.gramme.wire.PurgeRequest;
@@ -107,6 +109,21 @@ class FenceDiscoveryTest {
         member.purge.tick(member.event());
         assertTrue(member.purge.knowsFences());
         assertEquals(5, member.fences.minimumMergeFence(P));
+    }
+
+    @Test
+    void a_founder_that_lost_its_disk_asks_the_owners_of_the_ring_that_it_learns() {
+        Ring first = PurgeFixture.ring(1, A);
+        PurgeFixture.Node founder = fixture.node(A, Topology.settled(first));
+        founder.pass(100);
+
+        founder.adopts(
+                Topology.settled(Claim.change(first, List.copyOf(RING.members().values()))));
+        founder.pass(10);
+        founder.ownerAnswers(B, 9, 9);
+        founder.retry();
+
+        assertEquals(9, founder.fences.promisedFence(P));
     }
 
     @Test

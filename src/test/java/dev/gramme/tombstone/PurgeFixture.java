@@ -99,7 +99,7 @@ final class PurgeFixture {
 
         long nanos;
         private final TreeMap<NodeId, Liveness> liveness = new TreeMap<>();
-        private final Topology topology;
+        private Topology topology;
 
         Node(NodeId id, Topology topology) {
             this.topology = topology;
@@ -115,6 +115,11 @@ final class PurgeFixture {
                     new TreeMap<>(),
                     fences);
             return new EventContext(clusterState, new Now(nanos, nanos / 1_000_000), store);
+        }
+
+        void adopts(Topology next) {
+            topology = next;
+            purge.viewChanged(event());
         }
 
         /** Ticks twice, two seconds apart, so that whatever waits is tried again. */
