@@ -168,8 +168,8 @@ public record Scenario(
     static final Scenario SWARM = new Scenario("swarm", new Range(3, 6), 3, Set.of(), true, 0, 12, false, Workload.ALL);
 
     /**
-     * Returns the scenario of a seed. Odd seeds run the named scenarios in turn, and even seeds run {@link #SWARM}. Half
-     * of all seeds add background deletes, documents, strong keys, records and an index. The others show a cluster
+     * Returns the scenario of a seed. Odd seeds run the named scenarios in turn, and even seeds run {@link #SWARM}.
+     * Half of all seeds add background deletes, documents, strong keys, records and an index. The others show a cluster
      * without that traffic and without the upkeep of indexes, and take a third of the time.
      */
     static Scenario ofSeed(long seed) {
