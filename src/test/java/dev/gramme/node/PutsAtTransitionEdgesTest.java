@@ -209,13 +209,15 @@ class PutsAtTransitionEdgesTest {
 
     @Test
     void a_strong_put_that_waits_for_new_owners_succeeds_when_the_transition_is_withdrawn() {
-        TransitionCluster five = TransitionCluster.of(5, 3);
+        TransitionCluster five = TransitionCluster.of(5, 5);
         five.nodes.bucket("b", ConflictPolicy.STRONG);
-        five.propose(five.nodes.ids);
+        five.propose(five.nodes.ids.subList(2, 5));
         Key key = movingTwoPlaces(five);
         NodeId proposer = stayingOwners(five, key).getFirst();
         five.setPhase(proposer, null, false, new BitSet());
-        five.nodes.ids.subList(3, 5).forEach(five.nodes::silentlyDown);
+        five.nodes.ids.stream()
+                .filter(id -> !five.nodes.owners(key).contains(id))
+                .forEach(five.nodes::silentlyDown);
         PutCommand command = five.nodes.command(key, CausalContext.EMPTY, "v").withTerms(Terms.NONE);
         long request = five.nodes.send(proposer, with(command, options(2, 2, true, 1_000)));
         five.nodes.pass(50);
