@@ -78,8 +78,9 @@ final class StrongClient {
         reader.finish();
         for (Key key : List.copyOf(cluster.history().strongOperations().keySet())) {
             reader.serving().forEach(process -> reader.read(process, key));
-            // Otherwise short queues refuse these reads, and those that follow.
-            cluster.timeline().runUntil(cluster.timeline().nowNanos() + 10 * Timeline.MILLI);
+            // Otherwise short queues refuse these reads, and those that follow. Proposers may outbid each other first.
+            long pauseMillis = cluster.scenario().tightLimits() ? 500 : 10;
+            cluster.timeline().runUntil(cluster.timeline().nowNanos() + pauseMillis * Timeline.MILLI);
         }
     }
 
