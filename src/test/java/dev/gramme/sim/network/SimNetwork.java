@@ -42,6 +42,20 @@ public final class SimNetwork {
         }
     }
 
+    /**
+     * A message with all its copies. The transport calls a message undeliverable only if it was certainly not sent, so
+     * it can't be both delivered and returned.
+     */
+    private static final class Packet {
+        final Bytes bytes;
+        boolean isDelivered;
+        boolean isReturned;
+
+        Packet(Bytes bytes) {
+            this.bytes = bytes;
+        }
+    }
+
     private record StalledMessage(NetworkSplit split, Runnable arrival) {}
 
     private static final double SPLIT_NOTICE_SHARE = 0.1;
@@ -126,11 +140,12 @@ public final class SimNetwork {
         if (random.chance(conditions.dropShare())) {
             return;
         }
+        Packet packet = new Packet(bytes);
         Link link = links.computeIfAbsent(from, f -> new TreeMap<>())
                 .computeIfAbsent(to, t -> new Link(random.between(50 * Timeline.MICRO, Timeline.MILLI)));
-        transmit(link, from, to, address, bytes);
+        transmit(link, from, to, address, packet);
         if (random.chance(conditions.duplicateShare())) {
-            transmit(link, from, to, address, bytes);
+            transmit(link, from, to, address, packet);
         }
     }
 
@@ -143,7 +158,7 @@ public final class SimNetwork {
         }
     }
 
-    private void transmit(Link link, NodeId from, NodeId to, String address, Bytes bytes) {
+    private void transmit(Link link, NodeId from, NodeId to, String address, Packet packet) {
         long nanos = link.baseNanos + random.exponential(link.baseNanos / 4);
         if (random.chance(conditions.delayShare())) {
             nanos += random.exponential(conditions.meanDelayNanos());
@@ -159,25 +174,28 @@ public final class SimNetwork {
         boolean notifiesSender = random.chance(conditions.failureNoticeShare());
         // A split drops packets silently, so senders rarely hear of it.
         boolean notifiesOfSplit = notifiesSender && random.chance(SPLIT_NOTICE_SHARE);
-        timeline.at(arrival, () -> arrive(from, to, address, bytes, notifiesSender, notifiesOfSplit));
+        timeline.at(arrival, () -> arrive(from, to, address, packet, notifiesSender, notifiesOfSplit));
     }
 
     private void arrive(
-            NodeId from, NodeId to, String address, Bytes bytes, boolean notifiesSender, boolean notifiesOfSplit) {
-        Message message = MessageCodec.decode(bytes);
+            NodeId from, NodeId to, String address, Packet packet, boolean notifiesSender, boolean notifiesOfSplit) {
+        Message message = MessageCodec.decode(packet.bytes);
         if (!isConnected(from, to)) {
             NetworkSplit stall = findStall(from, to);
             if (stall != null) {
                 stalledMessages.add(new StalledMessage(
-                        stall, () -> arrive(from, to, address, bytes, notifiesSender, notifiesOfSplit)));
+                        stall, () -> arrive(from, to, address, packet, notifiesSender, notifiesOfSplit)));
             } else if (notifiesOfSplit) {
-                undelivered(from, to, message);
+                undelivered(from, to, packet, message);
             }
         } else if (host(to).isUp() && host(to).address().equals(address)) {
-            host(to).receive(from, message);
-            copyLate(from, to, address, bytes);
+            if (!packet.isReturned) {
+                packet.isDelivered = true;
+                host(to).receive(from, message);
+                copyLate(from, to, address, packet);
+            }
         } else if (notifiesSender) {
-            undelivered(from, to, message);
+            undelivered(from, to, packet, message);
         }
     }
 
@@ -192,15 +210,16 @@ public final class SimNetwork {
      * Sends a late copy of a delivered message. An undelivered one gets none, because its sender may have been told
      * that it failed.
      */
-    private void copyLate(NodeId from, NodeId to, String address, Bytes bytes) {
+    private void copyLate(NodeId from, NodeId to, String address, Packet packet) {
         if (conditions.lateCopyShare() > 0 && lateCopyRandom.chance(conditions.lateCopyShare())) {
             long nanos = lateCopyRandom.between(MIN_LATE_COPY_NANOS, MAX_LATE_COPY_NANOS);
-            timeline.after(nanos, () -> arrive(from, to, address, bytes, false, false));
+            timeline.after(nanos, () -> arrive(from, to, address, packet, false, false));
         }
     }
 
-    private void undelivered(NodeId from, NodeId to, Message message) {
-        if (host(from).isUp()) {
+    private void undelivered(NodeId from, NodeId to, Packet packet, Message message) {
+        if (host(from).isUp() && !packet.isDelivered) {
+            packet.isReturned = true;
             host(from).undeliverable(to, message);
         }
     }
