@@ -2,7 +2,6 @@ package dev.gramme.node;
 
 import dev.gramme.access.AccessKeyChange;
 import dev.gramme.access.StoredAccessKeys;
-import dev.gramme.core.MetricEvent;
 import dev.gramme.node.admin.ClaimRequest;
 import dev.gramme.node.admin.ClusterCommand;
 import dev.gramme.node.admin.ClusterCommandOutcome;
@@ -12,23 +11,18 @@ import dev.gramme.node.admin.KeyAgreement;
 import dev.gramme.node.transition.PersistedTopology;
 import dev.gramme.node.transition.RingStatus;
 import dev.gramme.ring.ClusterView;
-import dev.gramme.ring.Liveness;
 import dev.gramme.ring.NodeId;
 import dev.gramme.ring.Ring;
 import dev.gramme.ring.Topology;
 import dev.gramme.version.Now;
 import dev.gramme.wire.BucketProperties;
 import dev.gramme.wire.MemberRecord;
-import dev.gramme.wire.MemberRecord.Standing;
 import dev.gramme.wire.Message;
-import dev.gramme.wire.MessageCodec;
 import dev.gramme.wire.StagedChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -57,11 +51,8 @@ public final class ControlPlane {
     private final LocalMemberRecord self;
     private final ClusterJoin clusterJoin;
     private final SortedMap<NodeId, String> persistedBridges;
-    private Effect.PublishPeers peers = new Effect.PublishPeers(new TreeMap<>());
-    private long lastPeersChange = -1;
-    private long lastViewChange = -1;
+    private final ViewPublisher publisher;
     private @Nullable ControlMessageHandler controlMessageHandler;
-    private ClusterView view;
     private boolean published;
     private boolean stopping;
     private boolean joined;
@@ -87,13 +78,7 @@ public final class ControlPlane {
         this.self = new LocalMemberRecord(settings);
         this.clusterJoin = new ClusterJoin(settings.self(), ring);
         this.persistedBridges = persisted == null ? new TreeMap<>() : new TreeMap<>(persisted.bridges());
-        SortedMap<NodeId, Liveness> alone = new TreeMap<>();
-        ring.topology().members().forEach(id -> alone.put(id, Liveness.DOWN));
-        alone.put(settings.self(), Liveness.UP);
-        SortedMap<NodeId, Long> ownRunId = new TreeMap<>();
-        ownRunId.put(settings.self(), settings.runId());
-        boolean current = ringConfirmation.isCurrent(ring.topology(), List.of());
-        this.view = new ClusterView(ring.topology(), alone, new TreeSet<>(), new TreeMap<>(), ownRunId, current);
+        this.publisher = new ViewPublisher(settings, ring.topology(), ringConfirmation);
     }
 
     /**
@@ -108,8 +93,8 @@ public final class ControlPlane {
             published = true;
             buckets.start(now, effects);
             accessKeys.start(effects);
-            publishPeers(messages, effects);
-            effects.add(new Effect.PublishView(view));
+            publisher.publishPeers(messages, effects);
+            effects.add(new Effect.PublishView(publisher.view()));
         }
         messages.beginEvent(now);
         switch (event) {
@@ -158,7 +143,7 @@ public final class ControlPlane {
 
     /** The view that was published last. Before the first event this node is up in it, and all others are down. */
     public ClusterView view() {
-        return view;
+        return publisher.view();
     }
 
     /** A counter that grows with each change of a member's record. */
@@ -257,14 +242,14 @@ public final class ControlPlane {
             lastRingChange = messages.swim().changes();
             ring.membersChanged(new TreeMap<>(messages.swim().records()));
         }
-        publishPeers(messages, effects);
+        publisher.publishPeers(messages, effects);
         effects.addAll(ring.effects());
         messages.pushTables();
         effects.addAll(compareAccessKeys(messages, now));
         effects.addAll(messages.effects());
         publishOpenAccess(messages, now, effects);
         effects.addAll(clusterJoin.effects());
-        publishView(messages, effects);
+        publisher.publishView(ring.topology(), messages, effects);
         stopIfRefused(messages, effects);
     }
 
@@ -299,80 +284,6 @@ public final class ControlPlane {
                                 ringConfirmation.isCurrent(topology, records.values()),
                                 areKeysSaved),
                         now);
-    }
-
-    private void publishPeers(ControlMessageHandler messages, List<Effect> effects) {
-        if (messages.swim().changes() == lastPeersChange) {
-            return;
-        }
-        lastPeersChange = messages.swim().changes();
-        SortedMap<NodeId, Integer> formats = new TreeMap<>();
-        messages.swim().records().forEach((id, record) -> formats.put(id, record.wireFormat()));
-        formats.remove(settings.self());
-        Effect.PublishPeers now = new Effect.PublishPeers(messages.discovery().addresses(), formats);
-        if (!now.equals(peers)) {
-            peers = now;
-            effects.add(now);
-        }
-    }
-
-    private void publishView(ControlMessageHandler messages, List<Effect> effects) {
-        Topology topology = ring.topology();
-        MemberStatusEvaluator memberStatusEvaluator = memberStatusView(messages);
-        SortedMap<NodeId, Liveness> liveness = memberStatusEvaluator.livenessForRouting();
-        boolean current =
-                ringConfirmation.isCurrent(topology, messages.swim().records().values());
-        boolean seemsSame =
-                liveness.equals(view.liveness()) && topology.equals(view.topology()) && current == view.isCurrent();
-        // The rest of the view follows from the topology and the members' records.
-        if (seemsSame && messages.swim().changes() == lastViewChange) {
-            return;
-        }
-        lastViewChange = messages.swim().changes();
-        SortedSet<NodeId> outsiders = memberStatusEvaluator.nonMembers();
-        SortedMap<NodeId, Integer> olderFormats = formerFormats(messages);
-        SortedMap<NodeId, Long> runIds = runIds(messages);
-        if (seemsSame
-                && outsiders.equals(view.nonMembers())
-                && olderFormats.equals(view.olderFormats())
-                && runIds.equals(view.runIds())) {
-            return;
-        }
-        liveness.forEach((id, verdict) -> countLivenessChange(id, verdict, messages, effects));
-        view = new ClusterView(topology, liveness, outsiders, olderFormats, runIds, current);
-        effects.add(new Effect.PublishView(view));
-    }
-
-    private SortedMap<NodeId, Integer> formerFormats(ControlMessageHandler messages) {
-        SortedMap<NodeId, Integer> olderFormats = new TreeMap<>();
-        messages.swim().records().forEach((id, record) -> {
-            if (record.wireFormat() < MessageCodec.FORMAT && !id.equals(settings.self())) {
-                olderFormats.put(id, record.wireFormat());
-            }
-        });
-        return olderFormats;
-    }
-
-    private SortedMap<NodeId, Long> runIds(ControlMessageHandler messages) {
-        SortedMap<NodeId, Long> runIds = new TreeMap<>();
-        messages.swim().records().forEach((id, record) -> runIds.put(id, record.runId()));
-        runIds.put(settings.self(), settings.runId());
-        return runIds;
-    }
-
-    /** Counts members that come up or go down. A member that announced its own restart is not counted as down. */
-    private void countLivenessChange(
-            NodeId id, Liveness verdict, ControlMessageHandler messages, List<Effect> effects) {
-        Liveness before = view.liveness().getOrDefault(id, Liveness.DOWN);
-        MemberRecord record = messages.swim().records().get(id);
-        if (verdict.isReadable() && !before.isReadable()) {
-            effects.add(new Effect.Observed(MetricEvent.MEMBER_UP, 1));
-        } else if (!verdict.isReadable()
-                && before.isReadable()
-                && record != null
-                && record.standing() == Standing.SERVING) {
-            effects.add(new Effect.Observed(MetricEvent.MEMBER_DOWN, 1));
-        }
     }
 
     private boolean hasJoined(MemberStatusEvaluator memberStatusEvaluator, Now now) {
