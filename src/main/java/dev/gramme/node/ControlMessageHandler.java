@@ -138,7 +138,7 @@ final class ControlMessageHandler implements MembershipOutbox {
         }
         discovery.tick(now.nanos());
         clusterJoin.tick(discovery, now);
-        ringConfirmation.membersToAsk(ring.topology().settled().members().keySet(), now.nanos()).stream()
+        ringConfirmation.membersToAsk(ring.topology().settled().memberIds(), now.nanos()).stream()
                 .filter(swim::isAlive)
                 .forEach(id -> exchange(id, false));
     }

@@ -48,8 +48,8 @@ public record ControlSettings(
             throw new IllegalArgumentException("this node, " + self + ", is listed among the other members");
         }
         if (initial != null && !initial.members().containsKey(self)) {
-            throw new IllegalArgumentException("this node, " + self + ", is not in its own list of members "
-                    + initial.members().keySet());
+            throw new IllegalArgumentException(
+                    "this node, " + self + ", is not in its own list of members " + initial.memberIds());
         }
         if (initial != null && (initial.partitions() != partitions || initial.replicas() != replicas)) {
             throw new IllegalArgumentException("a ring of Q = " + initial.partitions() + " and N = "

@@ -50,7 +50,7 @@ final class RingConfirmation {
                 return false;
             }
         }
-        return isConfirmed(topology.settled().members().keySet());
+        return isConfirmed(topology.settled().memberIds());
     }
 
     private boolean isConfirmed(Collection<NodeId> members) {

@@ -41,7 +41,7 @@ public record RingDiff(Ring from, Ring to, List<Gain> gained) {
      */
     public int leastPossible() {
         int least = 0;
-        for (NodeId node : to.members().keySet()) {
+        for (NodeId node : to.memberIds()) {
             least += Math.max(0, to.ownedPartitions(node) - from.ownedPartitions(node));
         }
         return least;

@@ -15,8 +15,7 @@ final class PurgeRoundNodes {
     private PurgeRoundNodes() {}
 
     static SortedSet<NodeId> of(ClusterView view) {
-        SortedSet<NodeId> all =
-                new TreeSet<>(view.topology().settled().members().keySet());
+        SortedSet<NodeId> all = new TreeSet<>(view.topology().settled().memberIds());
         all.addAll(view.nonMembers());
         return all;
     }

@@ -147,8 +147,7 @@ final class PurgeScheduler {
         Ring settled = view.topology().settled();
         return PurgeRoundNodes.canPurge(view)
                 && settled.members().containsKey(self)
-                && settled.members().keySet().stream()
-                        .allMatch(member -> member.equals(self) || view.isReadable(member));
+                && settled.memberIds().stream().allMatch(member -> member.equals(self) || view.isReadable(member));
     }
 
     private boolean leads(int which, Ring settled) {

@@ -44,7 +44,7 @@ class ExchangeScheduleTest {
 
     private ClusterView viewWith(Liveness these, NodeId... nodes) {
         SortedMap<NodeId, Liveness> liveness = new TreeMap<>();
-        ring.members().keySet().forEach(id -> liveness.put(id, Liveness.UP));
+        ring.memberIds().forEach(id -> liveness.put(id, Liveness.UP));
         for (NodeId id : nodes) {
             liveness.put(id, these);
         }

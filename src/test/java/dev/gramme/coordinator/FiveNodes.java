@@ -33,7 +33,7 @@ final class FiveNodes {
 
     static ClusterState without(NodeId... down) {
         TreeMap<NodeId, Liveness> liveness = new TreeMap<>();
-        RING.members().keySet().forEach(node -> liveness.put(node, Liveness.UP));
+        RING.memberIds().forEach(node -> liveness.put(node, Liveness.UP));
         for (NodeId node : down) {
             liveness.put(node, Liveness.DOWN);
         }

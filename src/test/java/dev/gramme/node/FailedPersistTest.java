@@ -100,7 +100,7 @@ class FailedPersistTest {
     private DataPlane plane() {
         Ring ring = Claim.claim(8, 2, List.of(new RingMember(SELF, "a", 100), new RingMember(PEER, "b", 100)));
         SortedMap<NodeId, Liveness> liveness = new TreeMap<>();
-        ring.members().keySet().forEach(id -> liveness.put(id, Liveness.UP));
+        ring.memberIds().forEach(id -> liveness.put(id, Liveness.UP));
         ClusterView view = new ClusterView(ring, liveness);
         return new DataPlane(
                 DataPlaneSettings.defaults(SELF, 1),

@@ -123,7 +123,7 @@ class JoinAndLeaveTest {
         assertEquals("", error(lonely));
         assertEquals(
                 List.of(ControlCluster.node(1)),
-                List.copyOf(lonely.plane.view().ring().members().keySet()));
+                List.copyOf(lonely.plane.view().ring().memberIds()));
     }
 
     @Test

@@ -58,7 +58,7 @@ class PartitionTransferTest extends TransferFixture {
     @Test
     void a_receiver_that_learns_of_a_purge_from_its_source_promises_before_it_merges_anything() {
         fill();
-        for (NodeId owner : four.settled.members().keySet()) {
+        for (NodeId owner : four.settled.memberIds()) {
             for (int p = 0; p < four.settled.partitions(); p++) {
                 nodes.disks.get(owner).apply(new Mutation.PromiseFence(p, 9));
                 nodes.disks.get(owner).apply(new Mutation.Purge(p, 9, List.of()));

@@ -39,7 +39,7 @@ class PurgeWithNonMembersTest {
     @BeforeEach
     void a_node_has_left_and_a_key_was_deleted() {
         SortedMap<NodeId, Liveness> up = new TreeMap<>();
-        six.ring.members().keySet().forEach(member -> up.put(member, Liveness.UP));
+        six.ring.memberIds().forEach(member -> up.put(member, Liveness.UP));
         TreeSet<NodeId> outsiders = new TreeSet<>();
         outsiders.add(left);
         ClusterView view = new ClusterView(Topology.settled(six.ring), up, outsiders, new TreeMap<>(), new TreeMap<>());

@@ -113,7 +113,7 @@ class PutsToJoiningNodesTest {
         Key key = five.movingKey(newOwner, null);
         List<NodeId> owners = five.settled.owners(five.settled.partitionOf(key));
         NodeId formerOwner = owner(key, false, five);
-        NodeId fallback = five.settled.members().keySet().stream()
+        NodeId fallback = five.settled.memberIds().stream()
                 .filter(node -> !owners.contains(node))
                 .findFirst()
                 .orElseThrow();

@@ -112,7 +112,7 @@ class TransferSourceFaultsTest extends TransferFixture {
         fill();
         MemoryDisk last = nodes.disks.get(four.id(2));
         SortedMap<Key, VersionSet> left = new TreeMap<>(last.owned);
-        four.settled.members().keySet().forEach(this::forgetsAndIsFull);
+        four.settled.memberIds().forEach(this::forgetsAndIsFull);
         left.forEach((key, state) -> last.apply(new Mutation.SetState(four.settled.partitionOf(key), key, state)));
         begin();
         nodes.pass(400_000);

@@ -37,7 +37,7 @@ class WriteQuorumCountingTest {
 
     private final Ring ring = Claim.claim(8, 3, members());
     private final List<NodeId> owners = ring.owners(ring.partitionOf(KEY));
-    private final NodeId outsider = ring.members().keySet().stream()
+    private final NodeId outsider = ring.memberIds().stream()
             .filter(n -> !owners.contains(n))
             .findFirst()
             .orElseThrow();
@@ -109,7 +109,7 @@ class WriteQuorumCountingTest {
 
     private ClusterView allUp() {
         SortedMap<NodeId, Liveness> liveness = new TreeMap<>();
-        ring.members().keySet().forEach(id -> liveness.put(id, Liveness.UP));
+        ring.memberIds().forEach(id -> liveness.put(id, Liveness.UP));
         return new ClusterView(ring, liveness);
     }
 

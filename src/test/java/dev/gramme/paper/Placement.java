@@ -73,7 +73,7 @@ interface Placement {
     /** The third strategy, which is the program's own. */
     static Placement ofRing(int nodes, int partitions) {
         Ring ring = Claim.first(partitions, REPLICAS, members(nodes));
-        List<NodeId> ids = List.copyOf(ring.members().keySet());
+        List<NodeId> ids = List.copyOf(ring.memberIds());
         int[][] owners = new int[partitions][];
         for (int i = 0; i < partitions; i++) {
             owners[i] = ring.owners(i).stream().mapToInt(ids::indexOf).toArray();

@@ -166,7 +166,7 @@ public class MemoryNode
         store.clear();
         putsTogether.clear();
         buckets.clear();
-        ring.members().keySet().forEach(id -> liveness.put(id, Liveness.UP));
+        ring.memberIds().forEach(id -> liveness.put(id, Liveness.UP));
         nextPut = null;
         puts = null;
         heldPuts = 0;
@@ -182,7 +182,7 @@ public class MemoryNode
         lastGet = null;
         state = new NodeState(true, true, false, true, "serving");
         uptimeNanos = 0;
-        liveness.keySet().retainAll(ring.members().keySet());
+        liveness.keySet().retainAll(ring.memberIds());
         cluster.reset();
         purges = new PurgeStatistics();
         repairs = new ExchangeStatistics(1);

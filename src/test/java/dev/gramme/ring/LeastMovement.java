@@ -33,7 +33,7 @@ final class LeastMovement {
     private LeastMovement(Ring before, Ring after, Map<String, Times> allowed) {
         this.before = before;
         this.after = after;
-        this.ids = List.copyOf(after.members().keySet());
+        this.ids = List.copyOf(after.memberIds());
         this.zones = List.copyOf(allowed.keySet());
         this.zoneOf = ids.stream()
                 .mapToInt(id -> zones.indexOf(after.members().get(id).zone()))

@@ -22,7 +22,7 @@ class PreferenceListTest {
             Random random = new Random(seed);
             Ring ring = ring(seed, random);
             Set<NodeId> up = new HashSet<>();
-            ring.members().keySet().stream().filter(n -> random.nextInt(3) > 0).forEach(up::add);
+            ring.memberIds().stream().filter(n -> random.nextInt(3) > 0).forEach(up::add);
             for (int p = 0; p < ring.partitions(); p++) {
                 PreferenceList list = PreferenceList.of(ring, p, up::contains);
                 List<NodeId> owners = ring.owners(p);
@@ -53,7 +53,7 @@ class PreferenceListTest {
             for (int p = 0; p < ring.partitions(); p++) {
                 List<NodeId> walk = ring.walk(p);
                 assertEquals(ring.owners(p), walk.subList(0, ring.owners(p).size()));
-                assertEquals(ring.members().keySet(), new HashSet<>(walk));
+                assertEquals(ring.memberIds(), new HashSet<>(walk));
                 assertEquals(ring.members().size(), walk.size());
             }
         }
@@ -63,7 +63,7 @@ class PreferenceListTest {
     void a_view_caches_each_list_and_sends_only_reads_to_a_full_disk() {
         Ring ring = Claim.first(16, 3, new RandomCluster(1, 4, 1, false).members());
         SortedMap<NodeId, Liveness> liveness = new TreeMap<>();
-        ring.members().keySet().forEach(n -> liveness.put(n, Liveness.UP));
+        ring.memberIds().forEach(n -> liveness.put(n, Liveness.UP));
         NodeId full = ring.owners(0).get(0);
         liveness.put(full, new Liveness(Liveness.State.UP, false));
         ClusterView view = new ClusterView(ring, liveness);

@@ -66,7 +66,7 @@ class ServerSettingsTest {
     void a_node_with_neither_members_nor_seeds_is_a_cluster_of_one() {
         InitialMembership initialMembership =
                 settings("zone", "a", "weight", "7").initialMembership();
-        assertThat(initialMembership.firstRing().members().keySet()).containsExactly(new NodeId("n1"));
+        assertThat(initialMembership.firstRing().memberIds()).containsExactly(new NodeId("n1"));
         assertThat(initialMembership.firstRing().members().get(new NodeId("n1")).weight())
                 .isEqualTo(7);
         assertThat(initialMembership.bridges()).isEmpty();

@@ -127,8 +127,7 @@ record AvailabilityRule(SimCluster cluster) {
      * and answers when it has room.
      */
     private SortedSet<NodeId> joiningNodesWithoutFences(NodeId asked, SortedSet<NodeId> connected) {
-        SortedSet<NodeId> members =
-                new TreeSet<>(topology(asked).settled().members().keySet());
+        SortedSet<NodeId> members = new TreeSet<>(topology(asked).settled().memberIds());
         SortedSet<NodeId> joining = new TreeSet<>(connected);
         joining.removeAll(members);
         boolean isAnyFull =
@@ -141,8 +140,7 @@ record AvailabilityRule(SimCluster cluster) {
      * then it may refuse strict requests, because the ring on its disk may be outdated.
      */
     private boolean isRingConfirmed(NodeId node, SortedSet<NodeId> connected) {
-        SortedSet<NodeId> members =
-                new TreeSet<>(topology(node).settled().members().keySet());
+        SortedSet<NodeId> members = new TreeSet<>(topology(node).settled().memberIds());
         int all = members.size();
         members.retainAll(connected);
         NodeProcess process = cluster.node(node).process();

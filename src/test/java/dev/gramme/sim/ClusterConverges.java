@@ -59,7 +59,7 @@ public final class ClusterConverges {
             remaining.add(cluster.pendingHints() + " hints were still waiting");
         }
         Ring settled = cluster.rings().settled();
-        for (NodeId member : settled.members().keySet()) {
+        for (NodeId member : settled.memberIds()) {
             if (cluster.pool().isDestroyed(member)) {
                 remaining.add(member + ", which is destroyed, was still in ring " + settled.version());
             }
@@ -146,7 +146,7 @@ public final class ClusterConverges {
         if (topology.settled().hash() != settled.hash()) {
             remaining.add(
                     process.node() + " still used ring " + topology.settled().version() + " of "
-                            + topology.settled().members().keySet() + ", not ring " + settled.version());
+                            + topology.settled().memberIds() + ", not ring " + settled.version());
         }
         if (topology.target() != null) {
             remaining.add(process.node() + " was still changing the ring: " + topology.proposal() + " in phase "

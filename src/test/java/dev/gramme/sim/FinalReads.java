@@ -78,7 +78,7 @@ final class FinalReads {
     }
 
     private void read(Key key, int round) {
-        List<SimNode> nodes = cluster.rings().settled().members().keySet().stream()
+        List<SimNode> nodes = cluster.rings().settled().memberIds().stream()
                 .map(cluster::node)
                 .toList();
         SimNode asked = nodes.get((key.hashCode() + round & 0x7fffffff) % nodes.size());

@@ -99,7 +99,7 @@ final class IndexedBucket {
 
     private void write() {
         cluster.timeline().after(random.exponential(Timeline.SECOND / 8), () -> {
-            isKnownToAll |= cluster.rings().settled().members().keySet().stream()
+            isKnownToAll |= cluster.rings().settled().memberIds().stream()
                     .allMatch(member -> cluster.node(member).buckets().containsKey(name));
             if (isKnownToAll && !cluster.serving().isEmpty()) {
                 int number = random.below(random.chance(0.15) ? COLD_KEYS : KEYS);

@@ -78,7 +78,7 @@ public final class IndexesEqualTheirValues {
     private List<String> remaining() {
         states = statesOfFirstOwners();
         List<String> remaining = new ArrayList<>();
-        List<SimNode> members = cluster.rings().settled().members().keySet().stream()
+        List<SimNode> members = cluster.rings().settled().memberIds().stream()
                 .map(cluster::node)
                 .toList();
         Set<String> known = new TreeSet<>();

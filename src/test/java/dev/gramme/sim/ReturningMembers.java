@@ -46,8 +46,7 @@ final class ReturningMembers {
 
     /** Picks fewer than half of the members, and leaves at least N. More can confirm their ring to each other. */
     private SortedSet<NodeId> pickMembers(Randomness dice) {
-        List<NodeId> members =
-                new ArrayList<>(cluster.rings().settled().members().keySet());
+        List<NodeId> members = new ArrayList<>(cluster.rings().settled().memberIds());
         int most = Math.min(
                 (members.size() - 1) / 2, members.size() - cluster.scenario().replicas());
         dice.shuffle(members);

@@ -107,8 +107,7 @@ final class RingChangeInjector {
     }
 
     private void leave(Randomness dice, Predicate<NodeId> contacts) {
-        List<NodeId> members =
-                new ArrayList<>(cluster.rings().settled().members().keySet());
+        List<NodeId> members = new ArrayList<>(cluster.rings().settled().memberIds());
         members.removeAll(leaving);
         members.removeAll(cluster.pool().destroyed());
         if (healed.getAsBoolean() || members.size() <= cluster.scenario().replicas()) {
@@ -140,8 +139,7 @@ final class RingChangeInjector {
     }
 
     private void changeWeight(Randomness dice, Predicate<NodeId> contacts) {
-        List<NodeId> members =
-                new ArrayList<>(cluster.rings().settled().members().keySet());
+        List<NodeId> members = new ArrayList<>(cluster.rings().settled().memberIds());
         NodeId member = dice.pick(members);
         int weight = dice.pick(WEIGHTS);
         Ring before = cluster.rings().settled();
@@ -160,7 +158,7 @@ final class RingChangeInjector {
         if (healed.getAsBoolean() || cluster.history().anyDiskLost()) {
             return;
         }
-        SimNode member = cluster.node(dice.pick(new ArrayList<>(ring.members().keySet())));
+        SimNode member = cluster.node(dice.pick(new ArrayList<>(ring.memberIds())));
         if (cluster.pool().isDestroyed(member.id())) {
             return;
         }

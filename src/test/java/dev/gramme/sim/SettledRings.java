@@ -55,8 +55,7 @@ final class SettledRings extends LiveChecker {
         int replicas = cluster.scenario().replicas();
         if (ring.members().size()
                 < Math.min(replicas, cluster.pool().founding().members().size())) {
-            addFinding("ring " + ring.version() + " has only the members "
-                    + ring.members().keySet());
+            addFinding("ring " + ring.version() + " has only the members " + ring.memberIds());
         }
         for (int p = 0; p < ring.partitions(); p++) {
             SortedSet<NodeId> owners = new TreeSet<>(ring.owners(p));
@@ -97,7 +96,7 @@ final class SettledRings extends LiveChecker {
     private void checkBalance(Ring ring) {
         int least = Integer.MAX_VALUE;
         int most = 0;
-        for (NodeId member : ring.members().keySet()) {
+        for (NodeId member : ring.memberIds()) {
             least = Math.min(least, ring.ownedPartitions(member));
             most = Math.max(most, ring.ownedPartitions(member));
         }

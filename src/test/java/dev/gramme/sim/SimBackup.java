@@ -91,7 +91,7 @@ final class SimBackup {
         }
         boolean ofOneNode = dice.chance(0.3);
         List<NodeProcess> sources = ofOneNode ? List.of(dice.pick(serving)) : serving;
-        boolean fromAllMembers = sources.getFirst().topology().settled().members().keySet().stream()
+        boolean fromAllMembers = sources.getFirst().topology().settled().memberIds().stream()
                 .allMatch(member ->
                         sources.stream().anyMatch(source -> source.node().equals(member)));
         for (int partition = 0; partition < cluster.partitions(); partition++) {

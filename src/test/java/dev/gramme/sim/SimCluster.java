@@ -267,7 +267,7 @@ final class SimCluster {
         Ring settled = rings.settled();
         return pendingHints() == 0
                 && nodes().stream().allMatch(SimNode::isUp)
-                && settled.members().keySet().stream().allMatch(member -> isComplete(member, settled));
+                && settled.memberIds().stream().allMatch(member -> isComplete(member, settled));
     }
 
     private boolean isComplete(NodeId member, Ring settled) {
@@ -311,7 +311,7 @@ final class SimCluster {
     /** Returns whether all members have heard of the strong bucket once. The REST API waits for that too. */
     boolean hasStrongBucket() {
         hasStrongBucket = hasStrongBucket
-                || rings.settled().members().keySet().stream()
+                || rings.settled().memberIds().stream()
                         .allMatch(member -> node(member).buckets().containsKey(Bucket.STRONG));
         return hasStrongBucket;
     }
@@ -407,7 +407,7 @@ final class SimCluster {
     /** Merges the states and hints that the members of the settled ring have of the key. */
     VersionSet mergedState(Key key) {
         VersionSet merged = VersionSet.EMPTY;
-        for (NodeId member : rings.settled().members().keySet()) {
+        for (NodeId member : rings.settled().memberIds()) {
             merged = merged.mergeAndRemember(node(member).disk().visible().mergedState(key));
         }
         return merged;

@@ -56,7 +56,7 @@ final class PurgeFixture {
 
     /** The member of {@link #FOUR_MEMBERS} that does not own the partition. */
     static NodeId nonOwner() {
-        return FOUR_MEMBERS.members().keySet().stream()
+        return FOUR_MEMBERS.memberIds().stream()
                 .filter(member -> !FOUR_MEMBERS.owns(member, P))
                 .findFirst()
                 .orElseThrow();

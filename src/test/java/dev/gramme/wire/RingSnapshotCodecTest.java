@@ -186,8 +186,8 @@ class RingSnapshotCodecTest {
             return new Proposal(random.nextInt(99), PROPOSER, settled.version(), null, new TreeSet<>());
         }
         Ring target = Claim.change(settled, clusters.members());
-        SortedSet<NodeId> gone = new TreeSet<>(settled.members().keySet());
-        gone.removeAll(target.members().keySet());
+        SortedSet<NodeId> gone = new TreeSet<>(settled.memberIds());
+        gone.removeAll(target.memberIds());
         return new Proposal(random.nextInt(99), PROPOSER, settled.version(), target, gone);
     }
 

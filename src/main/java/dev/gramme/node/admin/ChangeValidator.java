@@ -104,7 +104,7 @@ final class ChangeValidator {
      * that is staged to join but can't join now does not count.
      */
     private String objectionToLeave(StagedChange change, Collection<StagedChange> others) {
-        SortedSet<NodeId> left = new TreeSet<>(settled.members().keySet());
+        SortedSet<NodeId> left = new TreeSet<>(settled.memberIds());
         left.remove(change.node());
         for (StagedChange other : others) {
             switch (other.kind()) {
@@ -129,7 +129,6 @@ final class ChangeValidator {
     }
 
     private String notInRing(NodeId node) {
-        return node + " is not in ring " + settled.version() + ", whose members are "
-                + settled.members().keySet();
+        return node + " is not in ring " + settled.version() + ", whose members are " + settled.memberIds();
     }
 }

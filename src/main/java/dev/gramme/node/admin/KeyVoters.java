@@ -24,7 +24,7 @@ record KeyVoters(List<SortedSet<NodeId>> rings) {
     static KeyVoters of(Topology topology, Map<NodeId, MemberRecord> records) {
         List<SortedSet<NodeId>> rings = new ArrayList<>();
         for (Ring ring : List.of(topology.settled(), topology.latest())) {
-            SortedSet<NodeId> voters = new TreeSet<>(ring.members().keySet());
+            SortedSet<NodeId> voters = new TreeSet<>(ring.memberIds());
             Proposal proposal = topology.proposal();
             if (proposal != null) {
                 voters.removeAll(proposal.excluded());

@@ -178,7 +178,7 @@ final class RingPlanner {
     private double bytesPerPlace() {
         long bytes = 0;
         long places = 0;
-        for (NodeId member : settled.members().keySet()) {
+        for (NodeId member : settled.memberIds()) {
             MemberRecord record = records.get(member);
             if (record != null && record.storedBytes() > 0) {
                 bytes += record.storedBytes();

@@ -108,8 +108,8 @@ public final class RingGossip {
      * @param theirLineage of the other ring; 0 if it is not known
      */
     public static String lineageObjection(Ring other, Ring mine, long lineage, long theirLineage) {
-        Set<NodeId> theirs = other.members().keySet();
-        Set<NodeId> ours = mine.members().keySet();
+        Set<NodeId> theirs = other.memberIds();
+        Set<NodeId> ours = mine.memberIds();
         if (ours.isEmpty() || theirs.isEmpty()) {
             return "";
         }

@@ -43,7 +43,7 @@ final class RingJson {
                 HexFormat.of().toHexDigits(ring.hash()),
                 ring.replicas(),
                 ring.partitions(),
-                names(ring.members().keySet()));
+                names(ring.memberIds()));
     }
 
     static List<String> names(Collection<NodeId> nodes) {

@@ -151,7 +151,7 @@ class ClaimTest {
             int width = ring.owners(0).size();
             Map<NodeId, Integer> first = new TreeMap<>();
             ring.owners().forEach(o -> first.merge(o.get(0), 1, Integer::sum));
-            ring.members().keySet().forEach(n -> {
+            ring.memberIds().forEach(n -> {
                 double ideal = (double) ring.ownedPartitions(n) / width;
                 assertTrue(Math.abs(first.getOrDefault(n, 0) - ideal) < 1, seed + " " + n + " " + first);
             });
@@ -169,7 +169,7 @@ class ClaimTest {
 
     /** The first node after the owners, which keeps the hints for the dead one. */
     private static void assertLoadOfTheDeadIsSpread(Ring ring) {
-        for (NodeId dead : ring.members().keySet()) {
+        for (NodeId dead : ring.memberIds()) {
             Map<NodeId, Integer> load = new TreeMap<>();
             IntStream.range(0, ring.partitions())
                     .filter(p -> ring.owns(dead, p))
