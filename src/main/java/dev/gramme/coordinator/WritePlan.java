@@ -7,6 +7,7 @@ import dev.gramme.ring.PreferenceList;
 import dev.gramme.ring.Topology;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *     ring changes, as both
  * @param others the other nodes that get the version at once
  * @param fallbacks further healthy nodes, each of which may replace one that fails; none for a strict quorum
- * @param unserved owners that are down and have no fallback: the coordinator keeps a hint for each
+ * @param unserved owners that are down and have no fallback, or whose place the coordinator fills beside its own: it
+ *     keeps a hint for each
  * @param quorums sets of owners: W of each must store the version
  * @param strictRing for a strict quorum, the version of the newest ring that these owners are from; else 0
  */
@@ -85,7 +87,10 @@ record WritePlan(
             unserved.remove(own.hintFor());
         }
         for (PreferenceList.Entry other : others) {
-            unserved.remove(other.hintFor());
+            // A copy that fills the place of another owner needs a hint of its own: the other node may never answer.
+            if (!Objects.equals(other.hintFor(), own.hintFor())) {
+                unserved.remove(other.hintFor());
+            }
         }
         return unserved;
     }

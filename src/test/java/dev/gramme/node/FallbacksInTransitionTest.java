@@ -6,6 +6,7 @@ import static dev.gramme.node.MiniCluster.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.core.MetricEvent;
@@ -100,6 +101,32 @@ class FallbacksInTransitionTest {
             assertEquals(List.of("v"), texts(nodes.held(owner, key)), owner.name());
         }
         assertEquals(VersionSet.EMPTY, nodes.held(joiningNode, key));
+    }
+
+    @Test
+    void a_write_that_only_the_joining_node_has_survives_a_withdrawal() {
+        NodeId absent = stayingOwners.get(0);
+        nodes.down(absent);
+        // The former owner is asked to keep a hint for the same owner, but no request arrives.
+        nodes.lost = flight -> true;
+        PutCommand command = nodes.command(key, CausalContext.EMPTY, "v");
+        long request = nodes.send(joiningNode, with(command, options(0, 1, false, 5_000)));
+        while (!nodes.puts.containsKey(request)) {
+            nodes.pass(10);
+        }
+        assertInstanceOf(PutOutcome.Written.class, nodes.puts.get(request));
+        assertNotNull(nodes.disks.get(joiningNode).hint(key, absent), "its copy counted for the absent owner");
+
+        four.withdraw();
+        four.setPhaseOfAll(null, false);
+        four.proposal = null;
+        four.setPhaseOfAll(null, false);
+        nodes.pass(100);
+        assertEquals(List.of("v"), texts(nodes.held(joiningNode, key)), "no other disk has the write");
+
+        nodes.heal();
+        nodes.pass(5_000);
+        assertEquals(List.of("v"), texts(nodes.held(absent, key)));
     }
 
     @Test
