@@ -5,6 +5,7 @@ import dev.gramme.core.MetricEvent;
 import dev.gramme.core.RequestOrigin;
 import dev.gramme.core.WriteResult;
 import dev.gramme.core.WriteWaiter;
+import dev.gramme.ring.FilledPlaces;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
 import dev.gramme.ring.PreferenceList;
@@ -12,7 +13,6 @@ import dev.gramme.ring.Topology;
 import dev.gramme.wire.Message;
 import dev.gramme.wire.PutOutcome;
 import dev.gramme.wire.ReplicaStatus;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -46,8 +46,7 @@ final class PutOperation extends Operation implements WriteWaiter {
     private final WriteAttempts attempts;
 
     private final OwnCopy ownCopy;
-    /** Owners for which no fallback is left: see {@link #shareOpenPlaces}. */
-    private final List<NodeId> openPlaces = new ArrayList<>(0);
+    private final OpenPlaces openPlaces = new OpenPlaces();
 
     private State state = State.COLLECTING;
     private PutTracker tracker;
@@ -149,13 +148,17 @@ final class PutOperation extends Operation implements WriteWaiter {
         if (request.isStrict()) {
             return;
         }
-        if (hint != 0 && ownCopy.alsoStandInFor(owner, tracker.quorums())) {
+        boolean isOwnCopyShared = hint != 0 && ownCopy.alsoStandInFor(owner, tracker.quorums());
+        if (isOwnCopyShared) {
             tracker = tracker.withAsked();
             event.out().await(hint, this);
-        } else {
-            openPlaces.add(owner);
-            shareOpenPlaces(event);
         }
+        for (List<NodeId> set : tracker.quorums()) {
+            if (!isOwnCopyShared || FilledPlaces.in(set, ownCopy.places()) != null) {
+                openPlaces.open(owner, set);
+            }
+        }
+        shareOpenPlaces(event);
     }
 
     /** This node's own copy is a hint for {@code owner}, and fills its place from now on. */
@@ -170,16 +173,12 @@ final class PutOperation extends Operation implements WriteWaiter {
      * owners that are down: while the ring changes, one copy may fill a place of each ring.
      */
     private void shareOpenPlaces(EventContext event) {
-        for (NodeId owner : openPlaces.isEmpty() ? openPlaces : List.copyOf(openPlaces)) {
-            WriteAttempt copy = isAnswered() ? null : attempts.copyThatCanAlsoFill(owner, tracker.quorums());
-            if (copy != null) {
-                openPlaces.remove(owner);
-                copy.keepsHintToo = true;
-                tracker = tracker.withAsked();
-                long requestId = event.out().nextId(RequestOrigin.COORDINATOR);
-                Message.ReplicaPut message = attempts.message(requestId, copy.node(), owner, event);
-                new HintRequest(this, copy, owner, message, request.deadlineNanos()).begin(context.operations(), event);
-            }
+        while (!isAnswered()
+                && openPlaces.share(attempts) instanceof OpenPlaces.Share(WriteAttempt copy, NodeId owner)) {
+            tracker = tracker.withAsked();
+            long requestId = event.out().nextId(RequestOrigin.COORDINATOR);
+            Message.ReplicaPut message = attempts.message(requestId, copy.node(), owner, event);
+            new HintRequest(this, copy, owner, message, request.deadlineNanos()).begin(context.operations(), event);
         }
     }
 

@@ -114,13 +114,13 @@ final class WriteAttempts {
         return false;
     }
 
-    /** A node that has stored the version, and whose copy can also fill the place of {@code owner}; null if none. */
+    /** A stored copy that can also fill the place of {@code owner} in a set of owners; null if there is none. */
     @Nullable
-    WriteAttempt copyThatCanAlsoFill(NodeId owner, List<List<NodeId>> quorums) {
+    WriteAttempt copyThatCanAlsoFill(NodeId owner, List<NodeId> set) {
         for (WriteAttempt attempt : all) {
             if (attempt.state == WriteAttempt.State.STORED
                     && !attempt.keepsHintToo
-                    && FilledPlaces.canAlsoFill(quorums, attempt.target.places(), owner)) {
+                    && FilledPlaces.canAlsoFill(List.of(set), attempt.target.places(), owner)) {
                 return attempt;
             }
         }

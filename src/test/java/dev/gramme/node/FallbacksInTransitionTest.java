@@ -130,6 +130,16 @@ class FallbacksInTransitionTest {
     }
 
     @Test
+    void one_old_and_one_new_owner_each_replace_a_silent_owner_of_both_rings() {
+        nodes.silentlyDown(stayingOwners.get(1));
+
+        for (NodeId at : List.of(stayingOwners.get(0), formerOwner)) {
+            PutOutcome.Written written = assertInstanceOf(PutOutcome.Written.class, put(at, 3, false), at.name());
+            assertEquals(3, written.acks());
+        }
+    }
+
+    @Test
     void a_put_without_a_responding_fallback_is_indeterminate_and_reaches_all_owners_later() {
         stayingOwners.forEach(nodes::down);
         nodes.silentlyDown(joiningNode);
