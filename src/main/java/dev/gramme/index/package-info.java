@@ -33,11 +33,12 @@
  *
  * <h2>Passes</h2>
  *
- * <p>The argument fails for an owner that loses its disk, or is removed, after a word that no other owner corrects. So
- * the first owner of each partition makes a {@linkplain dev.gramme.index.Pass pass} once a day, and when an operator
- * asks for a repair. It owes all entries of its values again, and asks the owners of the values whether the entries in
- * its partition are still right. The first pass builds a new index. Its {@linkplain dev.gramme.index.PassMarks mark}
- * lies in the partition itself, so all owners see it, and the index is built when all partitions have one.
+ * <p>The argument fails for an owner that never gets the final state, if no other owner corrects its last word: it
+ * loses its disk, is removed, or gives the partition away, also because its join is cancelled. So the first owner of
+ * each partition makes a {@linkplain dev.gramme.index.Pass pass} once a day, and when an operator asks for a repair. It
+ * owes all entries of its values again, and asks the owners of the values whether the entries in its partition are
+ * still right. The first pass builds a new index. Its {@linkplain dev.gramme.index.PassMarks mark} lies in the
+ * partition itself, so all owners see it, and the index is built when all partitions have one.
  */
 @NullMarked
 package dev.gramme.index;

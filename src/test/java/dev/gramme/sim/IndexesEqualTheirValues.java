@@ -1,5 +1,6 @@
 package dev.gramme.sim;
 
+import dev.gramme.core.MetricEvent;
 import dev.gramme.document.DocumentState;
 import dev.gramme.index.Entries;
 import dev.gramme.index.IndexQuery;
@@ -61,7 +62,9 @@ public final class IndexesEqualTheirValues {
     private boolean mayHaveLostDebts() {
         return cluster.history().anyDiskLost()
                 || cluster.history().maxUnforcedNanos() > 0
-                || cluster.rings().settled().version() > 1;
+                || cluster.rings().settled().version() > 1
+                // A node also gives away what it has received for a change of the ring that was cancelled.
+                || cluster.metricEvents().containsKey(MetricEvent.PARTITION_DROPPED);
     }
 
     private List<String> remainingAfter(long mostNanos) {
