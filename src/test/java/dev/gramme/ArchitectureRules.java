@@ -59,7 +59,7 @@ final class ArchitectureRules {
         for (String stateMachine : STATE_MACHINES) {
             PURE_MAY_USE.put(stateMachine, List.of("version", "ring", "wire", "core"));
         }
-        PURE_MAY_USE.put("coordinator", List.of("version", "ring", "wire", "core", "document", "strong"));
+        PURE_MAY_USE.put("coordinator", List.of("version", "ring", "wire", "core", "document", "strong", "replica"));
         PURE_MAY_USE.put("replica", List.of("version", "ring", "wire", "core", "document"));
         PURE_MAY_USE.put("index", List.of("version", "ring", "wire", "core", "document"));
         PURE_MAY_USE.put("transfer", List.of("version", "ring", "wire", "core", "hints"));

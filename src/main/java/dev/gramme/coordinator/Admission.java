@@ -3,14 +3,12 @@ package dev.gramme.coordinator;
 import dev.gramme.core.ClusterState;
 import dev.gramme.core.EventContext;
 import dev.gramme.core.MetricEvent;
-import dev.gramme.ring.ClusterView;
 import dev.gramme.ring.NodeId;
 import dev.gramme.ring.PreferenceList;
 import dev.gramme.wire.Failure;
 import dev.gramme.wire.GetOutcome;
 import dev.gramme.wire.PutOutcome;
 import dev.gramme.wire.Renewal;
-import dev.gramme.wire.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +18,7 @@ final class Admission {
     private static final String FULL = "too many requests are under way at this node";
     private static final String SLOPPY_MAY_HELP = ": with quorum=sloppy, other nodes may take the place of owners";
     /** See {@link dev.gramme.ring.ClusterView#isCurrent}. */
-    private static final String RING_UNCONFIRMED =
+    static final String RING_UNCONFIRMED =
             " serves no strict request before it has heard from a majority of the members: try again, or ask another"
                     + " node";
 
@@ -87,43 +85,6 @@ final class Admission {
             }
         }
         return null;
-    }
-
-    /** Why this node can't propose for a key of a strong bucket now; null if it can. */
-    static PutOutcome.@Nullable Failed refusalToPropose(int partition, EventContext event, CoordinatorContext context) {
-        NodeId self = context.self();
-        ClusterView view = event.cluster().view();
-
-        if (!view.topology().settled().owns(self, partition)) {
-            return abstention(ReplicaStatus.NOT_OWNER, self);
-        }
-        if (!view.isCurrent()) {
-            return failed(Failure.UNAVAILABLE, self + RING_UNCONFIRMED);
-        }
-        ReplicaStatus status = context.local().voter().status(partition);
-        if (status != ReplicaStatus.OK) {
-            return abstention(status, self);
-        }
-        return Majority.of(view, partition).isReachedBy(owner -> Majority.mayAnswer(owner, view))
-                ? null
-                : noProposer(partition, event);
-    }
-
-    /** Refuses a command for a strong key because too many of its owners are down. */
-    static PutOutcome.Failed noProposer(int partition, EventContext event) {
-        event.out().count(MetricEvent.PUT_QUORUM_FAILED);
-        ClusterView view = event.cluster().view();
-        return failed(
-                Failure.UNAVAILABLE,
-                Majority.of(view, partition).lacking(owner -> view.isReadable(owner) ? null : "can't be reached"));
-    }
-
-    /** Refuses a command for a strong key because this node can't vote on it. */
-    static PutOutcome.Failed abstention(ReplicaStatus status, NodeId self) {
-        return failed(
-                status == ReplicaStatus.STORAGE_FULL ? Failure.STORAGE_FULL : Failure.UNAVAILABLE,
-                "a key of a strong bucket needs more than half of its owners: " + self + " "
-                        + Majority.troubleOf(status));
     }
 
     static PutOutcome.Failed overloaded(EventContext event) {

@@ -14,7 +14,6 @@ import dev.gramme.wire.MessageCodec;
 import dev.gramme.wire.PutCommand;
 import dev.gramme.wire.PutOutcome;
 import dev.gramme.wire.Renewal;
-import java.util.HashMap;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.function.Consumer;
@@ -22,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Starts the requests of one loop, and hands each event to the operation that waits for it: {@link PutOperation},
- * {@link ForwardedPut}, {@link GetOperation}, {@link ListOperation}, {@link DotsOperation}, or in strong buckets {@link
- * StrongRead} and {@link Round}. Not thread-safe.
+ * {@link ForwardedPut}, {@link GetOperation}, {@link ListOperation}, {@link DotsOperation}, or in strong buckets those of the
+ * {@link Proposer}. Not thread-safe.
  */
 public final class Coordinator {
     private final CoordinatorContext context;
@@ -31,7 +30,7 @@ public final class Coordinator {
     private final ForwardedPutFilter forwardedPuts;
 
     /** @param epoch of the topology under which requests begin: see {@link #isCaughtUp} */
-    public Coordinator(CoordinatorLimits limits, LocalReplica local, long epoch) {
+    public Coordinator(CoordinatorLimits limits, LocalReplica local, Proposer proposer, long epoch) {
         this.operations = new OperationTable(limits.maxRequests(), epoch);
         this.context = new CoordinatorContext(
                 limits,
@@ -41,7 +40,7 @@ public final class Coordinator {
                 new IncompleteReplicas(),
                 operations,
                 new SharedVersions(),
-                new HashMap<>());
+                proposer);
         this.forwardedPuts = new ForwardedPutFilter(limits.self());
     }
 
@@ -91,7 +90,7 @@ public final class Coordinator {
         List<NodeId> candidates = ReplicaSelector.coordinators(request, event.cluster(), context.self());
         if (candidates.isEmpty()) {
             refusal = request.isStrong()
-                    ? Admission.noProposer(request.partition(), event)
+                    ? context.proposer().noMajority(request.partition(), event)
                     : Admission.tooFewNodes(request, 0, event, context);
         } else if (candidates.get(0).equals(context.self())) {
             candidates.remove(0);
@@ -110,7 +109,7 @@ public final class Coordinator {
     private static PutOutcome.@Nullable Failed begin(
             PutRequest request, EventContext event, CoordinatorContext context) {
         return request.isStrong()
-                ? Round.join(request, false, event, context)
+                ? context.proposer().propose(request, false, event, context)
                 : context.sharedVersions().start(request, event, context);
     }
 
@@ -154,10 +153,7 @@ public final class Coordinator {
 
     private void coordinateHere(PutRequest request, EventContext event) {
         PutOutcome.Failed refusal = Admission.refusal(request, event.cluster());
-        // A read of a strong key shares the next round, if there is one.
-        if (request.isRead()
-                && !context.rounds().containsKey(request.key())
-                && StrongRead.look(request, event, context)) {
+        if (request.isRead() && context.proposer().look(request, event, context)) {
             return;
         }
         if (refusal == null) {
@@ -173,19 +169,8 @@ public final class Coordinator {
      * be others: a listing gets its next keys at once, and if no request here has the id, a background task may.
      */
     public @Nullable Key onlyKeyAfterReply(long id) {
-        return switch (operations.get(id)) {
-            case null -> null;
-            case PutOperation put -> put.key();
-            case WaitingChange change -> change.request().key();
-            case HintRequest hint -> hint.key();
-            case ForwardedPut put -> put.onlyKey();
-            case StrongRead read -> read.onlyKey();
-            case Round round -> round.onlyKey();
-            case StrongWrite write -> null;
-            case GetOperation get -> get.mayLeadToOtherKeys() ? null : get.key();
-            case ListOperation list -> null;
-            case DotsOperation dots -> null;
-        };
+        Operation operation = operations.get(id);
+        return operation == null ? null : operation.onlyKey();
     }
 
     /** Hands a reply to the request that waits for it, if there is one here. */

@@ -1,15 +1,9 @@
 package dev.gramme.coordinator;
 
 import dev.gramme.core.LocalReplica;
-import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
-import java.util.Map;
 
-/**
- * The state that all requests of one loop share.
- *
- * @param rounds of the strong keys for which this node proposes now; used only for lookups
- */
+/** The state that all requests of one loop share. */
 record CoordinatorContext(
         CoordinatorLimits limits,
         LocalReplica local,
@@ -18,7 +12,7 @@ record CoordinatorContext(
         IncompleteReplicas incompleteReplicas,
         OperationTable operations,
         SharedVersions sharedVersions,
-        Map<Key, Round> rounds) {
+        Proposer proposer) {
     NodeId self() {
         return limits.self();
     }

@@ -72,7 +72,7 @@ final class ForwardedPut extends Operation {
         context.operations().stepped(put);
     }
 
-    /** Returns the only key that the next reply can make this node read or write; null if there may be others. */
+    @Override
     @Nullable
     Key onlyKey() {
         return request.replyTarget().getsOthersNext() ? null : request.key();
@@ -103,7 +103,7 @@ final class ForwardedPut extends Operation {
 
     private PutOutcome.@Nullable Failed startHere(EventContext event) {
         if (request.isStrong()) {
-            return Round.join(request, !silent.isEmpty() || indeterminate != null, event, context);
+            return context.proposer().propose(request, !silent.isEmpty() || indeterminate != null, event, context);
         }
         // The table must not fill up between two records of a batch.
         return request.key().isRecord()

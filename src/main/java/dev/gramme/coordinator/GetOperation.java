@@ -67,7 +67,7 @@ final class GetOperation extends Operation {
     static void start(
             GetRequest.Requester requester, GetCommand command, EventContext event, CoordinatorContext context) {
         if (event.cluster().policy(command.key()) == ConflictPolicy.STRONG) {
-            StrongRead.start(requester, command, event, context);
+            context.proposer().get(requester, command, event, context);
             return;
         }
         GetRequest request = GetRequest.of(requester, command, event);
@@ -101,13 +101,10 @@ final class GetOperation extends Operation {
         return ReplicaSelector.replicas(list, context.self(), request.strict(), context.latency());
     }
 
-    Key key() {
-        return request.key();
-    }
-
-    /** See {@link GetRequest.Requester#getsOthersNext}. */
-    boolean mayLeadToOtherKeys() {
-        return request.requester().getsOthersNext();
+    @Override
+    @Nullable
+    Key onlyKey() {
+        return request.requester().getsOthersNext() ? null : request.key();
     }
 
     /** Asks as many replicas as it takes to have R answers, and sets the time for one more. */

@@ -39,7 +39,8 @@ final class HintRequest extends Operation {
         operations.stepped(this);
     }
 
-    Key key() {
+    @Override
+    Key onlyKey() {
         return message.key();
     }
 

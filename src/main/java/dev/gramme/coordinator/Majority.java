@@ -7,8 +7,6 @@ import dev.gramme.ring.Phase;
 import dev.gramme.ring.Topology;
 import dev.gramme.wire.ReplicaStatus;
 import dev.gramme.wire.Vote;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.Function;
@@ -22,17 +20,6 @@ import org.jspecify.annotations.Nullable;
 record Majority(Topology topology, int partition, List<List<NodeId>> quorums) {
     static Majority of(ClusterView view, int partition) {
         return new Majority(view.topology(), partition, view.topology().quorums(partition));
-    }
-
-    /** Returns the owners that may propose, best first. All nodes that see the same members up pick the same one. */
-    static List<NodeId> proposers(ClusterView view, int partition) {
-        List<NodeId> owners = new ArrayList<>(view.topology().settled().owners(partition));
-        owners.removeIf(owner -> !view.isReadable(owner));
-        // An owner with a full disk can still read.
-        // An owner that leaves is refused by those that have ended the change.
-        owners.sort(Comparator.comparingInt(
-                owner -> !view.isWritable(owner) ? 2 : view.topology().latest().owns(owner, partition) ? 0 : 1));
-        return owners;
     }
 
     /** Whether {@code node} is worth asking. A suspect is, because no other node can take its place. */

@@ -1,21 +1,13 @@
 package dev.gramme.coordinator;
 
 import dev.gramme.core.EventContext;
+import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
 import dev.gramme.wire.Message;
+import org.jspecify.annotations.Nullable;
 
 /** A request under way. Every message that it sends bears its id, so {@link OperationTable} finds it for each reply. */
-abstract sealed class Operation
-        permits PutOperation,
-                WaitingChange,
-                HintRequest,
-                ForwardedPut,
-                GetOperation,
-                ListOperation,
-                DotsOperation,
-                StrongRead,
-                StrongWrite,
-                Round {
+abstract class Operation {
     static final long NEVER = Long.MAX_VALUE;
 
     final long id;
@@ -34,6 +26,12 @@ abstract sealed class Operation
         this.id = id;
         this.partition = partition;
         this.fence = fence;
+    }
+
+    /** Returns the only key that the next reply can make this node read or write; null if there may be others. */
+    @Nullable
+    Key onlyKey() {
+        return null;
     }
 
     /** Takes a reply, which may be late, duplicated, or of a kind that this operation does not wait for. */

@@ -93,7 +93,8 @@ final class PutOperation extends Operation implements WriteWaiter {
         };
     }
 
-    Key key() {
+    @Override
+    Key onlyKey() {
         return request.key();
     }
 

@@ -1,11 +1,13 @@
 package dev.gramme.coordinator;
 
 import dev.gramme.core.ClusterState;
+import dev.gramme.ring.ClusterView;
 import dev.gramme.ring.NodeId;
 import dev.gramme.ring.PreferenceList;
 import dev.gramme.ring.Ring;
 import dev.gramme.version.ConflictPolicy;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /** Chooses the nodes to ask, best first. */
@@ -27,7 +29,7 @@ final class ReplicaSelector {
      */
     static List<NodeId> coordinators(PutRequest request, ClusterState cluster, NodeId self) {
         if (request.isStrong()) {
-            return Majority.proposers(cluster.view(), request.partition());
+            return proposers(cluster.view(), request.partition());
         }
         PreferenceList list = cluster.forWrites(request.partition());
         List<NodeId> nodes = coordinators(request, list, cluster, self);
@@ -42,6 +44,17 @@ final class ReplicaSelector {
             }
         }
         return nodes;
+    }
+
+    /** Returns the owners that may propose, best first. All nodes that see the same members up pick the same one. */
+    private static List<NodeId> proposers(ClusterView view, int partition) {
+        List<NodeId> owners = new ArrayList<>(view.topology().settled().owners(partition));
+        owners.removeIf(owner -> !view.isReadable(owner));
+        // An owner with a full disk can still read.
+        // An owner that leaves is refused by those that have ended the change.
+        owners.sort(Comparator.comparingInt(
+                owner -> !view.isWritable(owner) ? 2 : view.topology().latest().owns(owner, partition) ? 0 : 1));
+        return owners;
     }
 
     private static List<NodeId> coordinators(

@@ -1,10 +1,10 @@
 package dev.gramme.coordinator;
 
 import dev.gramme.core.EventContext;
-import dev.gramme.core.LocalVoter;
 import dev.gramme.core.MetricEvent;
 import dev.gramme.core.RequestOrigin;
 import dev.gramme.core.WriteWaiter;
+import dev.gramme.replica.Acceptor;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
 import dev.gramme.strong.Decision;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The proposer's part for one key of a strong bucket: it brings the owners to agree on the result of the commands that
- * wait here. The package {@code strong} explains the protocol.
+ * wait here. The package's essay explains the protocol.
  *
  * <ol>
  *   <li>Prepare: ask the owners for promises. This is left out if the last accepted ballot is this node's own.
@@ -51,6 +51,8 @@ final class Round extends Operation {
     private static final long MAX_OUTBID_PAUSE_MILLIS = 160;
 
     private final Key key;
+    private final LocalProposer proposer;
+    private final Acceptor acceptor;
     private final CoordinatorContext context;
     /** In the order in which they came. The first ones are in the proposal, and have its {@link #outcomes}. */
     private final List<StrongWrite> writes;
@@ -67,77 +69,49 @@ final class Round extends Operation {
     private long againNanos = NEVER;
     private boolean over;
 
-    private Round(List<StrongWrite> writes, EventContext event, CoordinatorContext context) {
+    Round(List<StrongWrite> writes, LocalProposer proposer, EventContext event, CoordinatorContext context) {
         super(
                 event.out().nextId(RequestOrigin.COORDINATOR),
                 writes.getFirst().partition,
                 event.cluster().purgeFences().fence(writes.getFirst().partition));
         this.key = writes.getFirst().command().key();
         this.writes = writes;
+        this.proposer = proposer;
+        this.acceptor = proposer.acceptor();
         this.context = context;
     }
 
-    /**
-     * Carries out a command with the next round of its key.
-     *
-     * @param mayHaveActed whether another owner has the command too
-     * @return null if it will be answered; else why this node can't propose it
-     */
-    static PutOutcome.@Nullable Failed join(
-            PutRequest request, boolean mayHaveActed, EventContext event, CoordinatorContext context) {
-        PutOutcome.Failed refusal = context.operations().isFull()
-                ? Admission.overloaded(event)
-                : Admission.refusalToPropose(request.partition(), event, context);
-        if (refusal != null) {
-            return refusal;
-        }
-        StrongWrite write = new StrongWrite(request, mayHaveActed, event, context);
-        context.operations().add(write);
-        context.operations().stepped(write);
-        Round running = context.rounds().get(request.key());
-        if (running == null) {
-            start(new ArrayList<>(List.of(write)), event, context);
-        } else {
-            running.writes.add(write);
-        }
-        return null;
+    /** Lets a command wait for the next proposal. */
+    void add(StrongWrite write) {
+        writes.add(write);
     }
 
-    private static void start(List<StrongWrite> writes, EventContext event, CoordinatorContext context) {
-        Round round = new Round(writes, event, context);
-        context.rounds().put(round.key, round);
-        context.operations().add(round);
-        round.begin(event);
-        context.operations().stepped(round);
-    }
-
-    /** Returns the only key that the next vote can make this node read or write; null if there may be others. */
+    @Override
     @Nullable
     Key onlyKey() {
         return writes.stream().anyMatch(StrongWrite::mayLeadToOtherKeys) ? null : key;
     }
 
-    private void begin(EventContext event) {
+    void begin(EventContext event) {
         poll = null;
         outcomes.clear();
         againNanos = NEVER;
         repeatNanos = NEVER;
-        PutOutcome.Failed refusal = Admission.refusalToPropose(partition, event, context);
+        PutOutcome.Failed refusal = proposer.refusal(partition, event, context.self());
         if (refusal != null) {
             fail(refusal, event);
             return;
         }
         Majority majority = Majority.of(event.cluster().view(), partition);
-        LocalVoter voter = context.local().voter();
-        Vote looked = voter.vote(context.self(), new VoteRequest.Look(id, key, majority.ring(), 0), event)
+        Vote looked = acceptor.vote(context.self(), new VoteRequest.Look(id, key, majority.ring(), 0), event)
                 .vote();
         if (!looked.isGranted()) {
-            fail(Admission.abstention(looked.status(), context.self()), event);
+            fail(LocalProposer.abstention(looked.status(), context.self()), event);
             return;
         }
         VersionSet own = looked.state();
         Register register = Register.of(own);
-        boolean leads = register.isAtRest() && register.accepted().actor() == voter.actor();
+        boolean leads = register.isAtRest() && register.accepted().actor() == acceptor.actor();
         if (leads && !highest.isAbove(register.accepted())) {
             propose(majority, register.accepted().next(), own, event);
             return;
@@ -145,7 +119,7 @@ final class Round extends Operation {
         long time = Math.max(
                 HybridLogicalClock.firstOf(event.now().wallMillis()),
                 highest.max(register.promised()).time() + 1);
-        Ballot ballot = new Ballot(time, voter.actor(), 0);
+        Ballot ballot = new Ballot(time, acceptor.actor(), 0);
         VersionSet promised = Register.promising(own, ballot);
         event.out().count(MetricEvent.STRONG_PREPARED);
         ask(
@@ -166,7 +140,7 @@ final class Round extends Operation {
                 latest,
                 context.self(),
                 majority.size(),
-                context.local().voter()::mint,
+                acceptor::mint,
                 event.now().wallMillis());
         List<StrongWrite> taken = List.copyOf(writes.subList(0, Math.min(writes.size(), MAX_COMMANDS)));
         taken.forEach(write -> outcomes.add(decision.carryOut(write.command())));
@@ -179,7 +153,7 @@ final class Round extends Operation {
 
     /** Votes, and only then asks the others. Returns whether this node has granted the request. */
     private boolean ask(Majority majority, VoteRequest request, Ballot ballot, VersionSet own, EventContext event) {
-        LocalVoter.Cast cast = context.local().voter().vote(context.self(), request, event);
+        Acceptor.Cast cast = acceptor.vote(context.self(), request, event);
         Vote vote = cast.vote();
         if (vote.isOutbid()) {
             poll = null;
@@ -187,7 +161,7 @@ final class Round extends Operation {
             return false;
         }
         if (!vote.isGranted()) {
-            fail(Admission.abstention(vote.status(), context.self()), event);
+            fail(LocalProposer.abstention(vote.status(), context.self()), event);
             return false;
         }
         Poll asked = new Poll(majority, request, ballot, context.self(), own);
@@ -252,7 +226,7 @@ final class Round extends Operation {
 
     private void count(EventContext event) {
         Poll asked = Objects.requireNonNull(poll);
-        if (asked.ballot().actor() != context.local().voter().actor()) {
+        if (asked.ballot().actor() != acceptor.actor()) {
             // This node may have lost its own vote with a damaged file.
             poll = null;
             againNanos = event.nanos();
@@ -299,11 +273,7 @@ final class Round extends Operation {
     private void end(List<PutOutcome> answers, EventContext event) {
         over = true;
         poll = null;
-        context.rounds().remove(key);
-        List<StrongWrite> next = new ArrayList<>(writes.subList(answers.size(), writes.size()));
-        if (!next.isEmpty()) {
-            start(next, event, context);
-        }
+        proposer.roundEnded(key, new ArrayList<>(writes.subList(answers.size(), writes.size())), event, context);
         for (int i = 0; i < answers.size(); i++) {
             writes.get(i).answer(answers.get(i), event);
         }

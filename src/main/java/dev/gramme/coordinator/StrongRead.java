@@ -1,9 +1,9 @@
 package dev.gramme.coordinator;
 
 import dev.gramme.core.EventContext;
-import dev.gramme.core.LocalVoter;
 import dev.gramme.core.MetricEvent;
 import dev.gramme.core.RequestOrigin;
+import dev.gramme.replica.Acceptor;
 import dev.gramme.ring.ClusterView;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
@@ -35,6 +35,7 @@ final class StrongRead extends Operation {
     private static final Content NOTHING = Content.delete();
 
     private final PutRequest request;
+    private final Acceptor acceptor;
     private final CoordinatorContext context;
     private final Majority majority;
     /** The other owners that were not asked yet, best first. */
@@ -49,13 +50,14 @@ final class StrongRead extends Operation {
     private long hedgeNanos;
     private boolean over;
 
-    private StrongRead(PutRequest request, EventContext event, CoordinatorContext context) {
+    private StrongRead(PutRequest request, Acceptor acceptor, EventContext event, CoordinatorContext context) {
         super(
                 event.out().nextId(RequestOrigin.COORDINATOR),
                 request.partition(),
                 event.cluster().purgeFences().fence(request.partition()));
         ClusterView view = event.cluster().view();
         this.request = request;
+        this.acceptor = acceptor;
         this.context = context;
         this.majority = Majority.of(view, partition);
         this.candidates = ReplicaSelector.replicas(view.forReads(partition), context.self(), true, context.latency());
@@ -65,32 +67,36 @@ final class StrongRead extends Operation {
             }
         }
         candidates.remove(context.self());
-        this.actor = context.local().voter().actor();
+        this.actor = acceptor.actor();
         this.beganNanos = event.nanos();
         this.hedgeNanos = event.nanosIn(context.limits().hedgeCapMillis());
     }
 
-    /** Reads the key here if this node is an owner that can, and otherwise sends the read to the key's proposer. */
+    /** See {@link Proposer#get}. */
     static void start(
-            GetRequest.Requester requester, GetCommand command, EventContext event, CoordinatorContext context) {
+            GetRequest.Requester requester,
+            GetCommand command,
+            Acceptor acceptor,
+            EventContext event,
+            CoordinatorContext context) {
         event.out().count(MetricEvent.GET_COORDINATED);
         PutCommand read =
                 new PutCommand(command.key(), CausalContext.EMPTY, 0, NOTHING, command.options(), 0, null, Terms.READ);
         PutRequest request = PutRequest.of(new ReplyTarget.Reader(requester), read, event);
-        if (!look(request, event, context)) {
+        if (!look(request, acceptor, event, context)) {
             Coordinator.put(request, event, context);
         }
     }
 
     /** Returns whether this node has begun to look. It does so only if it could propose, with a full disk too. */
-    static boolean look(PutRequest request, EventContext event, CoordinatorContext context) {
+    static boolean look(PutRequest request, Acceptor acceptor, EventContext event, CoordinatorContext context) {
         ClusterView view = event.cluster().view();
         if (context.operations().isFull()
                 || !view.isCurrent()
                 || !view.topology().settled().owns(context.self(), request.partition())) {
             return false;
         }
-        StrongRead read = new StrongRead(request, event, context);
+        StrongRead read = new StrongRead(request, acceptor, event, context);
         if (!read.lookHere(event)) {
             return false;
         }
@@ -104,7 +110,7 @@ final class StrongRead extends Operation {
     /** Returns whether this node's own state may be the answer. */
     private boolean lookHere(EventContext event) {
         NodeId self = context.self();
-        LocalVoter.Cast cast = context.local().voter().vote(self, look(), event);
+        Acceptor.Cast cast = acceptor.vote(self, look(), event);
         own = cast.vote().state();
         // Clocks differ, so an expired value must be deleted before a client hears that it is gone.
         if (!cast.vote().isGranted()
@@ -130,7 +136,7 @@ final class StrongRead extends Operation {
         return new VoteRequest.Look(id, request.key(), majority.ring(), ownDigest);
     }
 
-    /** Returns the only key that the next vote can make this node read or write; null if there may be others. */
+    @Override
     @Nullable
     Key onlyKey() {
         return request.replyTarget().getsOthersNext() ? null : request.key();
@@ -142,7 +148,7 @@ final class StrongRead extends Operation {
             askNext(event);
         }
         // With another actor, this node may have lost its own state since.
-        if (!mayAgree() || actor != context.local().voter().actor()) {
+        if (!mayAgree() || actor != acceptor.actor()) {
             settle(event);
         } else if (agreeing.contains(context.self()) && majority.isReachedBy(agreeing::contains)) {
             over = true;
@@ -169,7 +175,7 @@ final class StrongRead extends Operation {
         if (request.replyTarget() instanceof ReplyTarget.Reader) {
             Coordinator.put(request, event, context);
         } else {
-            PutOutcome.Failed refusal = Round.join(request, false, event, context);
+            PutOutcome.Failed refusal = context.proposer().propose(request, false, event, context);
             if (refusal != null) {
                 request.answer(refusal, event);
             }

@@ -1,6 +1,7 @@
 package dev.gramme.coordinator;
 
 import dev.gramme.core.EventContext;
+import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
 import dev.gramme.wire.Message;
 
@@ -28,6 +29,11 @@ final class WaitingChange extends Operation {
     /** The change is carried out now, by another operation. */
     void begins() {
         isOver = true;
+    }
+
+    @Override
+    Key onlyKey() {
+        return request.key();
     }
 
     @Override

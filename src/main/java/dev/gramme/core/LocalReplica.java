@@ -15,9 +15,6 @@ public interface LocalReplica {
     /** Whether the disk takes writes. */
     boolean isWritable();
 
-    /** This node's part in strong buckets. */
-    LocalVoter voter();
-
     /** Null if the partition's store can't be read. */
     @Nullable
     ReadResult read(int partition, Key key, ClusterState clusterState);

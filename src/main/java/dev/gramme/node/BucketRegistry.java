@@ -78,7 +78,7 @@ final class BucketRegistry {
         if (objection.isEmpty() && present.policy() == ConflictPolicy.STRONG && asked.policy() != present.policy()) {
             objection = "the bucket " + asked.bucket() + " is strong, and stays so: use another bucket";
         }
-        if (objection.isEmpty() && asked.formatForMembers() > present.formatForMembers()) {
+        if (objection.isEmpty() && MessageCodec.formatFor(asked) > MessageCodec.formatFor(present)) {
             objection = objectionToUnknown(members, ringMembers, asked);
         }
         if (!objection.isEmpty()) {
@@ -154,7 +154,7 @@ final class BucketRegistry {
      */
     String objectionTo(MemberRecord node) {
         for (BucketProperties bucket : table.byBucket().values()) {
-            if (node.wireFormat() < bucket.formatForMembers()) {
+            if (node.wireFormat() < MessageCodec.formatFor(bucket)) {
                 return "its program (" + node.program() + ") does not know " + newestProperty(bucket)
                         + ", which the bucket " + bucket.bucket() + " has. Start the new program there";
             }

@@ -4,6 +4,7 @@ import dev.gramme.coordinator.Coordinator;
 import dev.gramme.core.EventContext;
 import dev.gramme.index.IndexUpkeep;
 import dev.gramme.node.admin.ExplainOperation;
+import dev.gramme.replica.Acceptor;
 import dev.gramme.replica.PeerRequestHandler;
 import dev.gramme.replica.Replica;
 import dev.gramme.ring.NodeId;
@@ -25,6 +26,7 @@ final class DataMessageHandler {
     private final StaleRequestGuard staleRequestGuard;
     private final Replica replica;
     private final PeerRequestHandler peerRequests;
+    private final Acceptor acceptor;
     private final Coordinator coordinator;
     private final PartitionHandoffs partitionHandoffs;
     private final Exchanges exchanges;
@@ -37,6 +39,7 @@ final class DataMessageHandler {
             StaleRequestGuard staleRequestGuard,
             Replica replica,
             PeerRequestHandler peerRequests,
+            Acceptor acceptor,
             Coordinator coordinator,
             PartitionHandoffs partitionHandoffs,
             Exchanges exchanges,
@@ -47,6 +50,7 @@ final class DataMessageHandler {
         this.staleRequestGuard = staleRequestGuard;
         this.replica = replica;
         this.peerRequests = peerRequests;
+        this.acceptor = acceptor;
         this.coordinator = coordinator;
         this.partitionHandoffs = partitionHandoffs;
         this.exchanges = exchanges;
@@ -99,7 +103,7 @@ final class DataMessageHandler {
             }
             case Message.ReplicaPut put -> peerRequests.answerPut(from, put, context);
             case Message.ReplicaGet get -> peerRequests.answerGet(from, get, context);
-            case VoteRequest vote -> peerRequests.answerVote(from, vote, context);
+            case VoteRequest vote -> acceptor.answer(from, vote, context);
             case Message.Requests several -> throw new IllegalArgumentException("not a single request: " + several);
         }
     }

@@ -3,6 +3,7 @@ package dev.gramme.node;
 import dev.gramme.antientropy.MerkleTrees;
 import dev.gramme.coordinator.Coordinator;
 import dev.gramme.coordinator.CoordinatorLimits;
+import dev.gramme.coordinator.LocalProposer;
 import dev.gramme.core.BackgroundBudgets;
 import dev.gramme.core.BackgroundWork;
 import dev.gramme.core.ClusterState;
@@ -18,6 +19,7 @@ import dev.gramme.node.admin.ExplainOperation;
 import dev.gramme.node.admin.RestoreOperation;
 import dev.gramme.node.background.BackgroundAdmission;
 import dev.gramme.node.background.ForegroundLatency;
+import dev.gramme.replica.Acceptor;
 import dev.gramme.replica.DotSource;
 import dev.gramme.replica.PeerRequestHandler;
 import dev.gramme.replica.Replica;
@@ -95,8 +97,12 @@ public final class DataPlane {
                 settings.maxInFlightPerPeer(),
                 settings.hedgeCapMillis(),
                 settings.replicaTimeoutMillis());
-        this.coordinator =
-                new Coordinator(coordinatorLimits, replica, view.topology().epoch());
+        Acceptor acceptor = new Acceptor(settings.self(), replica.stateView(), incompletePartitions, dots);
+        this.coordinator = new Coordinator(
+                coordinatorLimits,
+                replica,
+                new LocalProposer(acceptor),
+                view.topology().epoch());
         int partitions = view.topology().settled().partitions();
         LocalPurgeStore purgeStore = new LocalPurgeStore(
                 partitions,
@@ -149,6 +155,7 @@ public final class DataPlane {
                 staleRequestGuard,
                 replica,
                 new PeerRequestHandler(settings.self(), replica),
+                acceptor,
                 coordinator,
                 partitionHandoffs,
                 exchanges,

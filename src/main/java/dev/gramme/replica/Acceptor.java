@@ -4,10 +4,10 @@ import dev.gramme.core.ClusterState;
 import dev.gramme.core.EventContext;
 import dev.gramme.core.FenceTimestamps;
 import dev.gramme.core.IncompletePartitions;
-import dev.gramme.core.LocalVoter;
 import dev.gramme.core.Mutation;
 import dev.gramme.core.Outbox;
 import dev.gramme.core.PurgeFences;
+import dev.gramme.core.WriteWaiter;
 import dev.gramme.ring.Key;
 import dev.gramme.ring.NodeId;
 import dev.gramme.version.Ballot;
@@ -20,22 +20,44 @@ import dev.gramme.wire.StateDigest;
 import dev.gramme.wire.Vote;
 import dev.gramme.wire.VoteRequest;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** Votes on the keys of strong buckets that this node owns. The package {@code strong} explains the rules. */
-final class Acceptor implements LocalVoter {
+/** Votes on the keys of strong buckets that this node owns. The package's essay explains the rules. */
+public final class Acceptor {
+    /**
+     * A vote that holds for this node at once, and counts when it is durable.
+     *
+     * @param token of the write to wait for; null if the vote is durable already
+     */
+    public record Cast(Vote vote, @Nullable Long token) {}
+
+    /** A node that waits for a vote, which must be durable first. */
+    private record WaitingForVote(NodeId node, Vote vote) implements WriteWaiter {
+        @Override
+        public void writeEnded(long token, ReplicaStatus status, EventContext event) {
+            event.out().send(node, status == ReplicaStatus.OK ? vote : Vote.abstention(vote.id(), status));
+        }
+
+        @Override
+        public boolean mayWaitForDisk() {
+            return false;
+        }
+    }
+
     private final NodeId self;
     private final PendingStateView stateView;
     private final IncompletePartitions incompletePartitions;
     private final DotSource dots;
 
-    Acceptor(NodeId self, PendingStateView stateView, IncompletePartitions incompletePartitions, DotSource dots) {
+    public Acceptor(
+            NodeId self, PendingStateView stateView, IncompletePartitions incompletePartitions, DotSource dots) {
         this.self = self;
         this.stateView = stateView;
         this.incompletePartitions = incompletePartitions;
         this.dots = dots;
     }
 
-    @Override
+    /** Returns why this node can't propose in the partition now; {@link ReplicaStatus#OK} if it can. */
     public ReplicaStatus status(int partition) {
         if (incompletePartitions.isIncomplete(partition)) {
             return ReplicaStatus.LACKING;
@@ -43,17 +65,28 @@ final class Acceptor implements LocalVoter {
         return stateView.isWritable() ? ReplicaStatus.OK : ReplicaStatus.STORAGE_FULL;
     }
 
-    @Override
+    /** The actor of this node's ballots. It changes whenever this node may have forgotten one of them. */
     public long actor() {
         return dots.actor();
     }
 
-    @Override
+    /** Returns the dot for a new version. */
     public Dot mint() {
         return dots.mint();
     }
 
-    @Override
+    /** Votes on the request of another node, and sends the vote once it is durable. */
+    public void answer(NodeId from, VoteRequest request, EventContext event) {
+        Cast cast = vote(from, request, event);
+        Long token = cast.token();
+        if (token == null) {
+            event.out().send(from, cast.vote());
+        } else {
+            event.out().await(token, new WaitingForVote(from, cast.vote()));
+        }
+    }
+
+    /** Votes on a request of {@code from}, which may be this node. */
     public Cast vote(NodeId from, VoteRequest request, EventContext event) {
         ClusterState cluster = event.cluster();
         int partition = cluster.partitionOf(request.key());

@@ -2,7 +2,6 @@ package dev.gramme.replica;
 
 import dev.gramme.core.ClusterState;
 import dev.gramme.core.EventContext;
-import dev.gramme.core.LocalVoter;
 import dev.gramme.core.MetricEvent;
 import dev.gramme.core.Outbox;
 import dev.gramme.core.PurgeFences;
@@ -13,8 +12,6 @@ import dev.gramme.version.VersionSet;
 import dev.gramme.wire.Message;
 import dev.gramme.wire.ReplicaStatus;
 import dev.gramme.wire.StateDigest;
-import dev.gramme.wire.Vote;
-import dev.gramme.wire.VoteRequest;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the reads and writes of coordinators at other nodes. A write is answered when it is durable. */
@@ -32,35 +29,12 @@ public final class PeerRequestHandler {
         }
     }
 
-    /** A node that waits for a vote, which must be durable first. */
-    private record WaitingForVote(NodeId node, Vote vote) implements WriteWaiter {
-        @Override
-        public void writeEnded(long token, ReplicaStatus status, EventContext event) {
-            event.out().send(node, status == ReplicaStatus.OK ? vote : Vote.abstention(vote.id(), status));
-        }
-
-        @Override
-        public boolean mayWaitForDisk() {
-            return false;
-        }
-    }
-
     private final NodeId self;
     private final Replica replica;
 
     public PeerRequestHandler(NodeId self, Replica replica) {
         this.self = self;
         this.replica = replica;
-    }
-
-    public void answerVote(NodeId from, VoteRequest request, EventContext event) {
-        LocalVoter.Cast cast = replica.voter().vote(from, request, event);
-        Long token = cast.token();
-        if (token == null) {
-            event.out().send(from, cast.vote());
-        } else {
-            event.out().await(token, new WaitingForVote(from, cast.vote()));
-        }
     }
 
     public void answerGet(NodeId from, Message.ReplicaGet message, EventContext event) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * this view remembers the writes of the current event and shows them to the reads that follow. It also knows the last
  * pending write of each location, because a merge that changes nothing is durable only when the state that it found is.
  */
-final class PendingStateView {
+public final class PendingStateView {
     private static final int MAX_FAILED_WRITES = 16_384;
 
     /** Where a state is stored: as an owner's if {@code hintFor} is null, else as a hint. */

@@ -5,7 +5,6 @@ import dev.gramme.core.EventContext;
 import dev.gramme.core.HintedStates;
 import dev.gramme.core.IncompletePartitions;
 import dev.gramme.core.LocalReplica;
-import dev.gramme.core.LocalVoter;
 import dev.gramme.core.MetricEvent;
 import dev.gramme.core.Mutation;
 import dev.gramme.core.Outbox;
@@ -49,7 +48,6 @@ public final class Replica implements LocalReplica {
     private final VersionWriter versionWriter;
     private final ExpiryRenewal expiryRenewal;
     private final ListResponder listResponder;
-    private final Acceptor acceptor;
 
     public Replica(
             NodeId self,
@@ -68,12 +66,11 @@ public final class Replica implements LocalReplica {
         this.versionWriter = new VersionWriter(stateView, hints, stateMerger, minter);
         this.expiryRenewal = new ExpiryRenewal(stateView, stateMerger, hints);
         this.listResponder = new ListResponder(self, store, dots, incompletePartitions);
-        this.acceptor = new Acceptor(self, stateView, incompletePartitions, dots);
     }
 
-    @Override
-    public LocalVoter voter() {
-        return acceptor;
+    /** Returns the states of this replica, with the writes that are not durable yet. */
+    public PendingStateView stateView() {
+        return stateView;
     }
 
     /** Returns the writer that merges many keys of a partition at once into this replica. */

@@ -2,9 +2,9 @@
  * Strong buckets: each write of a key replaces exactly the one before it, so conditions hold, and each read shows the
  * latest write. The Dynamo paper has no such keys. They stop while half of their owners can't be reached.
  *
- * <p>This package decides what requests do to a key ({@link dev.gramme.strong.Decision}). The owners agree on the
- * result as follows. {@code coordinator.Round} proposes, {@code replica.Acceptor} votes, and {@code
- * coordinator.StrongRead} reads. The tests' package {@code strong.model} shows that none of the rules can be left out.
+ * <p>{@code Decision} computes what requests do to a key, and the owners agree on the result as follows: {@code Round}
+ * proposes, {@code Acceptor} votes, and {@code StrongRead} reads. {@code LocalProposer} is the coordinator's way in.
+ * The tests' package {@code strong.model} shows that none of the rules can be left out.
  *
  * <h2>One register for each key</h2>
  *

@@ -72,15 +72,4 @@ public record BucketProperties(
         return new BucketProperties(
                 bucket, policy, r, w, ttlSeconds, resolvesToLatest, hasRecords, indexes, table, changed);
     }
-
-    /** Returns the format of messages that every member must understand while the bucket is like this; 0 for any. */
-    public int formatForMembers() {
-        int ofPolicy = switch (policy) {
-            case MERGE -> MessageCodec.FORMAT_OF_DOCUMENTS;
-            case STRONG -> MessageCodec.FORMAT_OF_STRONG_BUCKETS;
-            case SIBLINGS, LAST_WRITE_WINS -> 0;
-        };
-        int ofRecords = hasRecords ? MessageCodec.FORMAT_OF_RECORDS : 0;
-        return Math.max(ofPolicy, indexes.wereAny() || table != null ? MessageCodec.FORMAT_OF_INDEXES : ofRecords);
-    }
 }

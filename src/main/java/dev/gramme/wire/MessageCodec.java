@@ -229,6 +229,17 @@ public final class MessageCodec {
         return MessageFormats.of(message);
     }
 
+    /** Returns the format that every member must understand while a bucket has these properties; 0 for any. */
+    public static int formatFor(BucketProperties bucket) {
+        int ofPolicy = switch (bucket.policy()) {
+            case MERGE -> FORMAT_OF_DOCUMENTS;
+            case STRONG -> FORMAT_OF_STRONG_BUCKETS;
+            case SIBLINGS, LAST_WRITE_WINS -> 0;
+        };
+        int ofRecords = bucket.hasRecords() ? FORMAT_OF_RECORDS : 0;
+        return Math.max(ofPolicy, bucket.indexes().wereAny() || bucket.table() != null ? FORMAT_OF_INDEXES : ofRecords);
+    }
+
     private static void writeStrictRing(ByteWriter out, int format, long ring) {
         if (format >= FORMAT_OF_STRICT_RINGS) {
             out.varint(ring);

@@ -183,7 +183,7 @@ final class MessageFormats {
         for (BucketProperties bucket : table.buckets()) {
             format = max(
                     format,
-                    bucket.formatForMembers(),
+                    MessageCodec.formatFor(bucket),
                     when(bucket.resolvesToLatest(), FORMAT_OF_RESOLVING),
                     when(bucket.ttlSeconds() != 0, FORMAT_OF_EXPIRY));
         }

@@ -54,8 +54,8 @@ record IndexParameters(
                 query,
                 after(given.text(AFTER)),
                 limit == null
-                        ? ListQuery.MAX_LIMIT
-                        : RequestOptionsParser.number("limit", limit, 1, ListQuery.MAX_LIMIT),
+                        ? ListPosition.MAX_LIMIT
+                        : RequestOptionsParser.number("limit", limit, 1, ListPosition.MAX_LIMIT),
                 given.flag("values"),
                 RequestOptionsParser.parse(given.others(), replicas, null),
                 new RangeParameters(text, Set.of(AFTER), Integer.MAX_VALUE).others());

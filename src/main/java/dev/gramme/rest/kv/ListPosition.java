@@ -24,6 +24,9 @@ import java.util.zip.CRC32C;
  */
 public record ListPosition(
         KeyRange range, int limit, boolean values, RequestOptions options, int partition, int end, KeyRange next) {
+    /** The most keys in one page. */
+    public static final int MAX_LIMIT = 1_000;
+
     /** Another encoding gets another number. */
     private static final int FORMAT = 1;
 
@@ -137,7 +140,7 @@ public record ListPosition(
         if (!range.bucket().equals(bucket)) {
             throw in.malformed("another bucket");
         }
-        int limit = Math.max(1, in.count("limit", ListQuery.MAX_LIMIT));
+        int limit = Math.max(1, in.count("limit", MAX_LIMIT));
         boolean values = in.flag("values");
         int r = in.count("r", Integer.MAX_VALUE);
         boolean strict = in.flag("strict");

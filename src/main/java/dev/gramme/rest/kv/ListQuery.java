@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
  * @param parts into how many listings to divide the bucket; 0 to answer the first page
  */
 record ListQuery(ListPosition position, int parts) {
-    static final int MAX_LIMIT = 1_000;
     private static final int MAX_PARTS = 1_024;
     private static final Set<String> OF_KEYS = Set.of("prefix", "from", "limit", "values", "parts", "cursor");
     private static final Set<String> OF_RECORDS =
@@ -49,7 +48,9 @@ record ListQuery(ListPosition position, int parts) {
         String parts = given.text("parts");
         ListPosition first = ListPosition.first(
                 range,
-                limit == null ? MAX_LIMIT : RequestOptionsParser.number("limit", limit, 1, MAX_LIMIT),
+                limit == null
+                        ? ListPosition.MAX_LIMIT
+                        : RequestOptionsParser.number("limit", limit, 1, ListPosition.MAX_LIMIT),
                 given.flag("values"),
                 RequestOptionsParser.parse(given.others(), buckets.replicas(), null),
                 buckets.partitions());
