@@ -240,25 +240,8 @@
                 <configuration>
                   <signaturesFiles><signaturesFile>${project.basedir}/.config/forbidden-in-pure-packages.txt</signaturesFile></signaturesFiles>
                   <includes>
-                    <include>dev/gramme/version/**</include>
-                    <include>dev/gramme/ring/**</include>
-                    <include>dev/gramme/access/**</include>
-                    <include>dev/gramme/wire/**</include>
-                    <include>dev/gramme/document/**</include>
-                    <include>dev/gramme/strong/**</include>
-                    <include>dev/gramme/coordinator/**</include>
-                    <include>dev/gramme/replica/**</include>
-                    <include>dev/gramme/core/**</include>
-                    <include>dev/gramme/hints/**</include>
-                    <include>dev/gramme/transfer/**</include>
-                    <include>dev/gramme/tombstone/**</include>
-                    <include>dev/gramme/deletion/**</include>
-                    <include>dev/gramme/index/**</include>
-                    <include>dev/gramme/table/**</include>
-                    <include>dev/gramme/expression/**</include>
-                    <include>dev/gramme/antientropy/**</include>
-                    <include>dev/gramme/membership/**</include>
-                    <include>dev/gramme/node/**</include>
+                    <include>dev/gramme/model/**</include>
+                    <include>dev/gramme/protocol/**</include>
                   </includes>
                 </configuration>
               </execution>
@@ -304,14 +287,14 @@
                 <configuration>
                   <forkCount>2</forkCount>
                   <runOrder>alphabetical</runOrder>
-                  <excludes><exclude>**/*$*</exclude><exclude>dev/gramme/rest/**</exclude></excludes>
+                  <excludes><exclude>**/*$*</exclude><exclude>dev/gramme/http/**</exclude></excludes>
                 </configuration>
               </execution>
               <execution>
                 <id>rest-test</id>
                 <phase>test</phase>
                 <goals><goal>test</goal></goals>
-                <configuration><includes><include>dev/gramme/rest/**/*Test.java</include></includes></configuration>
+                <configuration><includes><include>dev/gramme/http/**/*Test.java</include></includes></configuration>
               </execution>
             </executions>
           </plugin>
@@ -538,30 +521,12 @@
             </dependencies>
             <configuration>
               <targetClasses>
-                <param>dev.gramme.version.*</param>
-                <param>dev.gramme.ring.*</param>
-                <param>dev.gramme.wire.*</param>
-                <param>dev.gramme.coordinator.*</param>
-                <param>dev.gramme.replica.*</param>
-                <param>dev.gramme.core.*</param>
-                <param>dev.gramme.hints.*</param>
-                <param>dev.gramme.transfer.*</param>
-                <param>dev.gramme.tombstone.*</param>
-                <param>dev.gramme.antientropy.*</param>
-                <param>dev.gramme.membership.*</param>
+                <param>dev.gramme.model.*</param>
+                <param>dev.gramme.protocol.*</param>
               </targetClasses>
               <targetTests>
-                <param>dev.gramme.version.*</param>
-                <param>dev.gramme.ring.*</param>
-                <param>dev.gramme.wire.*</param>
-                <param>dev.gramme.coordinator.*</param>
-                <param>dev.gramme.replica.*</param>
-                <param>dev.gramme.core.*</param>
-                <param>dev.gramme.hints.*</param>
-                <param>dev.gramme.transfer.*</param>
-                <param>dev.gramme.tombstone.*</param>
-                <param>dev.gramme.antientropy.*</param>
-                <param>dev.gramme.membership.*</param>
+                <param>dev.gramme.model.*</param>
+                <param>dev.gramme.protocol.*</param>
               </targetTests>
               <threads>2</threads>
               <timestampedReports>false</timestampedReports>

@@ -1,16 +1,13 @@
 /**
  * Gramme: an always-writable, replicated key-value store after Amazon's Dynamo (DeCandia et al., SOSP 2007).
  *
- * <p>Each technique of the paper has a package of its own. Pure packages decide: {@code version} (dotted version
- * vectors), {@code ring} (partitions, claim, preference lists), {@code access} (the keys of clients), {@code wire}
- * (messages), {@code core} (shared by the state machines), {@code coordinator}, {@code replica}, {@code hints}, {@code
- * transfer}, {@code antientropy}, {@code tombstone}, {@code membership}, and {@code node}, which composes them. With
- * the same events and the same times they decide the same, so a test can replay a whole cluster from one seed. Outer
- * packages act: {@code storage}, {@code transport}, {@code rest}, {@code cli}, and {@code runtime}, which ties them
- * together.
+ * <p>The path of a class says whether it is pure. {@code model} holds values, and {@code protocol} holds the state
+ * machines, one package for each technique of the paper. Both only decide: given the same events and times they decide
+ * the same, so a test can replay a whole cluster from one seed. The other packages act: {@code storage}, {@code
+ * transport}, {@code http} and {@code cli} meet in {@code runtime}, and share {@code api} and {@code tls}.
  *
  * <p>{@code ArchitectureTest} checks which package may use which, and {@code docs/internals/architecture.md} explains
- * it. This package itself is empty.
+ * it.
  */
 @NullMarked
 package dev.gramme;

@@ -1,6 +1,6 @@
 package dev.gramme.cli;
 
-import dev.gramme.ring.FullName;
+import dev.gramme.model.ring.FullName;
 import java.net.http.HttpResponse;
 
 /**

@@ -1,7 +1,7 @@
 package dev.gramme.cli;
 
-import dev.gramme.api.Member;
-import dev.gramme.api.Members;
+import dev.gramme.api.cluster.Member;
+import dev.gramme.api.cluster.Members;
 import java.util.ArrayList;
 import java.util.List;
 

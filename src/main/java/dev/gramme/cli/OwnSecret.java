@@ -1,7 +1,7 @@
 package dev.gramme.cli;
 
-import dev.gramme.access.SecretText;
-import dev.gramme.runtime.SecretFiles;
+import dev.gramme.model.access.SecretText;
+import dev.gramme.runtime.security.SecretFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;

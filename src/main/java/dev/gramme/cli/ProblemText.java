@@ -1,7 +1,7 @@
 package dev.gramme.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.gramme.printable.Printable;
+import dev.gramme.model.text.Printable;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package dev.gramme.cli;
 
-import dev.gramme.printable.Printable;
+import dev.gramme.model.text.Printable;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;

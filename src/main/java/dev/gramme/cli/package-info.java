@@ -9,11 +9,11 @@
  * up to the shell: the store is always writable, and honest about the outcome.
  *
  * <ul>
- *   <li>{@link dev.gramme.cli.RestClient} asks the given nodes in turn, because any node can serve any request (section
+ *   <li>{@link RestClient} asks the given nodes in turn, because any node can serve any request (section
  *       2.3, symmetry).
  *   <li>{@link dev.gramme.cli.bulk.Import} writes each record until it is acknowledged, and replaces the value that the
  *       key had. The idempotency key names the record and the run of the import. So a retry or a resumed import changes
- *       nothing, and a new run writes again. {@link dev.gramme.cli.records} reads the input.
+ *       nothing, and a new run writes again. {@link dev.gramme.cli.input} reads the input.
  *   <li>{@link dev.gramme.cli.bench.LoadGenerator} measures latency. With a fixed request rate it measures from the
  *       time when a request was due, not from when it was sent. Otherwise a stalled server would be judged only by the
  *       few requests that were under way, not by all that had to wait (Gil Tene's "coordinated omission").

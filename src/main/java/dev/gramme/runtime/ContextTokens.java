@@ -1,8 +1,10 @@
 package dev.gramme.runtime;
 
-import dev.gramme.ring.Key;
-import dev.gramme.wire.ClientContext;
-import dev.gramme.wire.ContextToken;
+import dev.gramme.model.request.ClientContext;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.codec.ContextToken;
+import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.RingAdmin;
 
 /** Encodes causal contexts so that every member understands them, because clients may send them to any. */
 record ContextTokens(ContextToken token, RingAdmin ring) implements CausalContexts {

@@ -1,8 +1,12 @@
 package dev.gramme.runtime;
 
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.runtime.beans.LocalNode;
+import dev.gramme.runtime.beans.NotReadyException;
 import dev.gramme.runtime.metrics.LoadMeters;
 import dev.gramme.runtime.metrics.NodeMetrics;
+import dev.gramme.runtime.security.CertificateRenewal;
+import dev.gramme.runtime.security.NodeCertificates;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.Settings;
 import dev.gramme.transport.HostAndPort;

@@ -1,9 +1,13 @@
 package dev.gramme.runtime;
 
-import dev.gramme.access.AccessKeyChange;
-import dev.gramme.access.AccessKeyTable;
-import dev.gramme.node.admin.ClusterCommandOutcome;
-import dev.gramme.node.admin.KeyComparison;
+import dev.gramme.model.access.AccessKeyChange;
+import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.node.admin.KeyComparison;
+import dev.gramme.runtime.beans.AccessKeys;
+import dev.gramme.runtime.beans.NotReadyException;
+import dev.gramme.runtime.loops.ControlLoop;
+import dev.gramme.runtime.loops.LoopRequest;
 import io.smallrye.mutiny.Uni;
 
 /** The access keys as the control plane published them last. */

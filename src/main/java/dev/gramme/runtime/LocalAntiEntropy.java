@@ -1,9 +1,12 @@
 package dev.gramme.runtime;
 
-import dev.gramme.node.DataPlane;
-import dev.gramme.node.Event;
-import dev.gramme.ring.NodeId;
-import dev.gramme.ring.Ring;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.node.DataPlane;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.runtime.beans.AntiEntropy;
+import dev.gramme.runtime.beans.RingAdmin;
+import dev.gramme.runtime.loops.DataLoops;
 import dev.gramme.runtime.metrics.ExchangeStatistics;
 import dev.gramme.runtime.metrics.PurgeStatistics;
 import dev.gramme.runtime.metrics.ScrubStatistics;

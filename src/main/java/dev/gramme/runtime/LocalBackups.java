@@ -1,13 +1,16 @@
 package dev.gramme.runtime;
 
-import dev.gramme.node.Event;
-import dev.gramme.node.admin.BackupReply;
-import dev.gramme.node.admin.BackupRequest;
-import dev.gramme.node.admin.RestoreOutcome;
-import dev.gramme.ring.Key;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.admin.BackupReply;
+import dev.gramme.protocol.node.admin.BackupRequest;
+import dev.gramme.protocol.node.admin.RestoreOutcome;
+import dev.gramme.runtime.beans.Backups;
+import dev.gramme.runtime.loops.DataLoop;
+import dev.gramme.runtime.loops.DataLoops;
 import dev.gramme.storage.NodeStorage;
-import dev.gramme.wire.Failure;
-import dev.gramme.wire.Message;
 import io.smallrye.mutiny.Uni;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,9 +1,13 @@
 package dev.gramme.runtime;
 
-import dev.gramme.node.Effect;
-import dev.gramme.node.Event;
-import dev.gramme.wire.BucketProperties;
-import dev.gramme.wire.Index;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.runtime.beans.Buckets;
+import dev.gramme.runtime.beans.NotReadyException;
+import dev.gramme.runtime.loops.ControlLoop;
+import dev.gramme.runtime.loops.LoopRequest;
 import io.smallrye.mutiny.Uni;
 import java.util.SortedMap;
 

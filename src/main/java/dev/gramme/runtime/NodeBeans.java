@@ -1,5 +1,15 @@
 package dev.gramme.runtime;
 
+import dev.gramme.runtime.beans.AccessKeys;
+import dev.gramme.runtime.beans.AntiEntropy;
+import dev.gramme.runtime.beans.Backups;
+import dev.gramme.runtime.beans.Buckets;
+import dev.gramme.runtime.beans.BulkDeletes;
+import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.ClusterLoad;
+import dev.gramme.runtime.beans.NotReadyException;
+import dev.gramme.runtime.beans.RequestCoordinator;
+import dev.gramme.runtime.beans.RingAdmin;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;

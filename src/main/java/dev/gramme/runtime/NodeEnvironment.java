@@ -1,18 +1,21 @@
 package dev.gramme.runtime;
 
-import dev.gramme.access.AccessKeyTable;
-import dev.gramme.core.MetricEvent;
-import dev.gramme.node.Effect;
-import dev.gramme.node.Event;
-import dev.gramme.ring.ClusterView;
-import dev.gramme.ring.NodeId;
-import dev.gramme.ring.Ring;
-import dev.gramme.ring.Topology;
+import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.codec.AccessKeyCodec;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.tombstone.TombstonePurge;
+import dev.gramme.runtime.loops.ControlLoop;
+import dev.gramme.runtime.loops.DataLoops;
 import dev.gramme.runtime.metrics.NodeMetrics;
+import dev.gramme.runtime.security.OpenAccess;
 import dev.gramme.storage.NodeStorage;
-import dev.gramme.tombstone.TombstonePurge;
-import dev.gramme.wire.AccessKeyCodec;
-import dev.gramme.wire.BucketProperties;
 import java.io.UncheckedIOException;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Carries out what the planes ask for: sends messages, saves what the control plane knows, hands views to all data
  * loops, and counts events. All methods may be called from any loop, and none of them blocks.
  */
-final class NodeEnvironment implements AutoCloseable {
+public final class NodeEnvironment implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger("gramme");
 
     private final NodeId self;
@@ -39,7 +42,7 @@ final class NodeEnvironment implements AutoCloseable {
     private volatile @Nullable AccessKeyTable accessKeys;
     private volatile @Nullable Connections connections;
     /** The size of the large values that wait for the data loops. */
-    final AtomicLong waitingBytes = new AtomicLong();
+    public final AtomicLong waitingBytes = new AtomicLong();
 
     /** These need the environment when they are made, so the environment gets them later. */
     private record Connections(DataLoops loops, ControlLoop control, PeerBridge peerBridge, OpenAccess openAccess) {}
@@ -79,21 +82,21 @@ final class NodeEnvironment implements AutoCloseable {
         return connected;
     }
 
-    PeerBridge bridge() {
+    public PeerBridge bridge() {
         return connections().peerBridge();
     }
 
     /** Runs something short on the event loop that carries the messages between nodes. */
-    void runOnEventLoop(Runnable work) {
+    public void runOnEventLoop(Runnable work) {
         bridge().transport().runOnEventLoop(work);
     }
 
     /** Writes the topology to the disk. An {@link Event.TopologyPersisted} follows. */
-    void persistTopology(Effect.PersistTopology keep) {
+    public void persistTopology(Effect.PersistTopology keep) {
         topologyWriter.write(keep);
     }
 
-    void publishView(ClusterView published) {
+    public void publishView(ClusterView published) {
         view = published;
         Topology topology = published.topology();
         Ring ring = topology.settled();
@@ -103,11 +106,11 @@ final class NodeEnvironment implements AutoCloseable {
     }
 
     /** Runs {@code task} when everything that was published before is on the disk. */
-    void afterWrites(Runnable task) {
+    public void afterWrites(Runnable task) {
         topologyWriter.afterWrites(task);
     }
 
-    void publishBuckets(SortedMap<String, BucketProperties> published) {
+    public void publishBuckets(SortedMap<String, BucketProperties> published) {
         buckets = published;
         afterWrites(() -> save(published));
         connections().loops().executeOnAll(new Event.BucketsChanged(published));
@@ -127,7 +130,7 @@ final class NodeEnvironment implements AutoCloseable {
     }
 
     /** Checks requests by these keys from now on, and writes them to the disk. */
-    void publishAccessKeys(AccessKeyTable published) {
+    public void publishAccessKeys(AccessKeyTable published) {
         AccessKeyTable before = accessKeys;
         boolean isKnown = published.isOpen() && (before == null || before.isOpen());
         accessKeys = published;
@@ -155,16 +158,16 @@ final class NodeEnvironment implements AutoCloseable {
     }
 
     /** Passes an event from a data loop to the control plane. The event is never lost. */
-    void notifyControl(Event.ForControl event) {
+    public void notifyControl(Event.ForControl event) {
         connections().control().execute(event);
     }
 
     /** The approximate size of all states that this node stores. */
-    long storedBytes() {
+    public long storedBytes() {
         return storage.storedBytes();
     }
 
-    void observed(MetricEvent metricEvent, long amount) {
+    public void observed(MetricEvent metricEvent, long amount) {
         metrics.observed(metricEvent, amount);
     }
 
@@ -173,12 +176,12 @@ final class NodeEnvironment implements AutoCloseable {
      *
      * @param reason one sentence for operators
      */
-    void stop(String reason, @Nullable Throwable cause) {
+    public void stop(String reason, @Nullable Throwable cause) {
         onStop.accept(reason, cause);
     }
 
     /** The view that the control plane published last. */
-    ClusterView view() {
+    public ClusterView view() {
         return view;
     }
 
@@ -193,7 +196,7 @@ final class NodeEnvironment implements AutoCloseable {
         return accessKeys;
     }
 
-    OperatorReports reports() {
+    public OperatorReports reports() {
         return reports;
     }
 

@@ -1,7 +1,10 @@
 package dev.gramme.runtime;
 
-import dev.gramme.node.transition.PersistedTopology;
-import dev.gramme.ring.RingMember;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.protocol.node.transition.PersistedTopology;
+import dev.gramme.runtime.beans.LocalNode;
+import dev.gramme.runtime.loops.SerialLoop;
+import dev.gramme.runtime.settings.InitialMembership;
 import dev.gramme.storage.StorageStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package dev.gramme.runtime;
 
-import dev.gramme.core.PurgeReport;
-import dev.gramme.node.Effect;
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.core.PurgeReport;
+import dev.gramme.protocol.node.Effect;
 import dev.gramme.runtime.metrics.ExchangeStatistics;
 import dev.gramme.runtime.metrics.PurgeStatistics;
 import dev.gramme.transport.RateLimitedLog;
@@ -10,7 +10,7 @@ import java.util.HexFormat;
 import org.jboss.logging.Logger;
 
 /** Records for operators what the data planes report about repairs, purges and damage. From any loop. */
-final class OperatorReports {
+public final class OperatorReports {
     private static final Logger LOG = Logger.getLogger("gramme");
 
     private final RateLimitedLog alteredVersionsLog = new RateLimitedLog(LOG, System::nanoTime);
@@ -27,12 +27,12 @@ final class OperatorReports {
         this.repairs = new ExchangeStatistics(loops);
     }
 
-    void exchangeEnded(Effect.ExchangeEnded ended) {
+    public void exchangeEnded(Effect.ExchangeEnded ended) {
         repairs.add(ended);
     }
 
     /** Records the result of a purge round that this node led. */
-    void purgeRoundEnded(PurgeReport report) {
+    public void purgeRoundEnded(PurgeReport report) {
         if (purges.add(report)) {
             LOG.infof(
                     "the tombstones of partition %d can't be purged yet: %s. The node will try again",
@@ -42,7 +42,7 @@ final class OperatorReports {
     }
 
     /** Warns that two copies of the same version of {@code key} have different contents. */
-    void versionAltered(Key key) {
+    public void versionAltered(Key key) {
         alteredVersionsLog.warn(
                 "Damage found: two nodes have the same version of a key with different contents. The key's"
                         + " hash is " + HexFormat.of().toHexDigits(key.token().high()) + ", its partition "

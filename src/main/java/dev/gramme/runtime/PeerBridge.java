@@ -1,13 +1,15 @@
 package dev.gramme.runtime;
 
-import dev.gramme.node.Effect;
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.runtime.loops.MessageRouter;
+import dev.gramme.runtime.security.NodeCertificates;
 import dev.gramme.transport.HostAndPort;
 import dev.gramme.transport.PeerTransport;
 import dev.gramme.transport.TransportSettings;
 import dev.gramme.transport.TransportStatus;
-import dev.gramme.version.Bytes;
-import dev.gramme.wire.Message;
 import io.vertx.core.Vertx;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -18,7 +20,7 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /** The open connection point for messages between this node and the others. */
-final class PeerBridge implements AutoCloseable {
+public final class PeerBridge implements AutoCloseable {
     private static final long OPEN_TIMEOUT_SECONDS = 30;
 
     private static final Logger LOG = Logger.getLogger("gramme");
@@ -60,12 +62,12 @@ final class PeerBridge implements AutoCloseable {
         }
     }
 
-    PeerTransport transport() {
+    public PeerTransport transport() {
         return transport;
     }
 
     /** Sends a message to another node, or to the loops of this one. The message may be lost. */
-    void send(NodeId to, Message message) {
+    public void send(NodeId to, Message message) {
         if (to.equals(self)) {
             router.received(self, message);
         } else {
@@ -74,7 +76,7 @@ final class PeerBridge implements AutoCloseable {
     }
 
     /** Sends a message to the unknown node that listens at {@code address} (host:port). The message may be lost. */
-    void contact(String address, Message message) {
+    public void contact(String address, Message message) {
         HostAndPort parsed = parse(address);
         if (parsed != null) {
             transport.contact(parsed, message);
@@ -82,7 +84,7 @@ final class PeerBridge implements AutoCloseable {
     }
 
     /** Sets the nodes to keep connections to. */
-    void setPeers(Effect.PublishPeers published) {
+    public void setPeers(Effect.PublishPeers published) {
         SortedMap<NodeId, HostAndPort> setPeers = new TreeMap<>();
         published.bridges().forEach((id, bridge) -> {
             HostAndPort parsed = parse(bridge);

@@ -1,12 +1,12 @@
 package dev.gramme.runtime;
 
-import dev.gramme.access.AccessKeyTable;
-import dev.gramme.access.StoredAccessKeys;
+import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.model.access.StoredAccessKeys;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Dot;
+import dev.gramme.protocol.codec.AccessKeyCodec;
 import dev.gramme.storage.NodeStorage;
-import dev.gramme.version.Bytes;
-import dev.gramme.version.Dot;
-import dev.gramme.wire.AccessKeyCodec;
-import dev.gramme.wire.MalformedException;
 
 /** Reads the keys of clients that the last run has left in the data directory. */
 final class PersistedAccessKeys {

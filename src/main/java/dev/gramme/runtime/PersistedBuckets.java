@@ -1,10 +1,10 @@
 package dev.gramme.runtime;
 
-import dev.gramme.version.Bytes;
-import dev.gramme.wire.BucketProperties;
-import dev.gramme.wire.MalformedException;
-import dev.gramme.wire.Message;
-import dev.gramme.wire.MessageCodec;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.SortedMap;

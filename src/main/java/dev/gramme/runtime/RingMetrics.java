@@ -1,12 +1,15 @@
 package dev.gramme.runtime;
 
-import dev.gramme.node.admin.ClusterSnapshot;
-import dev.gramme.node.admin.ClusterSnapshot.MemberState;
-import dev.gramme.ring.Liveness;
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.node.admin.ClusterSnapshot;
+import dev.gramme.protocol.node.admin.ClusterSnapshot.MemberState;
+import dev.gramme.runtime.loops.ControlLoop;
+import dev.gramme.runtime.loops.DataLoop;
+import dev.gramme.runtime.loops.DataLoops;
 import dev.gramme.runtime.metrics.NodeMetrics;
-import dev.gramme.wire.MemberRecord;
-import dev.gramme.wire.TransitionProgress;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;

@@ -1,11 +1,11 @@
 package dev.gramme.runtime;
 
-import dev.gramme.core.BackgroundBudget;
-import dev.gramme.core.BackgroundWork;
-import dev.gramme.node.background.BackgroundAdmission;
-import dev.gramme.node.background.BackgroundController;
-import dev.gramme.node.background.BackgroundStatistics;
-import dev.gramme.node.background.LatencySignal;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.node.background.BackgroundAdmission;
+import dev.gramme.protocol.node.background.BackgroundController;
+import dev.gramme.protocol.node.background.BackgroundStatistics;
+import dev.gramme.protocol.node.background.LatencySignal;
 
 /**
  * Shares one controller of background work between all threads of a node. A lock is enough, because each call takes

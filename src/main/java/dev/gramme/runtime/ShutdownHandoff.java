@@ -1,7 +1,7 @@
 package dev.gramme.runtime;
 
-import dev.gramme.ring.ClusterView;
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;

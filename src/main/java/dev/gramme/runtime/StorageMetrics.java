@@ -1,5 +1,6 @@
 package dev.gramme.runtime;
 
+import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.metrics.NodeMetrics;
 import dev.gramme.storage.NodeStorage;
 import dev.gramme.storage.StorageStatus;

@@ -1,11 +1,11 @@
 package dev.gramme.runtime;
 
-import dev.gramme.node.Effect;
-import dev.gramme.node.Event;
-import dev.gramme.node.transition.PersistedTopology;
-import dev.gramme.node.transition.PersistedTopologyCodec;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.transition.PersistedTopology;
+import dev.gramme.protocol.node.transition.PersistedTopologyCodec;
 import dev.gramme.storage.NodeStorage;
-import dev.gramme.wire.MalformedException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;

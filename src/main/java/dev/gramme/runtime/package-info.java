@@ -23,7 +23,7 @@
  *
  * <p>Slow work has its own threads, so that the control loop is never silent for long. {@link TopologyWriter} writes
  * the ring to the disk, and the control plane announces a ring only after that. {@link SeedResolver} looks up host
- * names. {@link ClaimWorker} computes new rings.
+ * names. {@code ClaimWorker} computes new rings.
  *
  * <p>When a node starts, Quarkus listens first, so that health checks get answers. Then the node opens its data
  * directory, replays the log, opens the bridge, and starts the loops. A ring in the data directory takes precedence
@@ -43,4 +43,15 @@
 @NullMarked
 package dev.gramme.runtime;
 
+import dev.gramme.runtime.beans.AccessKeys;
+import dev.gramme.runtime.beans.AntiEntropy;
+import dev.gramme.runtime.beans.Backups;
+import dev.gramme.runtime.beans.Buckets;
+import dev.gramme.runtime.beans.BulkDeletes;
+import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.LocalNode;
+import dev.gramme.runtime.beans.RequestCoordinator;
+import dev.gramme.runtime.beans.RingAdmin;
+import dev.gramme.runtime.loops.MessageRouter;
+import dev.gramme.runtime.loops.SerialLoop;
 import org.jspecify.annotations.NullMarked;

@@ -1,12 +1,12 @@
 package dev.gramme.storage;
 
-import dev.gramme.replica.DotSource;
-import dev.gramme.replica.StoreBrokenException;
+import dev.gramme.model.version.ActorLine;
+import dev.gramme.model.version.Dot;
+import dev.gramme.protocol.replica.DotSource;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.DirectoryIdentity;
 import dev.gramme.storage.record.UnavailableFiles;
-import dev.gramme.version.ActorLine;
-import dev.gramme.version.Dot;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.concurrent.Executor;

@@ -1,12 +1,12 @@
 package dev.gramme.storage;
 
-import dev.gramme.ring.Ring;
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.storage.directory.AtomicFile;
 import dev.gramme.storage.directory.DamagedFileException;
 import dev.gramme.storage.record.RecordFile;
-import dev.gramme.wire.ByteReader;
-import dev.gramme.wire.ByteWriter;
-import dev.gramme.wire.MalformedException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;

@@ -1,6 +1,6 @@
 package dev.gramme.storage;
 
-import dev.gramme.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.storage.log.LogWriter;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;

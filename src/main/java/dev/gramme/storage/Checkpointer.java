@@ -1,6 +1,6 @@
 package dev.gramme.storage;
 
-import dev.gramme.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.log.LogWriter;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package dev.gramme.storage;
 
-import dev.gramme.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.storage.partition.PartitionFiles;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package dev.gramme.storage;
 
-import dev.gramme.core.Mutation;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.hint.DebtStore;
 import dev.gramme.storage.hint.HintStore;
 import dev.gramme.storage.hint.ReappearingHints;

@@ -1,15 +1,15 @@
 package dev.gramme.storage;
 
-import dev.gramme.antientropy.MerkleTrees;
-import dev.gramme.core.BackgroundBudgets;
-import dev.gramme.core.BackgroundWork;
-import dev.gramme.core.Debts;
-import dev.gramme.core.IncompletePartitions;
-import dev.gramme.core.Mutation;
-import dev.gramme.hints.Hints;
-import dev.gramme.replica.DotSource;
-import dev.gramme.replica.ReplicaStore;
-import dev.gramme.replica.StoreBrokenException;
+import dev.gramme.protocol.antientropy.MerkleTrees;
+import dev.gramme.protocol.core.BackgroundBudgets;
+import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.Debts;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.replica.DotSource;
+import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.DataDirectoryException;
 import dev.gramme.storage.directory.Disk;

@@ -5,7 +5,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * The promised fence of each partition ({@link dev.gramme.core.Mutation.PromiseFence}).
+ * The promised fence of each partition ({@link dev.gramme.protocol.core.Mutation.PromiseFence}).
  *
  * <p>A promise says that hints were dropped, and the log has these drops before the promise. So the checkpoint's mark
  * may hold a promise only when the log is forced as far; otherwise a crash could leave the promise and bring back the

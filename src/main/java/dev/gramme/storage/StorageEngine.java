@@ -1,6 +1,6 @@
 package dev.gramme.storage;
 
-import dev.gramme.core.Mutation;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.IncompletePartitionsFile;

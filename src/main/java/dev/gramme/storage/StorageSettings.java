@@ -1,6 +1,6 @@
 package dev.gramme.storage;
 
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.NodeId;
 import java.nio.file.Path;
 
 /**

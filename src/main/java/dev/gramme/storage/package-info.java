@@ -4,9 +4,9 @@
  * <p><b>What it guarantees.</b>
  *
  * <ul>
- * <li>Readers see a mutation as soon as {@link dev.gramme.storage.NodeStorage#persist} returns.
+ * <li>Readers see a mutation as soon as {@link NodeStorage#persist} returns.
  * <li>A mutation whose callback says DURABLE survives a power failure. With
- *     {@link dev.gramme.storage.Durability#INTERVAL} it survives a crash of the process, and a power failure unless it
+ *     {@link Durability#INTERVAL} it survives a crash of the process, and a power failure unless it
  *     is younger than the interval.
  * <li>A read returns what was written, or fails and names the damaged file. It never returns a damaged value.
  * <li>No dot is ever given to two writes.
@@ -15,7 +15,7 @@
  *
  * <p><b>How.</b> Each mutation goes into memory and into one commit log for the whole node ({@code log}). There is one
  * MVStore file for each partition ({@code partition}) and one for the hints ({@code hint}). From time to time a
- * {@linkplain dev.gramme.storage.Checkpointer checkpoint} writes what is in memory to the files for which most is
+ * {@linkplain Checkpointer checkpoint} writes what is in memory to the files for which most is
  * waiting, forces them, and deletes the log segments that no file needs any more. Its mark names the version of each
  * file that counts, so a commit that a power failure cuts short does no harm. After a crash the node replays the rest
  * of the log into memory, which is short, and opens partition files only where it replays a purge. After a clean
@@ -32,7 +32,7 @@
  * partition is rebuilt from its other owners. Damaged files are not deleted, but moved to {@code quarantine/}. The
  * {@code scrub} looks for damage that nobody has noticed yet.
  *
- * <p><b>Limits.</b> {@link dev.gramme.storage.StorageMemory} divides the heap. When the log's queue is full, a write is
+ * <p><b>Limits.</b> {@link StorageMemory} divides the heap. When the log's queue is full, a write is
  * refused at once. When four segments' worth of states wait for a checkpoint, the log pauses, so acknowledgements slow
  * down and the queue fills. Refused mutations stay visible, and the next checkpoint stores them: forgetting them could
  * make the node's next dot cover a write that it no longer has.

@@ -7,11 +7,11 @@
  * {@code gramme://CLUSTER/node}. So the certificate of a client, or of a node of another cluster, opens nothing, even
  * if it has the same CA. A host name is never compared with an address, because containers change theirs.
  *
- * <p>Clients are not asked for a certificate, unless the node has CAs for them ({@link dev.gramme.tls.ClientTrust}).
+ * <p>Clients are not asked for a certificate, unless the node has CAs for them ({@link ClientTrust}).
  * Then a node's certificate gives a client nothing, and a client's opens nothing between nodes, although one CA may
  * have signed both.
  *
- * <p>{@link dev.gramme.tls.WatchedCertificates} reads the files of a running node again and again. It takes new ones
+ * <p>{@link WatchedCertificates} reads the files of a running node again and again. It takes new ones
  * only after it has found them the same twice, because somebody may be writing them, and only if they are valid.
  *
  * <p>The JDK makes keys and signatures, and checks them. Bouncy Castle only builds certificates; its provider is not

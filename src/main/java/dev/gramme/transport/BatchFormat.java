@@ -1,13 +1,13 @@
 package dev.gramme.transport;
 
-import dev.gramme.ring.NodeId;
-import dev.gramme.version.Bytes;
-import dev.gramme.wire.ByteReader;
-import dev.gramme.wire.ByteWriter;
-import dev.gramme.wire.MalformedException;
-import dev.gramme.wire.Message;
-import dev.gramme.wire.MessageCodec;
-import dev.gramme.wire.UnsupportedMessageException;
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.codec.UnsupportedMessageException;
+import dev.gramme.protocol.message.Message;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package dev.gramme.transport;
 
-import dev.gramme.ring.NodeId;
-import dev.gramme.wire.MalformedException;
-import dev.gramme.wire.Message;
-import dev.gramme.wire.MessageCodec;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.message.Message;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;

@@ -1,6 +1,6 @@
 package dev.gramme.transport;
 
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;

@@ -1,9 +1,9 @@
 package dev.gramme.transport;
 
-import dev.gramme.version.Bytes;
-import dev.gramme.wire.ByteWriter;
-import dev.gramme.wire.Message;
-import dev.gramme.wire.MessageCodec;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.message.Message;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 

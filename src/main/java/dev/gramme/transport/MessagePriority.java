@@ -1,8 +1,8 @@
 package dev.gramme.transport;
 
-import dev.gramme.wire.IndexRequest;
-import dev.gramme.wire.ListRequest;
-import dev.gramme.wire.Message;
+import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.message.ListRequest;
+import dev.gramme.protocol.message.Message;
 
 /** The priorities of messages to one peer, the most urgent first. Messages of the same priority keep their order. */
 enum MessagePriority {

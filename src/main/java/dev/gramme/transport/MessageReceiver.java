@@ -1,7 +1,7 @@
 package dev.gramme.transport;
 
-import dev.gramme.wire.MalformedException;
-import dev.gramme.wire.Message;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.protocol.message.Message;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import org.jboss.logging.Logger;

@@ -1,6 +1,6 @@
 package dev.gramme.transport;
 
-import dev.gramme.version.Bytes;
+import dev.gramme.model.version.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;

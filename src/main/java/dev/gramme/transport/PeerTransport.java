@@ -1,7 +1,7 @@
 package dev.gramme.transport;
 
-import dev.gramme.ring.NodeId;
-import dev.gramme.wire.Message;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.message.Message;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

@@ -1,6 +1,6 @@
 package dev.gramme.transport;
 
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

@@ -1,7 +1,7 @@
 package dev.gramme.transport;
 
-import dev.gramme.version.Bytes;
-import dev.gramme.wire.Message;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;

@@ -1,8 +1,8 @@
 package dev.gramme.transport;
 
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.tls.NodeTls;
-import dev.gramme.version.Bytes;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.gramme.transport;
 
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.NodeId;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

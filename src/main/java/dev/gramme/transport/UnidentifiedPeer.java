@@ -1,8 +1,8 @@
 package dev.gramme.transport;
 
-import dev.gramme.version.Bytes;
-import dev.gramme.wire.Message;
-import dev.gramme.wire.MessageCodec;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.message.Message;
 import io.vertx.core.net.NetSocket;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package dev.gramme.transport;
 
-import dev.gramme.wire.Message;
+import dev.gramme.protocol.message.Message;
 import java.util.Comparator;
 import java.util.SortedMap;
 import java.util.TreeMap;

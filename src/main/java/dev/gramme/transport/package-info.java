@@ -6,20 +6,20 @@
  * <ul>
  *   <li>A message is delivered at most once. A message that is returned as undeliverable was certainly not sent; any
  *       other may still be lost with its connection.
- *   <li>Messages of the same {@linkplain dev.gramme.transport.MessagePriority priority} to one peer arrive in order
+ *   <li>Messages of the same {@linkplain MessagePriority priority} to one peer arrive in order
  *       while the connection lasts.
- *   <li>Nothing blocks, and everything that can grow has a limit in {@link dev.gramme.transport.TransportBounds}.
+ *   <li>Nothing blocks, and everything that can grow has a limit in {@link TransportBounds}.
  *   <li>Only nodes that have the cluster key are accepted, and with TLS only those with a certificate of the cluster.
  * </ul>
  *
  * <h2>Connections and batches</h2>
  *
- * <p>Each node serves one {@linkplain dev.gramme.transport.BridgeServer bridge}, which accepts messages for one address
- * and sends none by itself. Each node also keeps one {@linkplain dev.gramme.transport.Link connection} to the bridge of
- * every {@linkplain dev.gramme.transport.Peer peer}. A reply travels over the connection of the node that replies.
+ * <p>Each node serves one {@linkplain BridgeServer bridge}, which accepts messages for one address
+ * and sends none by itself. Each node also keeps one {@linkplain Link connection} to the bridge of
+ * every {@linkplain Peer peer}. A reply travels over the connection of the node that replies.
  *
  * <p>JSON, event bus, system calls and seal cost a fixed amount for each frame. So all messages that were queued while
- * the loop was busy go into one frame as a {@linkplain dev.gramme.transport.BatchFormat batch}. A transport runs on one
+ * the loop was busy go into one frame as a {@linkplain BatchFormat batch}. A transport runs on one
  * event loop. A request and its reply
  * of 1 KiB each, with 64 in flight, take 14 microseconds of processor time at both ends together with about 23 messages
  * in a frame, and 33 microseconds with one message in a frame. Of the 14, a quarter is for the seal and a fifth for the
@@ -39,26 +39,26 @@
  *
  * <p>Each message of a batch is checked separately. If one is newer than this program, or damaged, it is skipped,
  * counted and reported on both sides; the others are accepted, and the connection stays. A node does not send a peer
- * what the peer does not understand. {@link dev.gramme.wire} has the rules.
+ * what the peer does not understand. {@link dev.gramme.protocol.codec} has the rules.
  *
  * <h2>First contact, and refusals</h2>
  *
- * <p>A node that knows only an address {@linkplain dev.gramme.transport.UnidentifiedPeer contacts} it. The frames then
+ * <p>A node that knows only an address {@linkplain UnidentifiedPeer contacts} it. The frames then
  * name no receiver, and may carry only messages of the membership protocol. Everything else goes to {@linkplain
- * dev.gramme.transport.PeerTransport#peers peers}. When members join, leave or move, only the connections to these
+ * PeerTransport#peers peers}. When members join, leave or move, only the connections to these
  * change.
  *
- * <p>A {@link dev.gramme.wire.Message.Refusal} goes back over the connections of the refused node. That node is seldom
- * a peer, and if two processes have the same id, the peer with that id is the other one.
+ * <p>A {@link dev.gramme.protocol.message.Message.Refusal} goes back over the connections of the refused node. That
+ * node is seldom a peer, and if two processes have the same id, the peer with that id is the other one.
  *
  * <h2>Security</h2>
  *
  * <p>The bridge works in one direction, so a challenge is not possible. Instead, each frame has a truncated HMAC under
- * the cluster key, which covers sender and receiver ({@link dev.gramme.transport.MessageSeal}). An attacker who can
+ * the cluster key, which covers sender and receiver ({@link MessageSeal}). An attacker who can
  * read the network can replay a frame to its original receiver. That does no harm, because every message may arrive
  * twice.
  *
- * <p>{@linkplain dev.gramme.transport.TlsConnections TLS} keeps others from reading. Both sides show a {@linkplain
+ * <p>{@linkplain TlsConnections TLS} keeps others from reading. Both sides show a {@linkplain
  * dev.gramme.tls certificate}. While a cluster moves to TLS, nodes that have it also accept and use plain connections:
  * the first bytes tell one from the other. A node always tries TLS first.
  *
@@ -69,7 +69,7 @@
  *
  * <ul>
  *   <li>The parser of the bridge does not limit the length of a frame and ignores garbage. So {@link
- *       dev.gramme.transport.InboundConnection} checks the bytes before it, in the Netty pipeline.
+ *       InboundConnection} checks the bytes before it, in the Netty pipeline.
  *   <li>The bridge shows neither its port nor its sockets. So a wrapper around Vert.x captures the server that the
  *       bridge creates.
  *   <li>A link counts as open only when its first ping was answered, because the kernel of a stopped process (SIGSTOP)

@@ -2,11 +2,11 @@ package dev.gramme.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.api.ClusterStatus;
 import dev.gramme.api.Json;
-import dev.gramme.api.Member;
-import dev.gramme.api.PurgeSums;
-import dev.gramme.api.RingHead;
+import dev.gramme.api.cluster.ClusterStatus;
+import dev.gramme.api.cluster.Member;
+import dev.gramme.api.cluster.PurgeSums;
+import dev.gramme.api.cluster.RingHead;
 import dev.gramme.cli.FakeNode.Reply;
 import dev.gramme.cli.Terminal.Run;
 import java.io.IOException;

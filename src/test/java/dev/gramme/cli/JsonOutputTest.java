@@ -52,7 +52,7 @@ class JsonOutputTest {
     void every_record_is_registered_for_reflection() throws Exception {
         Path sources = Path.of("src/main/java");
         List<String> missing = new ArrayList<>();
-        try (Stream<Path> files = Files.list(sources.resolve("dev/gramme/api"))) {
+        try (Stream<Path> files = Files.walk(sources.resolve("dev/gramme/api")).filter(Files::isRegularFile)) {
             for (Path file : files.toList()) {
                 String name =
                         sources.relativize(file).toString().replace(".java", "").replace('/', '.');

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.cli.Terminal.Run;
 import dev.gramme.cli.backup.BackupListing;
-import dev.gramme.released.Release;
+import dev.gramme.project.released.Release;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;

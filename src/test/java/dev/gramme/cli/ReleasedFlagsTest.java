@@ -2,7 +2,7 @@ package dev.gramme.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.released.Release;
+import dev.gramme.project.released.Release;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.NodeConfig.Given;
 import dev.gramme.runtime.settings.Setting;

@@ -2,7 +2,7 @@ package dev.gramme.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.api.Members;
+import dev.gramme.api.cluster.Members;
 import dev.gramme.cli.FakeNode.Reply;
 import java.io.IOException;
 import java.time.Duration;

@@ -2,6 +2,12 @@ package dev.gramme.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.it.harness.Members;
+import dev.gramme.it.harness.Program;
+import dev.gramme.it.harness.Retries;
+import dev.gramme.it.harness.TestCluster;
+import dev.gramme.it.harness.TestNode;
+import dev.gramme.it.harness.Values;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;

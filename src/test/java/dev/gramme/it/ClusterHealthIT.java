@@ -2,6 +2,10 @@ package dev.gramme.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.it.harness.Figures;
+import dev.gramme.it.harness.Namespaces;
+import dev.gramme.it.harness.TestCluster;
+import dev.gramme.it.harness.TestNode;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.gramme.JavaScript;
+import dev.gramme.it.harness.TestCluster;
+import dev.gramme.it.harness.TestNode;
+import dev.gramme.testing.JavaScript;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

@@ -3,6 +3,12 @@ package dev.gramme.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.it.harness.DocumentLoad;
+import dev.gramme.it.harness.Members;
+import dev.gramme.it.harness.Namespaces;
+import dev.gramme.it.harness.TestCluster;
+import dev.gramme.it.harness.TestNode;
+import dev.gramme.it.harness.Values;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package dev.gramme.it;
 
+import dev.gramme.it.harness.TestNode;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;

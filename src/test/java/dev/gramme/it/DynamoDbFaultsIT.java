@@ -1,9 +1,14 @@
 package dev.gramme.it;
 
-import static dev.gramme.it.DynamoDb.n;
-import static dev.gramme.it.DynamoDb.s;
+import static dev.gramme.it.harness.DynamoDb.n;
+import static dev.gramme.it.harness.DynamoDb.s;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.it.harness.DynamoDb;
+import dev.gramme.it.harness.Members;
+import dev.gramme.it.harness.Namespaces;
+import dev.gramme.it.harness.TestCluster;
+import dev.gramme.it.harness.TestNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

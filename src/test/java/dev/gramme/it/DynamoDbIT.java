@@ -1,11 +1,16 @@
 package dev.gramme.it;
 
-import static dev.gramme.it.DynamoDb.assertRefused;
-import static dev.gramme.it.DynamoDb.n;
-import static dev.gramme.it.DynamoDb.s;
+import static dev.gramme.it.harness.DynamoDb.assertRefused;
+import static dev.gramme.it.harness.DynamoDb.n;
+import static dev.gramme.it.harness.DynamoDb.s;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.JavaScript;
+import dev.gramme.it.harness.DynamoDb;
+import dev.gramme.it.harness.Members;
+import dev.gramme.it.harness.Retries;
+import dev.gramme.it.harness.TestCluster;
+import dev.gramme.it.harness.TestNode;
+import dev.gramme.testing.JavaScript;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.http.HttpRequest;

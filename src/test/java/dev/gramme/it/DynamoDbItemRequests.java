@@ -1,10 +1,11 @@
 package dev.gramme.it;
 
-import static dev.gramme.it.DynamoDb.assertRefused;
-import static dev.gramme.it.DynamoDb.n;
-import static dev.gramme.it.DynamoDb.s;
+import static dev.gramme.it.harness.DynamoDb.assertRefused;
+import static dev.gramme.it.harness.DynamoDb.n;
+import static dev.gramme.it.harness.DynamoDb.s;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.it.harness.DynamoDb;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

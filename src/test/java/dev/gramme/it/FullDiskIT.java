@@ -2,6 +2,9 @@ package dev.gramme.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.it.harness.SmallDisk;
+import dev.gramme.it.harness.TestCluster;
+import dev.gramme.it.harness.TestNode;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,6 +3,17 @@ package dev.gramme.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.it.harness.AcknowledgedKey;
+import dev.gramme.it.harness.Figures;
+import dev.gramme.it.harness.Load;
+import dev.gramme.it.harness.LoadPeriod;
+import dev.gramme.it.harness.Members;
+import dev.gramme.it.harness.Operator;
+import dev.gramme.it.harness.PreloadedValues;
+import dev.gramme.it.harness.Program;
+import dev.gramme.it.harness.ReadBack;
+import dev.gramme.it.harness.TestCluster;
+import dev.gramme.it.harness.TestNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,7 +2,9 @@ package dev.gramme.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.console.LargeCluster;
+import dev.gramme.http.console.LargeCluster;
+import dev.gramme.it.harness.ConsoleTab;
+import dev.gramme.it.harness.Figures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

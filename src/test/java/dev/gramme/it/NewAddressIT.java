@@ -2,6 +2,15 @@ package dev.gramme.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.it.harness.AcknowledgedKey;
+import dev.gramme.it.harness.Figures;
+import dev.gramme.it.harness.Load;
+import dev.gramme.it.harness.Members;
+import dev.gramme.it.harness.Operator;
+import dev.gramme.it.harness.Place;
+import dev.gramme.it.harness.ReadBack;
+import dev.gramme.it.harness.TestCluster;
+import dev.gramme.it.harness.TestNode;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;

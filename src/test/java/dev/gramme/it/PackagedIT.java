@@ -9,9 +9,11 @@ import static org.hamcrest.Matchers.hasItem;
 import static org.hamcrest.Matchers.hasSize;
 import static org.hamcrest.Matchers.notNullValue;
 
-import dev.gramme.released.PublishedNames;
-import dev.gramme.released.Release;
-import dev.gramme.rest.RawHttp;
+import dev.gramme.http.RawHttp;
+import dev.gramme.it.harness.DynamoDb;
+import dev.gramme.it.harness.NodeOfOne;
+import dev.gramme.project.released.PublishedNames;
+import dev.gramme.project.released.Release;
 import io.quarkus.test.common.TestResourceScope;
 import io.quarkus.test.common.WithTestResource;
 import io.quarkus.test.common.http.TestHTTPResource;

@@ -2,6 +2,11 @@ package dev.gramme.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.it.harness.Members;
+import dev.gramme.it.harness.Program;
+import dev.gramme.it.harness.Retries;
+import dev.gramme.it.harness.TestCluster;
+import dev.gramme.it.harness.TestNode;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.http.HttpResponse;

@@ -3,6 +3,13 @@ package dev.gramme.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.it.harness.Members;
+import dev.gramme.it.harness.Namespaces;
+import dev.gramme.it.harness.Operator;
+import dev.gramme.it.harness.Retries;
+import dev.gramme.it.harness.TestCluster;
+import dev.gramme.it.harness.TestNode;
+import dev.gramme.it.harness.Values;
 import java.io.UncheckedIOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;

@@ -3,6 +3,14 @@ package dev.gramme.it;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.it.harness.Members;
+import dev.gramme.it.harness.Namespaces;
+import dev.gramme.it.harness.Operator;
+import dev.gramme.it.harness.Retries;
+import dev.gramme.it.harness.StrongCounter;
+import dev.gramme.it.harness.TestCluster;
+import dev.gramme.it.harness.TestNode;
+import dev.gramme.it.harness.Values;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;

@@ -4,6 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.cli.Terminal;
+import dev.gramme.it.harness.AcknowledgedKey;
+import dev.gramme.it.harness.Load;
+import dev.gramme.it.harness.LoadPeriod;
+import dev.gramme.it.harness.Members;
+import dev.gramme.it.harness.Place;
+import dev.gramme.it.harness.ReadBack;
+import dev.gramme.it.harness.TestCluster;
+import dev.gramme.it.harness.TestNode;
 import dev.gramme.tls.CertificateAuthority;
 import dev.gramme.tls.CertificateFiles;
 import dev.gramme.tls.Credentials;

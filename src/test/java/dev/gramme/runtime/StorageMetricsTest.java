@@ -3,7 +3,7 @@ package dev.gramme.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.gramme.rest.MemoryNode;
+import dev.gramme.http.MemoryNode;
 import dev.gramme.runtime.metrics.NodeMetrics;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.NodeStorage;

@@ -1,14 +1,14 @@
 package dev.gramme.sim;
 
-import dev.gramme.core.IncompletePartitions;
-import dev.gramme.node.Effect;
-import dev.gramme.node.Event;
-import dev.gramme.ring.ClusterView;
-import dev.gramme.ring.NodeId;
-import dev.gramme.ring.Topology;
-import dev.gramme.wire.IndexReply;
-import dev.gramme.wire.IndexRequest;
-import dev.gramme.wire.Message;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.message.IndexReply;
+import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;

@@ -3,6 +3,7 @@ package dev.gramme.sim;
 import static dev.gramme.sim.Scenario.changing;
 import static dev.gramme.sim.Scenario.of;
 
+import dev.gramme.sim.faults.Fault;
 import java.util.List;
 import java.util.Set;
 

@@ -2,7 +2,7 @@ package dev.gramme.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.core.MetricEvent;
+import dev.gramme.protocol.core.MetricEvent;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

@@ -1,5 +1,6 @@
 package dev.gramme.sim;
 
+import dev.gramme.sim.faults.Fault;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package dev.gramme.sim;
 
-import dev.gramme.ring.NodeId;
-import dev.gramme.ring.Ring;
-import dev.gramme.ring.RingMember;
-import dev.gramme.ring.claim.Claim;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.sim.engine.Randomness;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** All nodes of a simulation: the founders, those added later, and those destroyed since. */
-final class NodePool {
+public final class NodePool {
     /** Limits how many nodes exist at once, so that a run does not take too long. */
     static final int MAX_NODES = 9;
 
@@ -55,7 +55,7 @@ final class NodePool {
     }
 
     /** Returns the first ring. The founders compute it from their configuration. */
-    Ring founding() {
+    public Ring founding() {
         return founding;
     }
 
@@ -63,7 +63,7 @@ final class NodePool {
         return founders.contains(id);
     }
 
-    boolean isZoned() {
+    public boolean isZoned() {
         return zoned;
     }
 
@@ -92,12 +92,12 @@ final class NodePool {
     }
 
     /** Adds a node with an empty disk and no ring. The caller starts it. */
-    SimNode add(Randomness dice) {
+    public SimNode add(Randomness dice) {
         return add(claim(all.size() + 1, dice));
     }
 
     /** Adds a node with the zone and weight of another one. */
-    SimNode addLike(RingMember other) {
+    public SimNode addLike(RingMember other) {
         return add(new RingMember(new NodeId("n" + (all.size() + 1)), other.zone(), other.weight()));
     }
 
@@ -114,12 +114,12 @@ final class NodePool {
                 all.values().stream().filter(n -> !destroyed.contains(n.id())).toList();
     }
 
-    boolean hasRoom() {
+    public boolean hasRoom() {
         return remaining().size() < MAX_NODES;
     }
 
     /** Destroys a node with its disk. */
-    void destroy(SimNode node) {
+    public void destroy(SimNode node) {
         node.crash();
         node.note("is destroyed for good");
         destroyed.add(node.id());
@@ -127,16 +127,16 @@ final class NodePool {
         cluster.recordDataLoss(node.disk().visible());
     }
 
-    boolean isDestroyed(NodeId id) {
+    public boolean isDestroyed(NodeId id) {
         return destroyed.contains(id);
     }
 
-    SortedSet<NodeId> destroyed() {
+    public SortedSet<NodeId> destroyed() {
         return Collections.unmodifiableSortedSet(destroyed);
     }
 
     /** Returns the addresses of a few nodes, up or down, as a DNS name of the cluster would. */
-    List<String> someAddresses(Randomness dice) {
+    public List<String> someAddresses(Randomness dice) {
         List<SimNode> nodes = new ArrayList<>(remaining());
         dice.shuffle(nodes);
         int count = Math.min(nodes.size(), 2 + dice.below(2));

@@ -1,41 +1,43 @@
 package dev.gramme.sim;
 
-import dev.gramme.core.BackgroundWork;
-import dev.gramme.core.IncompletePartitions;
-import dev.gramme.core.MetricEvent;
-import dev.gramme.core.Mutation;
-import dev.gramme.deletion.BackgroundDeletes;
-import dev.gramme.node.ControlPlane;
-import dev.gramme.node.DataPlane;
-import dev.gramme.node.Effect;
-import dev.gramme.node.Event;
-import dev.gramme.node.admin.BackupReply;
-import dev.gramme.node.admin.BackupRequest;
-import dev.gramme.node.admin.BackupSection;
-import dev.gramme.node.admin.ClusterCommand;
-import dev.gramme.node.admin.ClusterCommandOutcome;
-import dev.gramme.node.admin.Explanation;
-import dev.gramme.node.admin.RestoreOutcome;
-import dev.gramme.node.background.BackgroundAdmission;
-import dev.gramme.node.background.BackgroundController;
-import dev.gramme.node.background.BackgroundPace;
-import dev.gramme.ring.ClusterView;
-import dev.gramme.ring.Key;
-import dev.gramme.ring.NodeId;
-import dev.gramme.ring.Topology;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Renewal;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.deletion.BackgroundDeletes;
+import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.ControlPlane;
+import dev.gramme.protocol.node.DataPlane;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.admin.BackupReply;
+import dev.gramme.protocol.node.admin.BackupRequest;
+import dev.gramme.protocol.node.admin.BackupSection;
+import dev.gramme.protocol.node.admin.ClusterCommand;
+import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.node.admin.Explanation;
+import dev.gramme.protocol.node.admin.RestoreOutcome;
+import dev.gramme.protocol.node.background.BackgroundAdmission;
+import dev.gramme.protocol.node.background.BackgroundController;
+import dev.gramme.protocol.node.background.BackgroundPace;
+import dev.gramme.sim.clients.BulkDeleter;
 import dev.gramme.sim.disk.SimDebts;
 import dev.gramme.sim.disk.SimHints;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.faults.BusySpells;
 import dev.gramme.sim.history.Bucket;
-import dev.gramme.wire.GetCommand;
-import dev.gramme.wire.GetOutcome;
-import dev.gramme.wire.IndexRequest;
-import dev.gramme.wire.ListCommand;
-import dev.gramme.wire.ListOutcome;
-import dev.gramme.wire.Message;
-import dev.gramme.wire.PutCommand;
-import dev.gramme.wire.PutOutcome;
-import dev.gramme.wire.Renewal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -48,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * One run of the production node, from start to stop. It has the node's control plane and data planes, and queues their
  * events as {@code runtime} does in production. An {@link EffectRunner} carries out their effects.
  */
-final class NodeProcess {
+public final class NodeProcess {
     private static final Effect HINT_RETIRED = new Effect.Observed(MetricEvent.HINT_RETIRED, 1);
 
     /** How long an event waits in the queue of a loop. */
@@ -151,11 +153,11 @@ final class NodeProcess {
         ended = true;
     }
 
-    NodeId node() {
+    public NodeId node() {
         return node.id();
     }
 
-    BackgroundDeletes bulkDeletes() {
+    public BackgroundDeletes bulkDeletes() {
         return Objects.requireNonNull(bulkDeletes);
     }
 
@@ -165,11 +167,11 @@ final class NodeProcess {
     }
 
     /** Returns the view that the control plane published last. */
-    ClusterView view() {
+    public ClusterView view() {
         return effectRunner.view();
     }
 
-    Topology topology() {
+    public Topology topology() {
         return view().topology();
     }
 
@@ -183,12 +185,12 @@ final class NodeProcess {
         post(CONTROL, new Event.SelfChanged(true, !node.disk().isKnownFull()));
     }
 
-    void put(PutCommand command, Consumer<PutOutcome> answer) {
+    public void put(PutCommand command, Consumer<PutOutcome> answer) {
         post(loopOf(command.key()), putEvent(command, answer));
     }
 
     /** @param puts of records beneath one key, with the receivers of their answers */
-    void putTogether(SequencedMap<PutCommand, Consumer<PutOutcome>> puts) {
+    public void putTogether(SequencedMap<PutCommand, Consumer<PutOutcome>> puts) {
         List<Event.Put> events = new ArrayList<>();
         puts.forEach((command, answer) -> events.add(putEvent(command, answer)));
         post(loopOf(puts.firstEntry().getKey().key()), new Event.PutTogether(events));
@@ -208,38 +210,38 @@ final class NodeProcess {
         return new Event.Put(request, command);
     }
 
-    void renew(Renewal renewal, Consumer<PutOutcome> answer) {
+    public void renew(Renewal renewal, Consumer<PutOutcome> answer) {
         int loop = loopOf(renewal.key());
         post(loop, new Event.Renew(requests.put(loop, answer), renewal));
     }
 
-    void get(GetCommand command, Consumer<GetOutcome> answer) {
+    public void get(GetCommand command, Consumer<GetOutcome> answer) {
         int loop = loopOf(command.key());
         post(loop, new Event.Get(requests.get(loop, answer), command));
     }
 
-    void list(ListCommand command, Consumer<ListOutcome> answer) {
+    public void list(ListCommand command, Consumer<ListOutcome> answer) {
         int loop = DataPlane.loopOf(command.partition(), planes.size());
         post(loop, new Event.ListPage(requests.list(loop, answer), command));
     }
 
-    void explain(Key key, Consumer<Explanation> answer) {
+    public void explain(Key key, Consumer<Explanation> answer) {
         int loop = loopOf(key);
         post(loop, new Event.Explain(requests.explain(loop, answer), key));
     }
 
-    void backUp(int partition, BackupSection section, @Nullable Key after, Consumer<BackupReply> answer) {
+    public void backUp(int partition, BackupSection section, @Nullable Key after, Consumer<BackupReply> answer) {
         int loop = DataPlane.loopOf(partition, planes.size());
         post(loop, new Event.BackUp(requests.backUp(loop, answer), new BackupRequest(partition, section, after)));
     }
 
     /** @param records all states of the partition */
-    void restore(int partition, long fence, List<Message.KeyState> records, Consumer<RestoreOutcome> answer) {
+    public void restore(int partition, long fence, List<Message.KeyState> records, Consumer<RestoreOutcome> answer) {
         int loop = DataPlane.loopOf(partition, planes.size());
         post(loop, new Event.Restore(requests.restore(loop, answer), fence, records));
     }
 
-    void administer(ClusterCommand command, Consumer<ClusterCommandOutcome> answer) {
+    public void administer(ClusterCommand command, Consumer<ClusterCommandOutcome> answer) {
         post(CONTROL, new Event.Administer(requests.administer(answer), command));
     }
 
@@ -262,18 +264,18 @@ final class NodeProcess {
     }
 
     /** Returns the number of requests without an answer. */
-    int unansweredRequests() {
+    public int unansweredRequests() {
         return requests.unanswered();
     }
 
     /**
      * Returns the number of requests that the data planes still track. Some are answered and wait for a last replica.
      */
-    int requestsUnderWay() {
+    public int requestsUnderWay() {
         return planes.stream().mapToInt(DataPlane::requestsInFlight).sum();
     }
 
-    void post(Event event) {
+    public void post(Event event) {
         post(CONTROL, event);
     }
 
@@ -372,13 +374,13 @@ final class NodeProcess {
         }
     }
 
-    void postToDataPlanes(Event event) {
+    public void postToDataPlanes(Event event) {
         for (int loop = 0; loop < planes.size(); loop++) {
             post(loop, event);
         }
     }
 
-    void note(Object what) {
+    public void note(Object what) {
         String text = node.id() + " " + what;
         cluster.trace().note(cluster.timeline().nowNanos(), text);
     }

@@ -1,7 +1,7 @@
 package dev.gramme.sim;
 
 /** A situation that at least one of many seeds must reach. Otherwise the fault behind it would prove nothing. */
-enum RareCase {
+public enum RareCase {
     /** A node lost its hints, and had some. */
     HINTS_LOST,
     /** A disk was wiped, and had data. */

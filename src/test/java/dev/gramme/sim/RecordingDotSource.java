@@ -1,8 +1,8 @@
 package dev.gramme.sim;
 
-import dev.gramme.replica.DotSource;
-import dev.gramme.ring.NodeId;
-import dev.gramme.version.Dot;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Dot;
+import dev.gramme.protocol.replica.DotSource;
 
 /** Reports every dot that a node mints to the checkers. */
 record RecordingDotSource(SimCluster cluster, NodeId node, DotSource source) implements DotSource {

@@ -1,6 +1,6 @@
 package dev.gramme.sim;
 
-import dev.gramme.core.IncompletePartitions;
+import dev.gramme.protocol.core.IncompletePartitions;
 
 /**
  * Passes all calls on to the node's disk. When a partition becomes complete, a read could miss a write from then on, so

@@ -3,9 +3,9 @@ package dev.gramme.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import dev.gramme.node.Effect;
-import dev.gramme.node.Event;
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -2,6 +2,7 @@ package dev.gramme.sim;
 
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.faults.Fault;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -186,7 +187,7 @@ public record Scenario(
                 name + which, nodes, replicas, faults, swarm, intervalMillis, faultSeconds, tightLimits, workloads);
     }
 
-    boolean hasDocuments() {
+    public boolean hasDocuments() {
         return hasMoreClients() || workloads.contains(Workload.DOCUMENTS) || faults.contains(Fault.ROLLING_UPGRADE);
     }
 
@@ -194,18 +195,18 @@ public record Scenario(
         return name.endsWith(WITH_MORE) || name.endsWith(WITH_STRONG) || name.contains(WITH_ALL);
     }
 
-    boolean hasStrongKeys() {
+    public boolean hasStrongKeys() {
         return name.endsWith(WITH_STRONG)
                 || name.contains(WITH_ALL)
                 || workloads.contains(Workload.STRONG)
                 || faults.contains(Fault.ROLLING_UPGRADE);
     }
 
-    boolean hasRecords() {
+    public boolean hasRecords() {
         return name.contains(WITH_ALL) || workloads.contains(Workload.RECORDS);
     }
 
-    boolean hasIndexes() {
+    public boolean hasIndexes() {
         return name.endsWith(WITH_INDEXES) || workloads.contains(Workload.INDEXED);
     }
 

@@ -1,30 +1,43 @@
 package dev.gramme.sim;
 
-import dev.gramme.access.StoredAccessKeys;
-import dev.gramme.antientropy.ExchangeLimits;
-import dev.gramme.core.MetricEvent;
-import dev.gramme.core.Mutation;
-import dev.gramme.hints.HintLimits;
-import dev.gramme.membership.Timings;
-import dev.gramme.node.ControlPlane;
-import dev.gramme.node.ControlSettings;
-import dev.gramme.node.DataPlaneSettings;
-import dev.gramme.ring.FullName;
-import dev.gramme.ring.Key;
-import dev.gramme.ring.NodeId;
-import dev.gramme.ring.Ring;
+import dev.gramme.model.access.StoredAccessKeys;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.antientropy.ExchangeLimits;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.hints.HintLimits;
+import dev.gramme.protocol.membership.Timings;
+import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.node.ControlPlane;
+import dev.gramme.protocol.node.ControlSettings;
+import dev.gramme.protocol.node.DataPlaneSettings;
+import dev.gramme.protocol.tombstone.PurgeLimits;
+import dev.gramme.sim.checks.AcknowledgementsAreDurable;
+import dev.gramme.sim.checks.AvailabilityRule;
+import dev.gramme.sim.checks.BackgroundWorkIsAdmitted;
+import dev.gramme.sim.checks.IdempotencyKeysNameOneWrite;
+import dev.gramme.sim.checks.LiveChecker;
+import dev.gramme.sim.checks.MajoritiesAreServed;
+import dev.gramme.sim.checks.RingChangesFollowRules;
+import dev.gramme.sim.checks.SettledRings;
+import dev.gramme.sim.checks.VotesAreDurable;
+import dev.gramme.sim.checks.WritesStayReadable;
+import dev.gramme.sim.clients.BulkDeleter;
 import dev.gramme.sim.disk.DiskContents;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.engine.Trace;
+import dev.gramme.sim.faults.Fault;
+import dev.gramme.sim.faults.OlderPrograms;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.network.SimNetwork;
-import dev.gramme.tombstone.PurgeLimits;
-import dev.gramme.version.Bytes;
-import dev.gramme.version.VersionSet;
-import dev.gramme.wire.KeyDigest;
-import dev.gramme.wire.StateDigest;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -36,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * A simulated cluster with its clients' history, its network, clocks and disks. It runs in one thread, and a seed
  * decides everything that happens.
  */
-final class SimCluster {
+public final class SimCluster {
     /** Time in which each pair of owners compares once. */
     private static final int EXCHANGE_MILLIS = 10_000;
     /** Longer than clients retry a write. */
@@ -101,73 +114,72 @@ final class SimCluster {
         this.bulkDeleter = scenario.hasBackgroundDeletes() ? new BulkDeleter(this) : null;
     }
 
-    Scenario scenario() {
+    public Scenario scenario() {
         return scenario;
     }
 
-    Workload workload() {
+    public Workload workload() {
         return workload;
     }
 
     /** Returns null if this simulation has no background deletes. */
-    @Nullable
-    BulkDeleter bulkDeleter() {
+    public @Nullable BulkDeleter bulkDeleter() {
         return bulkDeleter;
     }
 
-    Tampering tampering() {
+    public Tampering tampering() {
         return tampering;
     }
 
-    Randomness random() {
+    public Randomness random() {
         return random;
     }
 
-    Timeline timeline() {
+    public Timeline timeline() {
         return timeline;
     }
 
-    Trace trace() {
+    public Trace trace() {
         return trace;
     }
 
-    SimNetwork network() {
+    public SimNetwork network() {
         return network;
     }
 
-    History history() {
+    public History history() {
         return history;
     }
 
-    NodePool pool() {
+    public NodePool pool() {
         return pool;
     }
 
-    SettledRings rings() {
+    public SettledRings rings() {
         return rings;
     }
 
-    OlderPrograms olderPrograms() {
+    public OlderPrograms olderPrograms() {
         return olderPrograms;
     }
 
     /** Returns a numbered key of the clients. If the scenario has records, two of three lie beneath one of two keys. */
-    Key key(String bucket, String stem, int number) {
+    public Key key(String bucket, String stem, int number) {
         return scenario.hasRecords() && number % 3 != 0
                 ? record(bucket, stem + (1 + number % 2), String.valueOf(number))
                 : Key.of(bucket, stem + number);
     }
 
-    Key record(String bucket, String key, String sort) {
+    public Key record(String bucket, String key, String sort) {
         return Key.of(bucket, new FullName(Bytes.utf8(key), Bytes.utf8(sort)), partitions());
     }
 
-    int partitionOf(Key key) {
+    public int partitionOf(Key key) {
         return pool.founding().partitionOf(key);
     }
 
     /** Returns Q. */
-    int partitions() {
+    public int partitions() {
         return pool.founding().partitions();
     }
 
@@ -177,11 +189,11 @@ final class SimCluster {
     }
 
     /** Returns the nodes that are not destroyed, ordered by id. */
-    List<SimNode> nodes() {
+    public List<SimNode> nodes() {
         return pool.remaining();
     }
 
-    SimNode node(NodeId id) {
+    public SimNode node(NodeId id) {
         return pool.get(id);
     }
 
@@ -189,7 +201,7 @@ final class SimCluster {
      * Returns whether this process is a wiped founder that has founded its cluster a second time and not heard from the
      * others yet. Nothing on its disk tells it about them, so its reads may miss their writes.
      */
-    boolean hasFoundedAgain(NodeProcess process) {
+    public boolean hasFoundedAgain(NodeProcess process) {
         return process.topology().latest().members().size() == 1
                 && (rings.settled().members().size() > 1 || isMemberElsewhere(process.node()));
     }
@@ -203,13 +215,13 @@ final class SimCluster {
                         && other.topology().latest().members().containsKey(founder));
     }
 
-    boolean hasFoundedAgain(NodeId node) {
+    public boolean hasFoundedAgain(NodeId node) {
         NodeProcess process = node(node).process();
         return process != null && hasFoundedAgain(process);
     }
 
     /** Returns the processes that serve clients by their own ring. */
-    List<NodeProcess> serving() {
+    public List<NodeProcess> serving() {
         List<NodeProcess> serving = new ArrayList<>();
         for (SimNode node : nodes()) {
             NodeProcess process = node.process();
@@ -220,12 +232,12 @@ final class SimCluster {
         return serving;
     }
 
-    boolean isPurging() {
+    public boolean isPurging() {
         return purging;
     }
 
     /** Returns how long a client may retry a write. Later the cluster may have purged it. */
-    long maxRetryNanos() {
+    public long maxRetryNanos() {
         return purging ? PURGE_AFTER_MILLIS * Timeline.MILLI : Long.MAX_VALUE / 4;
     }
 
@@ -263,7 +275,7 @@ final class SimCluster {
     }
 
     /** Returns whether all nodes are up, all partitions complete and all hints delivered. */
-    boolean isFullyReplicated() {
+    public boolean isFullyReplicated() {
         Ring settled = rings.settled();
         return pendingHints() == 0
                 && nodes().stream().allMatch(SimNode::isUp)
@@ -280,7 +292,7 @@ final class SimCluster {
         return true;
     }
 
-    AcknowledgementsAreDurable acknowledgements() {
+    public AcknowledgementsAreDurable acknowledgements() {
         return acknowledgements;
     }
 
@@ -296,7 +308,7 @@ final class SimCluster {
         return admittedWork;
     }
 
-    IdempotencyKeysNameOneWrite idempotencyKeys() {
+    public IdempotencyKeysNameOneWrite idempotencyKeys() {
         return idempotencyKeys;
     }
 
@@ -304,12 +316,12 @@ final class SimCluster {
         return votes;
     }
 
-    MajoritiesAreServed strongMajorities() {
+    public MajoritiesAreServed strongMajorities() {
         return strongMajorities;
     }
 
     /** Returns whether all members have heard of the strong bucket once. The REST API waits for that too. */
-    boolean hasStrongBucket() {
+    public boolean hasStrongBucket() {
         hasStrongBucket = hasStrongBucket
                 || rings.settled().memberIds().stream()
                         .allMatch(member -> node(member).buckets().containsKey(Bucket.STRONG));
@@ -329,11 +341,11 @@ final class SimCluster {
     }
 
     /** Returns R and W of both buckets. */
-    int bucketQuorum() {
+    public int bucketQuorum() {
         return Math.min(2, scenario.replicas());
     }
 
-    AvailabilityRule availability() {
+    public AvailabilityRule availability() {
         return new AvailabilityRule(this);
     }
 
@@ -341,11 +353,11 @@ final class SimCluster {
         metricEvents.merge(metricEvent, amount, Long::sum);
     }
 
-    Map<MetricEvent, Long> metricEvents() {
+    public Map<MetricEvent, Long> metricEvents() {
         return metricEvents;
     }
 
-    void reached(RareCase rareCase) {
+    public void reached(RareCase rareCase) {
         rareCases.merge(rareCase, 1L, Long::sum);
     }
 
@@ -395,17 +407,17 @@ final class SimCluster {
     }
 
     /** Records that a fault has just begun or ended. */
-    void disturbed() {
+    public void disturbed() {
         lastDisturbedNanos = timeline.nowNanos();
     }
 
     /** Returns when the last fault began or ended. */
-    long undisturbedSinceNanos() {
+    public long undisturbedSinceNanos() {
         return lastDisturbedNanos;
     }
 
     /** Merges the states and hints that the members of the settled ring have of the key. */
-    VersionSet mergedState(Key key) {
+    public VersionSet mergedState(Key key) {
         VersionSet merged = VersionSet.EMPTY;
         for (NodeId member : rings.settled().memberIds()) {
             merged = merged.mergeAndRemember(node(member).disk().visible().mergedState(key));
@@ -414,7 +426,7 @@ final class SimCluster {
     }
 
     /** Returns the number of hints on all nodes. */
-    long pendingHints() {
+    public long pendingHints() {
         return nodes().stream().mapToLong(n -> n.disk().visible().hintCount()).sum();
     }
 }

@@ -3,7 +3,7 @@ package dev.gramme.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.core.MetricEvent;
+import dev.gramme.protocol.core.MetricEvent;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;

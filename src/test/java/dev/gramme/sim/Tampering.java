@@ -1,16 +1,16 @@
 package dev.gramme.sim;
 
-import dev.gramme.antientropy.MerkleTrees;
-import dev.gramme.core.Debts;
-import dev.gramme.core.IncompletePartitions;
-import dev.gramme.deletion.LocalClient;
-import dev.gramme.hints.Hints;
-import dev.gramme.node.Effect;
-import dev.gramme.node.Event;
-import dev.gramme.node.background.BackgroundAdmission;
-import dev.gramme.replica.DotSource;
-import dev.gramme.replica.ReplicaStore;
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.antientropy.MerkleTrees;
+import dev.gramme.protocol.core.Debts;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.deletion.LocalClient;
+import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.background.BackgroundAdmission;
+import dev.gramme.protocol.replica.DotSource;
+import dev.gramme.protocol.replica.ReplicaStore;
 import java.util.List;
 
 /** The places at which a mutant changes what a node does. By default nothing is changed. */

@@ -1,5 +1,13 @@
 package dev.gramme.sim;
 
+import dev.gramme.sim.clients.Batcher;
+import dev.gramme.sim.clients.BulkDeleter;
+import dev.gramme.sim.clients.DocumentClient;
+import dev.gramme.sim.clients.IndexedBucket;
+import dev.gramme.sim.clients.Lister;
+import dev.gramme.sim.clients.RecordBatcher;
+import dev.gramme.sim.clients.RestClient;
+import dev.gramme.sim.clients.StrongClient;
 import java.util.List;
 
 /**
@@ -15,7 +23,7 @@ import java.util.List;
  * @param ttlShare share of puts with a time to live of some seconds
  * @param deleteFactor factor by which deletes are more frequent than usual
  */
-record Workload(
+public record Workload(
         int clients,
         int hotKeys,
         int coldKeys,
@@ -47,24 +55,24 @@ record Workload(
      * Many keys, deletes and some expiries, with a client that lists the keys ({@link Lister}) and one that sends
      * batches ({@link Batcher}).
      */
-    static final Workload LISTED = new Workload(8, 3, 60, 100, 0.6, 0.2, 0.5, 0.05, 3);
+    public static final Workload LISTED = new Workload(8, 3, 60, 100, 0.6, 0.2, 0.5, 0.05, 3);
 
     /** Like {@link #LISTED}, but most values are records, and {@link RecordBatcher} sends the batches. */
-    static final Workload RECORDS = new Workload(8, 3, 48, 100, 0.6, 0.2, 0.5, 0.05, 3);
+    public static final Workload RECORDS = new Workload(8, 3, 48, 100, 0.6, 0.2, 0.5, 0.05, 3);
     /** Many keys and few deletes, with a client that deletes many keys at once ({@link BulkDeleter}). */
-    static final Workload BULK_DELETED = new Workload(8, 3, 40, 100, 0.7, 0.2, 0.4, 0.02, 0);
+    public static final Workload BULK_DELETED = new Workload(8, 3, 40, 100, 0.7, 0.2, 0.4, 0.02, 0);
 
     /** Keys that clients of the REST API also write without contexts ({@link RestClient}). */
-    static final Workload WITHOUT_CONTEXTS = new Workload(4, 1, 16, 150, 0.6, 0, 0.6, 0, 1);
+    public static final Workload WITHOUT_CONTEXTS = new Workload(4, 1, 16, 150, 0.6, 0, 0.6, 0, 1);
 
     /** Mostly documents that merge themselves ({@link DocumentClient}). */
-    static final Workload DOCUMENTS = new Workload(2, 1, 4, 300, 0.6, 0, 0.6, 0, 1);
+    public static final Workload DOCUMENTS = new Workload(2, 1, 4, 300, 0.6, 0, 0.6, 0, 1);
 
     /** Mostly keys of a strong bucket ({@link StrongClient}). */
-    static final Workload STRONG = new Workload(1, 1, 5, 400, 0.6, 0, 0.6, 0, 1);
+    public static final Workload STRONG = new Workload(1, 1, 5, 400, 0.6, 0, 0.6, 0, 1);
 
     /** Mostly values with indexes, in buckets of all kinds ({@link IndexedBucket}). */
-    static final Workload INDEXED = new Workload(1, 1, 3, 400, 0.6, 0, 0.6, 0, 1);
+    public static final Workload INDEXED = new Workload(1, 1, 3, 400, 0.6, 0, 0.6, 0, 1);
 
     static final List<Workload> ALL = List.of(MIXED, FEW_KEYS, WEAK_QUORUMS, BLIND_WRITES);
 }

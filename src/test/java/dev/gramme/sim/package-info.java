@@ -7,10 +7,10 @@
  * <h2>A run, step by step</h2>
  *
  * <ol>
- *   <li>A {@link dev.gramme.sim.SimCluster} starts. Its size, faults and workload come from a
- *       {@link dev.gramme.sim.Scenario}.
- *   <li>Each {@link dev.gramme.sim.Client} reads and writes while a {@link dev.gramme.sim.FaultInjector} injects
- *       faults and an {@link dev.gramme.sim.Operator} changes the ring.
+ *   <li>A {@link SimCluster} starts. Its size, faults and workload come from a
+ *       {@link Scenario}.
+ *   <li>Each {@link dev.gramme.sim.clients.Client} reads and writes while a {@link dev.gramme.sim.faults.FaultInjector}
+ *       injects faults and an {@link dev.gramme.sim.clients.Operator} changes the ring.
  *   <li>All faults are healed. Within 90 simulated seconds the cluster must converge.
  *   <li>Every key is read once more, and the checkers judge the whole run.
  * </ol>
@@ -40,7 +40,8 @@
  *
  * <h2>Faults</h2>
  *
- * <p>{@link dev.gramme.sim.Fault} describes each of them. Even seeds get a random subset, odd seeds a named scenario.
+ * <p>{@link dev.gramme.sim.faults.Fault} describes each of them. Even seeds get a random subset, odd seeds a named
+ * scenario.
  *
  * <table>
  * <caption>Faults by place</caption>
@@ -58,7 +59,7 @@
  * </table>
  *
  * <p>A fault proves nothing if it never does harm. So {@code SimulationTest} also fails if no seed reaches some
- * {@link dev.gramme.sim.RareCase}, or some event that production counts as a metric.
+ * {@link RareCase}, or some event that production counts as a metric.
  *
  * <h2>Checkers</h2>
  *
@@ -68,18 +69,18 @@
  * <table>
  * <caption>Checkers that look inside the nodes</caption>
  * <tr><th>checker</th><th>what must be true</th></tr>
- * <tr><td>{@link dev.gramme.sim.AcknowledgementsAreDurable}</td><td>W disks have each acknowledged write</td></tr>
- * <tr><td>{@link dev.gramme.sim.WritesStayReadable}</td><td>no ring change hides an acknowledged write</td></tr>
- * <tr><td>{@link dev.gramme.sim.RingChangesFollowRules}</td><td>nodes report their progress truthfully while the ring
- *     changes</td></tr>
- * <tr><td>{@link dev.gramme.sim.SettledRings}</td><td>all nodes agree on each ring, and it is balanced</td></tr>
- * <tr><td>{@link dev.gramme.sim.BackgroundWorkIsAdmitted}</td><td>background work waits for clients</td></tr>
- * <tr><td>{@link dev.gramme.sim.IdempotencyKeysNameOneWrite}</td><td>no idempotency key names two writes</td></tr>
- * <tr><td>{@link dev.gramme.sim.VotesAreDurable}</td><td>votes on strong keys are on the voters' disks</td></tr>
- * <tr><td>{@link dev.gramme.sim.MajoritiesAreServed}</td><td>most owners suffice for a strong key</td></tr>
- * <tr><td>{@link dev.gramme.sim.ClusterConverges}</td><td>a healed cluster repairs itself, even without reads</td></tr>
- * <tr><td>{@link dev.gramme.sim.RepeatsChangeNothing}</td><td>a repeated request leaves the same state</td></tr>
- * </table>
+ * <tr><td>{@link dev.gramme.sim.checks.AcknowledgementsAreDurable}</td><td>W disks have each acknowledged
+ * write</td></tr> <tr><td>{@link dev.gramme.sim.checks.WritesStayReadable}</td><td>no ring change hides an acknowledged
+ * write</td></tr> <tr><td>{@link dev.gramme.sim.checks.RingChangesFollowRules}</td><td>nodes report their progress
+ * truthfully while the ring changes</td></tr> <tr><td>{@link dev.gramme.sim.checks.SettledRings}</td><td>all nodes
+ * agree on each ring, and it is balanced</td></tr> <tr><td>{@link
+ * dev.gramme.sim.checks.BackgroundWorkIsAdmitted}</td><td>background work waits for clients</td></tr> <tr><td>{@link
+ * dev.gramme.sim.checks.IdempotencyKeysNameOneWrite}</td><td>no idempotency key names two writes</td></tr>
+ * <tr><td>{@link dev.gramme.sim.checks.VotesAreDurable}</td><td>votes on strong keys are on the voters' disks</td></tr>
+ * <tr><td>{@link dev.gramme.sim.checks.MajoritiesAreServed}</td><td>most owners suffice for a strong key</td></tr>
+ * <tr><td>{@link dev.gramme.sim.checks.ClusterConverges}</td><td>a healed cluster repairs itself, even without
+ * reads</td></tr> <tr><td>{@link dev.gramme.sim.checks.RepeatsChangeNothing}</td><td>a repeated request leaves the same
+ * state</td></tr> </table>
  *
  * <p>The {@link dev.gramme.sim.mutants} check the checkers. Each is a node with one broken rule, and its checker must
  * notice.

@@ -13,11 +13,11 @@ import static dev.gramme.storage.Fixture.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.antientropy.MerkleTrees;
-import dev.gramme.generators.ReferenceTrees;
-import dev.gramme.replica.StoreBrokenException;
-import dev.gramme.ring.Key;
-import dev.gramme.version.VersionSet;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.antientropy.MerkleTrees;
+import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.testing.generators.ReferenceTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,10 +9,10 @@ import static dev.gramme.storage.Fixture.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.storage.log.MutationCodec;
-import dev.gramme.version.Dot;
-import dev.gramme.version.VersionSet;
-import dev.gramme.wire.ByteWriter;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;

@@ -9,12 +9,12 @@ import static dev.gramme.storage.Fixture.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import dev.gramme.core.Mutation;
-import dev.gramme.replica.IndexNotReadyException;
+import dev.gramme.model.request.BucketPage;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.replica.IndexNotReadyException;
 import dev.gramme.storage.directory.FaultyDisk;
-import dev.gramme.wire.BucketPage;
-import dev.gramme.wire.KeyPage;
-import dev.gramme.wire.KeyRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package dev.gramme.storage;
 
-import dev.gramme.core.Mutation;
-import dev.gramme.figures.Medians;
-import dev.gramme.ring.FullName;
-import dev.gramme.ring.Key;
-import dev.gramme.ring.NodeId;
-import dev.gramme.version.Dot;
-import dev.gramme.wire.KeyPage;
-import dev.gramme.wire.KeyRange;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Dot;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.testing.figures.Medians;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;

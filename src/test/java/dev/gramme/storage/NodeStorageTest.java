@@ -20,18 +20,18 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.core.Mutation;
-import dev.gramme.generators.TestBudget;
-import dev.gramme.hints.Hints.Hint;
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.ActorLine;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.hints.Hints.Hint;
 import dev.gramme.storage.PersistCallback.Outcome;
-import dev.gramme.version.ActorLine;
-import dev.gramme.version.Bytes;
-import dev.gramme.version.CausalContext;
-import dev.gramme.version.Content;
-import dev.gramme.version.Dot;
-import dev.gramme.version.Version;
-import dev.gramme.version.VersionSet;
+import dev.gramme.testing.generators.TestBudget;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -210,12 +210,12 @@ class NodeStorageTest {
         byte[] first = Fixture.randomBytes(random, 1 << 20);
         byte[] second = Fixture.randomBytes(random, 300_000);
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
-            persistNow(storage, set(1, state(new dev.gramme.version.Dot(1, 1), first)));
+            persistNow(storage, set(1, state(new dev.gramme.model.version.Dot(1, 1), first)));
         }
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
             assertArrayEquals(
                     first, read(storage, 1).siblings().get(0).content().value().array());
-            persistNow(storage, set(1, state(new dev.gramme.version.Dot(1, 2), second)));
+            persistNow(storage, set(1, state(new dev.gramme.model.version.Dot(1, 2), second)));
         }
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
             assertArrayEquals(
@@ -263,7 +263,8 @@ class NodeStorageTest {
             assertEquals(Map.of(OTHER, 40L, THIRD, 1L), storage.hints().counts());
             assertEquals(VersionSet.EMPTY, storage.hints().read(partition(2), key(2), OTHER));
             assertNull(storage.hints().read(partition(2), key(2), THIRD));
-            assertEquals(List.of(), storage.hints().next(new dev.gramme.ring.NodeId("nobody"), 0, 2, 10, 1 << 20));
+            assertEquals(
+                    List.of(), storage.hints().next(new dev.gramme.model.ring.NodeId("nobody"), 0, 2, 10, 1 << 20));
             assertEquals(
                     1, storage.hints().next(OTHER, 0, 1, 10, 1).size(), "one hint is more than the requested bytes");
         }

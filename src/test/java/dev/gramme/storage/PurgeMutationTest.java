@@ -10,11 +10,11 @@ import static dev.gramme.storage.Fixture.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.core.Mutation;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.storage.PersistCallback.Outcome;
-import dev.gramme.version.VersionSet;
-import dev.gramme.wire.KeyDigest;
-import dev.gramme.wire.StateDigest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,15 +1,15 @@
 package dev.gramme.storage;
 
-import dev.gramme.core.Mutation;
-import dev.gramme.figures.Medians;
-import dev.gramme.replica.ReplicaStore;
-import dev.gramme.ring.FullName;
-import dev.gramme.ring.Key;
-import dev.gramme.ring.NodeId;
-import dev.gramme.version.Bytes;
-import dev.gramme.version.Dot;
-import dev.gramme.wire.KeyPage;
-import dev.gramme.wire.KeyRange;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Dot;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.testing.figures.Medians;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -10,9 +10,9 @@ import static dev.gramme.storage.Fixture.settings;
 import static dev.gramme.storage.Fixture.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.core.Mutation;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.directory.FaultyDisk;
-import dev.gramme.version.VersionSet;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,10 +1,10 @@
 package dev.gramme.storage;
 
-import dev.gramme.core.Mutation;
-import dev.gramme.ring.Key;
-import dev.gramme.ring.NodeId;
-import dev.gramme.version.Dot;
-import dev.gramme.version.VersionSet;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Mutation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;

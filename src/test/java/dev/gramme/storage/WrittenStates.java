@@ -1,6 +1,6 @@
 package dev.gramme.storage;
 
-import dev.gramme.version.VersionSet;
+import dev.gramme.model.version.VersionSet;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

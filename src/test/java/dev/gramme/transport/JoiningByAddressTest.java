@@ -3,10 +3,10 @@ package dev.gramme.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.ring.NodeId;
-import dev.gramme.version.Bytes;
-import dev.gramme.wire.MalformedException;
-import dev.gramme.wire.MessageCodec;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.MessageCodec;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,12 +3,12 @@ package dev.gramme.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.ring.Key;
-import dev.gramme.version.Bytes;
-import dev.gramme.wire.Message;
-import dev.gramme.wire.MessageCodec;
-import dev.gramme.wire.PurgeRequest;
-import dev.gramme.wire.ReplicaStatus;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.PurgeRequest;
+import dev.gramme.protocol.message.ReplicaStatus;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.gramme.transport;
 
 import com.sun.management.OperatingSystemMXBean;
-import dev.gramme.ring.NodeId;
-import dev.gramme.wire.Message;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.message.Message;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.lang.management.ManagementFactory;

@@ -3,9 +3,9 @@ package dev.gramme.transport;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.ring.NodeId;
-import dev.gramme.version.Bytes;
-import dev.gramme.wire.Message;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.message.Message;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;

@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.tls.CertificateFiles;
 import dev.gramme.tls.Credentials;
 import dev.gramme.tls.Issuer;
 import dev.gramme.tls.NodeTls;
-import dev.gramme.version.Bytes;
-import dev.gramme.wire.Message;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
 import java.net.Socket;

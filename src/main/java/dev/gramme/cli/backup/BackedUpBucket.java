@@ -1,11 +1,11 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.api.BackupManifest;
-import dev.gramme.document.DocumentState;
-import dev.gramme.ring.Key;
-import dev.gramme.version.ConflictPolicy;
-import dev.gramme.version.Version;
-import dev.gramme.wire.Message;
+import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Version;
+import dev.gramme.protocol.message.Message;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.antientropy.MerkleTree;
-import dev.gramme.api.BackupManifest;
-import dev.gramme.wire.BackupPage;
-import dev.gramme.wire.Message;
+import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.message.Message;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.BitSet;

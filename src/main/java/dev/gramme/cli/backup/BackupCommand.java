@@ -1,8 +1,8 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.api.BackupManifest;
-import dev.gramme.api.BackupOverview;
-import dev.gramme.api.BackupResult;
+import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.api.backup.BackupOverview;
+import dev.gramme.api.backup.BackupResult;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.MemberAddress;
 import dev.gramme.cli.Output;

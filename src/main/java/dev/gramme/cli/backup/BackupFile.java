@@ -1,10 +1,10 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.antientropy.MerkleTree;
-import dev.gramme.cli.records.ImportRecord;
-import dev.gramme.wire.BackupPage;
-import dev.gramme.wire.MalformedException;
-import dev.gramme.wire.Message;
+import dev.gramme.cli.input.ImportRecord;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.message.Message;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

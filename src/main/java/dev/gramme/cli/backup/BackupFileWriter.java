@@ -1,10 +1,10 @@
 package dev.gramme.cli.backup;
 
 import dev.gramme.cli.NewFile;
-import dev.gramme.cli.records.ImportRecord;
-import dev.gramme.wire.BackupPage;
-import dev.gramme.wire.Message;
-import dev.gramme.wire.StateCodec;
+import dev.gramme.cli.input.ImportRecord;
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.message.Message;
 import java.io.Closeable;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -1,14 +1,14 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.antientropy.MerkleTree;
-import dev.gramme.api.BackupOverview;
-import dev.gramme.api.PartitionRoot;
+import dev.gramme.api.backup.BackupOverview;
+import dev.gramme.api.backup.PartitionRoot;
 import dev.gramme.cli.ProblemText;
 import dev.gramme.cli.RestClient;
-import dev.gramme.ring.Key;
-import dev.gramme.wire.BackupPage;
-import dev.gramme.wire.MalformedException;
-import dev.gramme.wire.Message;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.message.Message;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;

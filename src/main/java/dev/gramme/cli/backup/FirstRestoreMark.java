@@ -4,7 +4,7 @@ import dev.gramme.cli.KeyArguments;
 import dev.gramme.cli.ProblemText;
 import dev.gramme.cli.RequestFlags;
 import dev.gramme.cli.RestClient;
-import dev.gramme.core.FenceTimestamps;
+import dev.gramme.protocol.core.FenceTimestamps;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Instant;
@@ -72,7 +72,9 @@ final class FirstRestoreMark {
         return null;
     }
 
-    /** Returns the fence to send with records that are restored again; see {@link dev.gramme.core.PurgeFences}. */
+    /**
+     * Returns the fence to send with records that are restored again; see {@link dev.gramme.protocol.core.PurgeFences}.
+     */
     static long fence(Instant first) {
         return FenceTimestamps.ofBackup(first.toEpochMilli());
     }

@@ -1,7 +1,7 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.antientropy.MerkleTree;
-import dev.gramme.wire.Message;
+import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.message.Message;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.zip.CRC32C;

@@ -1,10 +1,10 @@
 package dev.gramme.cli.backup;
 
 import dev.gramme.cli.backup.BackupSource.UnavailableException;
-import dev.gramme.ring.Key;
-import dev.gramme.version.VersionSet;
-import dev.gramme.wire.Message;
-import dev.gramme.wire.StateDigest;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.message.Message;
 import java.io.IOException;
 import java.util.List;
 import java.util.PriorityQueue;

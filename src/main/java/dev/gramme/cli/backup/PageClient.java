@@ -2,8 +2,8 @@ package dev.gramme.cli.backup;
 
 import dev.gramme.cli.RequestFlags;
 import dev.gramme.cli.RestClient;
-import dev.gramme.wire.BundledAnswer;
-import dev.gramme.wire.MalformedException;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.protocol.message.BundledAnswer;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;

@@ -3,13 +3,13 @@ package dev.gramme.cli.backup;
 import java.net.http.HttpHeaders;
 
 /**
- * How old the pages of a backup may be, measured by the purges of tombstones ({@link dev.gramme.core.PurgeFences}). If
- * a node does not report a fence, the pages may be older than any purge.
+ * How old the pages of a backup may be, measured by the purges of tombstones ({@link
+ * dev.gramme.protocol.core.PurgeFences}). If a node does not report a fence, the pages may be older than any purge.
  *
  * @param fence nothing on the pages is older
  * @param purgedFence the highest purged fence that a node reported with its pages
  * @param dateFence the fence that follows from the date of the pages; it holds only if all members delivered all they
- *     had ({@link dev.gramme.core.FenceTimestamps#ofBackup})
+ *     had ({@link dev.gramme.protocol.core.FenceTimestamps#ofBackup})
  */
 record PageFences(long fence, long purgedFence, long dateFence) {
     /** The fences of no pages at all. */

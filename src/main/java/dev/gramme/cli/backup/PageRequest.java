@@ -1,6 +1,6 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.wire.LeafRanges;
+import dev.gramme.protocol.message.LeafRanges;
 import java.util.BitSet;
 
 /**

@@ -1,10 +1,10 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.api.BackupManifest;
+import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.cli.backup.BackupSource.UnavailableException;
-import dev.gramme.ring.Key;
-import dev.gramme.version.VersionSet;
-import dev.gramme.wire.BackupPage;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.BackupPage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.antientropy.MerkleTree;
-import dev.gramme.api.BackupManifest;
-import dev.gramme.ring.Key;
+import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.antientropy.MerkleTree;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;

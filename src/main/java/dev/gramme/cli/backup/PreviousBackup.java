@@ -1,6 +1,6 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.api.BackupManifest;
+import dev.gramme.api.backup.BackupManifest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

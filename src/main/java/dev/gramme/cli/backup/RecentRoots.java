@@ -1,7 +1,7 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.api.BackupOverview;
-import dev.gramme.api.PartitionRoot;
+import dev.gramme.api.backup.BackupOverview;
+import dev.gramme.api.backup.PartitionRoot;
 import dev.gramme.cli.RestClient;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.api.BackupManifest;
+import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.cli.Units;
-import dev.gramme.core.PurgeFences;
+import dev.gramme.protocol.core.PurgeFences;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,16 +1,16 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.api.BackupManifest;
-import dev.gramme.api.RestoreResult;
+import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.api.backup.RestoreResult;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KnownKey;
 import dev.gramme.cli.Output;
 import dev.gramme.cli.ProgressLine;
 import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Units;
-import dev.gramme.core.PurgeFences;
-import dev.gramme.index.Entries;
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.index.Entries;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

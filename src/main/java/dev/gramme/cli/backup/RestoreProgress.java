@@ -1,6 +1,6 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.cli.records.ImportRecord;
+import dev.gramme.cli.input.ImportRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,10 +1,10 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.api.BackupOverview;
 import dev.gramme.api.Bucket;
 import dev.gramme.api.BucketChange;
-import dev.gramme.api.Member;
-import dev.gramme.api.Members;
+import dev.gramme.api.backup.BackupOverview;
+import dev.gramme.api.cluster.Member;
+import dev.gramme.api.cluster.Members;
 import dev.gramme.cli.KeyArguments;
 import dev.gramme.cli.ProblemText;
 import dev.gramme.cli.ProgressLine;

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.gramme.cli.ProblemText;
 import dev.gramme.cli.RestClient;
 import dev.gramme.cli.UnusableSettingException;
-import dev.gramme.cli.records.ImportRecord;
+import dev.gramme.cli.input.ImportRecord;
 import dev.gramme.tls.BadCertificateException;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package dev.gramme.cli.bulk;
 
 import dev.gramme.cli.SortAs;
-import dev.gramme.cli.records.ConvertedSortKeys;
-import dev.gramme.cli.records.InputFormat;
-import dev.gramme.cli.records.InputLayout;
-import dev.gramme.cli.records.RecordReader;
-import dev.gramme.cli.records.Text;
+import dev.gramme.cli.input.ConvertedSortKeys;
+import dev.gramme.cli.input.InputFormat;
+import dev.gramme.cli.input.InputLayout;
+import dev.gramme.cli.input.RecordReader;
+import dev.gramme.cli.input.Text;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.util.Map;

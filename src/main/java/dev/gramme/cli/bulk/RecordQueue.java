@@ -1,6 +1,6 @@
 package dev.gramme.cli.bulk;
 
-import dev.gramme.ring.FullName;
+import dev.gramme.model.ring.FullName;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;

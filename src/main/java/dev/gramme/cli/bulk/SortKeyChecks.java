@@ -4,7 +4,7 @@ import dev.gramme.api.Bucket;
 import dev.gramme.cli.KeyArguments;
 import dev.gramme.cli.OwnExecutable;
 import dev.gramme.cli.RestClient;
-import dev.gramme.cli.records.ConvertedSortKeys;
+import dev.gramme.cli.input.ConvertedSortKeys;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,8 +1,8 @@
 package dev.gramme.cli.bulk;
 
-import dev.gramme.cli.records.BadRecordException;
-import dev.gramme.cli.records.ImportRecord;
-import dev.gramme.cli.records.RecordReader;
+import dev.gramme.cli.input.BadRecordException;
+import dev.gramme.cli.input.ImportRecord;
+import dev.gramme.cli.input.RecordReader;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Set;

@@ -3,7 +3,7 @@ package dev.gramme.cli.capacity;
 import dev.gramme.api.BenchReport;
 import dev.gramme.api.CapacityReport;
 import dev.gramme.api.CapacityReport.Row;
-import dev.gramme.api.Scrub;
+import dev.gramme.api.cluster.Scrub;
 import dev.gramme.cli.OwnExecutable;
 import dev.gramme.cli.ProgressLine;
 import dev.gramme.cli.RestClient;

@@ -1,7 +1,7 @@
 package dev.gramme.cli.cluster;
 
-import dev.gramme.api.ClusterStatus;
-import dev.gramme.api.RingRequest;
+import dev.gramme.api.cluster.ClusterStatus;
+import dev.gramme.api.cluster.RingRequest;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.Output;
 import dev.gramme.cli.RestClient;

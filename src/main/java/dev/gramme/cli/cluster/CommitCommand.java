@@ -1,7 +1,7 @@
 package dev.gramme.cli.cluster;
 
-import dev.gramme.api.Plan;
-import dev.gramme.api.RingRequest;
+import dev.gramme.api.cluster.Plan;
+import dev.gramme.api.cluster.RingRequest;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.Output;
 import dev.gramme.cli.OwnExecutable;

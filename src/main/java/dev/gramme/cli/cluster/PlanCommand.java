@@ -1,6 +1,6 @@
 package dev.gramme.cli.cluster;
 
-import dev.gramme.api.Plan;
+import dev.gramme.api.cluster.Plan;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.Output;
 import dev.gramme.cli.RestClient;

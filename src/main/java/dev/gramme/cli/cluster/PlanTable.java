@@ -1,7 +1,7 @@
 package dev.gramme.cli.cluster;
 
-import dev.gramme.api.NodeChange;
-import dev.gramme.api.Plan;
+import dev.gramme.api.cluster.NodeChange;
+import dev.gramme.api.cluster.Plan;
 import dev.gramme.cli.Table;
 import dev.gramme.cli.Units;
 

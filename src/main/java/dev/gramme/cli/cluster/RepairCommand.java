@@ -1,8 +1,8 @@
 package dev.gramme.cli.cluster;
 
-import dev.gramme.api.ClusterRepairs;
-import dev.gramme.api.RepairSums;
-import dev.gramme.api.Repairs;
+import dev.gramme.api.cluster.ClusterRepairs;
+import dev.gramme.api.cluster.RepairSums;
+import dev.gramme.api.cluster.Repairs;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.MemberAddress;
 import dev.gramme.cli.Output;

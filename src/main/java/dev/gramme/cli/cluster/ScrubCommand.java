@@ -1,6 +1,6 @@
 package dev.gramme.cli.cluster;
 
-import dev.gramme.api.Scrub;
+import dev.gramme.api.cluster.Scrub;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.Output;
 import dev.gramme.cli.ProgressLine;

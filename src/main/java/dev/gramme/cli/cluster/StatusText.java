@@ -1,10 +1,10 @@
 package dev.gramme.cli.cluster;
 
-import dev.gramme.api.ClusterStatus;
-import dev.gramme.api.Member;
-import dev.gramme.api.PurgeSums;
-import dev.gramme.api.RingChange;
-import dev.gramme.api.RingHead;
+import dev.gramme.api.cluster.ClusterStatus;
+import dev.gramme.api.cluster.Member;
+import dev.gramme.api.cluster.PurgeSums;
+import dev.gramme.api.cluster.RingChange;
+import dev.gramme.api.cluster.RingHead;
 import dev.gramme.cli.Table;
 import dev.gramme.cli.Units;
 

@@ -1,11 +1,11 @@
 package dev.gramme.cli.key;
 
-import dev.gramme.access.Grant;
-import dev.gramme.access.SecretText;
-import dev.gramme.api.NewKeySecret;
+import dev.gramme.api.access.NewKeySecret;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.ring.NodeId;
-import dev.gramme.runtime.NewKeyFile;
+import dev.gramme.model.access.Grant;
+import dev.gramme.model.access.SecretText;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.runtime.security.NewKeyFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package dev.gramme.cli.key;
 
-import dev.gramme.api.AccessKeyList;
+import dev.gramme.api.access.AccessKeyList;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.Output;
 import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Table;
-import dev.gramme.printable.Printable;
+import dev.gramme.model.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

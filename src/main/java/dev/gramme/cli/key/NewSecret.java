@@ -1,6 +1,6 @@
 package dev.gramme.cli.key;
 
-import dev.gramme.api.NewKeySecret;
+import dev.gramme.api.access.NewKeySecret;
 import dev.gramme.cli.NewFile;
 import dev.gramme.cli.Output;
 import java.io.IOException;

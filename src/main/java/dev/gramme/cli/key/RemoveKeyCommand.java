@@ -1,6 +1,6 @@
 package dev.gramme.cli.key;
 
-import dev.gramme.api.RemovedKey;
+import dev.gramme.api.access.RemovedKey;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KeyArguments;
 import dev.gramme.cli.Output;

@@ -1,7 +1,7 @@
 package dev.gramme.cli.key;
 
-import dev.gramme.api.AccessKeyRequest;
-import dev.gramme.api.NewKeySecret;
+import dev.gramme.api.access.AccessKeyRequest;
+import dev.gramme.api.access.NewKeySecret;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KeyArguments;
 import dev.gramme.cli.RestClient;

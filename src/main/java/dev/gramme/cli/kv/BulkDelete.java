@@ -12,7 +12,7 @@ import dev.gramme.cli.RequestFlags;
 import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Table;
 import dev.gramme.cli.Units;
-import dev.gramme.printable.Printable;
+import dev.gramme.model.text.Printable;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.net.http.HttpResponse;

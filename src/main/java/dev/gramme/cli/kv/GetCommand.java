@@ -7,7 +7,7 @@ import dev.gramme.cli.Output;
 import dev.gramme.cli.ProblemText;
 import dev.gramme.cli.RequestFlags;
 import dev.gramme.cli.RestClient;
-import dev.gramme.printable.Printable;
+import dev.gramme.model.text.Printable;
 import java.net.http.HttpResponse;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

@@ -9,7 +9,7 @@ import dev.gramme.cli.ProgressLine;
 import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Table;
 import dev.gramme.cli.Units;
-import dev.gramme.printable.Printable;
+import dev.gramme.model.text.Printable;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;

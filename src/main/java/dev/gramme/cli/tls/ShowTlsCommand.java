@@ -1,6 +1,6 @@
 package dev.gramme.cli.tls;
 
-import dev.gramme.api.Certificates;
+import dev.gramme.api.access.Certificates;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.Output;
 import dev.gramme.cli.Table;

@@ -1,8 +1,8 @@
 package dev.gramme.runtime.metrics;
 
-import dev.gramme.core.BackgroundWork;
-import dev.gramme.node.background.BackgroundStatistics;
-import dev.gramme.node.background.LatencySignal;
+import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.node.background.BackgroundStatistics;
+import dev.gramme.protocol.node.background.LatencySignal;
 import dev.gramme.runtime.SharedBackgroundController;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;

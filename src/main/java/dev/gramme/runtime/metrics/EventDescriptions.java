@@ -1,6 +1,6 @@
 package dev.gramme.runtime.metrics;
 
-import dev.gramme.core.MetricEvent;
+import dev.gramme.protocol.core.MetricEvent;
 
 /** The help texts of the counters for each {@link MetricEvent}. */
 final class EventDescriptions {

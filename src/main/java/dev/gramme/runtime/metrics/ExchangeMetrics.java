@@ -1,6 +1,6 @@
 package dev.gramme.runtime.metrics;
 
-import dev.gramme.core.ExchangeStatus;
+import dev.gramme.protocol.core.ExchangeStatus;
 import java.util.Locale;
 import java.util.function.ToLongFunction;
 

@@ -1,9 +1,9 @@
 package dev.gramme.runtime.metrics;
 
-import dev.gramme.core.ExchangeReport;
-import dev.gramme.core.ExchangeStatus;
-import dev.gramme.node.Effect;
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.ExchangeReport;
+import dev.gramme.protocol.core.ExchangeStatus;
+import dev.gramme.protocol.node.Effect;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.gramme.runtime.metrics;
 
-import dev.gramme.wire.NodeLoad;
-import dev.gramme.wire.NodeLoad.RequestCount;
+import dev.gramme.protocol.message.NodeLoad;
+import dev.gramme.protocol.message.NodeLoad.RequestCount;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.distribution.CountAtBucket;

@@ -9,10 +9,10 @@ import static dev.gramme.runtime.settings.SettingType.number;
 import static dev.gramme.runtime.settings.SettingType.seconds;
 import static dev.gramme.runtime.settings.SettingType.text;
 
-import dev.gramme.node.background.BackgroundPace;
-import dev.gramme.ring.NodeId;
-import dev.gramme.ring.Ring;
-import dev.gramme.ring.RingMember;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.protocol.node.background.BackgroundPace;
 import dev.gramme.storage.Durability;
 import dev.gramme.transport.HostAndPort;
 import io.quarkus.runtime.configuration.MemorySize;

@@ -1,6 +1,6 @@
 /**
- * The settings of a node. {@link dev.gramme.runtime.settings.Settings} declares them all, and {@link
- * dev.gramme.runtime.settings.NodeConfig} holds their values.
+ * The settings of a node. {@link Settings} declares them all, and {@link
+ * NodeConfig} holds their values.
  */
 @NullMarked
 package dev.gramme.runtime.settings;

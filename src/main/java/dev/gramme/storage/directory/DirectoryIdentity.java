@@ -34,11 +34,11 @@ public record DirectoryIdentity(
      * it brings to its own.
      *
      * <p>Format 9 has log segments of format 6, whose frames bear a salt made of {@code log-secret}. Format 10 has
-     * states that say more than messages of format 6 can ({@link dev.gramme.wire.StateCodec}). Format 11 has an index
-     * in each partition's file, which finds keys by bucket and name. In format 12 a file may be a copy, whose versions
-     * count on from the original's, and {@code checkpoint} says which log segments each file needs. Format 13 has
-     * states whose contexts name long ranges of versions, and {@code checkpoint} names the version of each file that
-     * counts, and where it lies.
+     * states that say more than messages of format 6 can ({@link dev.gramme.protocol.codec.StateCodec}). Format 11 has
+     * an index in each partition's file, which finds keys by bucket and name. In format 12 a file may be a copy, whose
+     * versions count on from the original's, and {@code checkpoint} says which log segments each file needs. Format 13
+     * has states whose contexts name long ranges of versions, and {@code checkpoint} names the version of each file
+     * that counts, and where it lies.
      */
     public static final int FORMAT = 13;
 

@@ -1,9 +1,9 @@
 package dev.gramme.storage.directory;
 
-import dev.gramme.core.IncompletePartitions;
-import dev.gramme.wire.ByteReader;
-import dev.gramme.wire.ByteWriter;
-import dev.gramme.wire.MalformedException;
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.protocol.core.IncompletePartitions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.gramme.storage.directory;
 
-import dev.gramme.wire.ByteReader;
-import dev.gramme.wire.ByteWriter;
-import dev.gramme.wire.MalformedException;
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.MalformedException;
 import java.io.IOException;
 import java.nio.file.Path;
 

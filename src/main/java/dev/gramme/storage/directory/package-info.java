@@ -1,7 +1,7 @@
 /**
  * The data directory: who may use it, what its small files say, and what a failed access to a file proves.
  *
- * <p><b>One node, one directory.</b> {@link dev.gramme.storage.directory.DataDirectory} locks the directory and refuses
+ * <p><b>One node, one directory.</b> {@link DataDirectory} locks the directory and refuses
  * one that belongs to another node or cluster, was made for another number of partitions or replicas, or has a newer
  * format. The file {@code identity} holds all of that, and the node's two actors.
  *
@@ -11,13 +11,13 @@
  * program can set. A directory that does not match gets new actors.
  *
  * <p><b>What may be missing?</b> The file {@code lacking} lists the incomplete partitions
- * ({@link dev.gramme.storage.directory.IncompletePartitionsFile}). The file {@code log-reach} names the last log
- * segment, so that a lost end of the log is noticed ({@link dev.gramme.storage.directory.LogEndMark}). Each small file
- * has a checksum and is replaced as a whole ({@link dev.gramme.storage.directory.AtomicFile}).
+ * ({@link IncompletePartitionsFile}). The file {@code log-reach} names the last log
+ * segment, so that a lost end of the log is noticed ({@link LogEndMark}). Each small file
+ * has a checksum and is replaced as a whole ({@link AtomicFile}).
  *
  * <p><b>Damaged or only unavailable?</b> A file that the system refuses to open is not damaged.
- * {@link dev.gramme.storage.directory.StoreFailure} sorts failures, and
- * {@link dev.gramme.storage.directory.DamageConfirmation} asks for a second failure before a file is quarantined.
+ * {@link StoreFailure} sorts failures, and
+ * {@link DamageConfirmation} asks for a second failure before a file is quarantined.
  */
 @NullMarked
 package dev.gramme.storage.directory;

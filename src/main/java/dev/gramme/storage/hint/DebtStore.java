@@ -1,10 +1,10 @@
 package dev.gramme.storage.hint;
 
-import dev.gramme.core.Debts;
-import dev.gramme.core.Mutation;
-import dev.gramme.ring.Key;
-import dev.gramme.ring.NodeId;
-import dev.gramme.version.VersionSet;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Debts;
+import dev.gramme.protocol.core.Mutation;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

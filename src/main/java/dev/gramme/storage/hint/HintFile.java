@@ -1,6 +1,7 @@
 package dev.gramme.storage.hint;
 
-import dev.gramme.replica.StoreBrokenException;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.DamageConfirmation;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.Disk;
@@ -12,7 +13,6 @@ import dev.gramme.storage.record.RecordKeys.HintId;
 import dev.gramme.storage.record.StoreCopy;
 import dev.gramme.storage.record.UnavailableFiles;
 import dev.gramme.storage.record.WriteBuffers;
-import dev.gramme.version.VersionSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

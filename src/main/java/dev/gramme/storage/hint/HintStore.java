@@ -1,17 +1,17 @@
 package dev.gramme.storage.hint;
 
-import dev.gramme.hints.Hints;
-import dev.gramme.hints.Hints.Hint;
-import dev.gramme.replica.StoreBrokenException;
-import dev.gramme.ring.Key;
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.hints.Hints.Hint;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.record.ByteArrayType;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordKeys;
 import dev.gramme.storage.record.RecordKeys.HintId;
-import dev.gramme.version.Bytes;
-import dev.gramme.version.VersionSet;
-import dev.gramme.wire.StateCodec;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.gramme.storage.hint;
 
-import dev.gramme.core.Mutation;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.PersistCallback;
 import java.util.List;
 import java.util.SortedMap;

@@ -1,11 +1,11 @@
 package dev.gramme.storage.log;
 
-import dev.gramme.core.Mutation;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.Durability;
 import dev.gramme.storage.PersistCallback;
 import dev.gramme.storage.StorageSettings;
 import dev.gramme.storage.ThreadShutdown;
-import dev.gramme.wire.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,12 +1,12 @@
 package dev.gramme.storage.log;
 
-import dev.gramme.core.Mutation;
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.directory.DataDirectoryException;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.LogEndMark;
 import dev.gramme.storage.directory.LogSalt;
-import dev.gramme.wire.ByteReader;
-import dev.gramme.wire.MalformedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -1,13 +1,13 @@
 package dev.gramme.storage.log;
 
-import dev.gramme.core.Mutation;
-import dev.gramme.ring.Key;
-import dev.gramme.ring.NodeId;
-import dev.gramme.wire.ByteReader;
-import dev.gramme.wire.ByteWriter;
-import dev.gramme.wire.FieldCodec;
-import dev.gramme.wire.KeyDigest;
-import dev.gramme.wire.StateCodec;
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.codec.FieldCodec;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.message.KeyDigest;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -108,7 +108,7 @@ public final class MutationCodec {
         FieldCodec.writeKey(out, mutation.key());
     }
 
-    /** @throws dev.gramme.wire.MalformedException if these bytes encode no mutation */
+    /** @throws dev.gramme.model.encoding.MalformedException if these bytes encode no mutation */
     static Mutation decode(ByteReader in, int partitions) {
         int kind = in.u8("the kind of a mutation");
         int partition = in.count("a partition", partitions - 1);

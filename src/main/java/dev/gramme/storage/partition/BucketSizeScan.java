@@ -1,14 +1,14 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.ring.Key;
+import dev.gramme.model.request.BucketPage;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.model.version.Visibility;
+import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.storage.record.IndexKeys;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordKeys;
-import dev.gramme.version.Bytes;
-import dev.gramme.version.VersionSet;
-import dev.gramme.version.Visibility;
-import dev.gramme.wire.BucketPage;
-import dev.gramme.wire.StateCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

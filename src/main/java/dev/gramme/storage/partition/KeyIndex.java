@@ -1,16 +1,16 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.replica.IndexNotReadyException;
-import dev.gramme.replica.StoreBrokenException;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.model.version.Visibility;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.replica.IndexNotReadyException;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.record.IndexKeys;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordCursor;
 import dev.gramme.storage.record.RecordFile;
 import dev.gramme.storage.record.RecordKeys;
-import dev.gramme.version.VersionSet;
-import dev.gramme.version.Visibility;
-import dev.gramme.wire.KeyRange;
-import dev.gramme.wire.StateCodec;
 import java.util.Arrays;
 import org.h2.mvstore.Cursor;
 import org.h2.mvstore.MVMap;

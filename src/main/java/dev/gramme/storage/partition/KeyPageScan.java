@@ -1,17 +1,17 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.replica.ReplicaStore;
-import dev.gramme.ring.FullName;
-import dev.gramme.ring.Key;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.model.version.Visibility;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.storage.record.IndexKeys;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordCursor;
 import dev.gramme.storage.record.RecordKeys;
-import dev.gramme.version.VersionSet;
-import dev.gramme.version.Visibility;
-import dev.gramme.wire.KeyPage;
-import dev.gramme.wire.KeyRange;
-import dev.gramme.wire.StateCodec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;

@@ -9,6 +9,6 @@ interface LayeredRead<P> {
     /** The result for a partition without a file. */
     P withoutFile();
 
-    /** @throws dev.gramme.replica.StoreBrokenException if the file can't be read */
+    /** @throws dev.gramme.protocol.replica.StoreBrokenException if the file can't be read */
     P withFile(PartitionFile file);
 }

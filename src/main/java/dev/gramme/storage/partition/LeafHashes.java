@@ -1,8 +1,8 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.antientropy.MerkleTree;
-import dev.gramme.replica.StoreBrokenException;
-import dev.gramme.ring.Token;
+import dev.gramme.model.ring.Token;
+import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.record.RecordFile;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -1,11 +1,11 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.antientropy.MerkleTree;
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordCursor;
-import dev.gramme.wire.KeyDigest;
-import dev.gramme.wire.Message;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

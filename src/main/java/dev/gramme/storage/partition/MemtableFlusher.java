@@ -1,7 +1,7 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.core.Mutation;
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.PersistCallback;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
 import dev.gramme.storage.record.MemtableEntry;

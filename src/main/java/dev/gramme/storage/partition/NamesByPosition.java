@@ -1,7 +1,7 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.replica.StoreBrokenException;
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.record.IndexKeys;
 import java.util.List;
 import java.util.stream.Stream;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param partitions Q
  */
 record NamesByPosition(MVMap<byte[], byte[]> names, int partitions) {
-    /** @throws dev.gramme.replica.IndexNotReadyException while the file's index is being built */
+    /** @throws dev.gramme.protocol.replica.IndexNotReadyException while the file's index is being built */
     static List<NamesByPosition> of(PartitionFile file, int partitions) {
         return Stream.concat(
                         Stream.of(file.index().wholeMap()),

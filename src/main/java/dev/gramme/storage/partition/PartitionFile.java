@@ -1,7 +1,8 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.replica.StoreBrokenException;
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.record.IndexKeys;
 import dev.gramme.storage.record.MarkedVersions;
 import dev.gramme.storage.record.MemtableEntry;
@@ -11,7 +12,6 @@ import dev.gramme.storage.record.RecordKeys;
 import dev.gramme.storage.record.SortedRecords;
 import dev.gramme.storage.record.StoreCopy;
 import dev.gramme.storage.record.WriteBuffers;
-import dev.gramme.version.VersionSet;
 import java.nio.file.Path;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.replica.StoreBrokenException;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.StorageSettings;
 import dev.gramme.storage.directory.DamageConfirmation;
 import dev.gramme.storage.directory.DataDirectory;

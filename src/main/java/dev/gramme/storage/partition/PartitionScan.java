@@ -1,6 +1,6 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordCursor;
 import dev.gramme.storage.record.RecordKeys;

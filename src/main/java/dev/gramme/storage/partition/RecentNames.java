@@ -1,10 +1,10 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.ring.FullName;
-import dev.gramme.ring.Key;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Visibility;
 import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.version.Visibility;
-import dev.gramme.wire.KeyRange;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,8 +1,8 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.antientropy.MerkleTree;
-import dev.gramme.replica.StoreBrokenException;
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.StorageSettings;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.record.MemtableEntry;

@@ -1,13 +1,13 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.core.Mutation;
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.storage.PersistCallback;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
 import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.version.VersionSet;
-import dev.gramme.wire.KeyDigest;
-import dev.gramme.wire.StateDigest;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
 import dev.gramme.storage.record.MemtableEntry;
 import java.util.HashMap;
 import java.util.Iterator;

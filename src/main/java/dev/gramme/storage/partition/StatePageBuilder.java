@@ -1,12 +1,12 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.replica.ReplicaStore.Entry;
-import dev.gramme.replica.ReplicaStore.Page;
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.replica.ReplicaStore.Entry;
+import dev.gramme.protocol.replica.ReplicaStore.Page;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordCursor;
-import dev.gramme.version.VersionSet;
-import dev.gramme.wire.StateCodec;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.antientropy.MerkleTree;
-import dev.gramme.antientropy.MerkleTrees;
-import dev.gramme.replica.StoreBrokenException;
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.antientropy.MerkleTrees;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
 import dev.gramme.storage.record.RecordKeys;
-import dev.gramme.wire.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;

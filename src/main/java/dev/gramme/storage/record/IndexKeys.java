@@ -1,9 +1,9 @@
 package dev.gramme.storage.record;
 
-import dev.gramme.replica.StoreBrokenException;
-import dev.gramme.ring.FullName;
-import dev.gramme.ring.Key;
-import dev.gramme.version.Bytes;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 

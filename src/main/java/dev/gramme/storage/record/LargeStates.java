@@ -1,7 +1,7 @@
 package dev.gramme.storage.record;
 
-import dev.gramme.wire.ByteReader;
-import dev.gramme.wire.ByteWriter;
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
 import org.h2.mvstore.MVMap;
 
 /**

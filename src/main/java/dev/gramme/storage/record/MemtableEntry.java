@@ -1,9 +1,9 @@
 package dev.gramme.storage.record;
 
-import dev.gramme.version.VersionSet;
-import dev.gramme.version.Visibility;
-import dev.gramme.wire.StateCodec;
-import dev.gramme.wire.StateDigest;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.model.version.Visibility;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.codec.StateDigest;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,8 @@
 package dev.gramme.storage.record;
 
-import dev.gramme.replica.StoreBrokenException;
-import dev.gramme.version.VersionSet;
-import dev.gramme.version.Visibility;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.model.version.Visibility;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import java.nio.file.Path;
 import java.util.function.BiFunction;
 import org.h2.mvstore.Cursor;

@@ -1,12 +1,12 @@
 package dev.gramme.storage.record;
 
-import dev.gramme.replica.StoreBrokenException;
-import dev.gramme.version.VersionSet;
-import dev.gramme.version.Visibility;
-import dev.gramme.wire.ByteReader;
-import dev.gramme.wire.ByteWriter;
-import dev.gramme.wire.MalformedException;
-import dev.gramme.wire.StateCodec;
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.model.version.Visibility;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The bytes of a record: format (1 byte), kind (1), CRC32C over key, digest and state (4), the state's
- * {@linkplain dev.gramme.wire.StateDigest digest} (8), and then the state itself. A large state is stored apart, and
- * the record ends with its id (8) instead. A record that ends after the digest is a header: its state lies among the
- * {@link SortedRecords}.
+ * {@linkplain dev.gramme.protocol.codec.StateDigest digest} (8), and then the state itself. A large state is stored
+ * apart, and the record ends with its id (8) instead. A record that ends after the digest is a header: its state lies
+ * among the {@link SortedRecords}.
  *
  * <p>The lowest bit of the kind tells whether the state is stored apart. The others are the state's {@link Visibility},
  * counted from 1; they are 0 in the records of programs before directory format 11.

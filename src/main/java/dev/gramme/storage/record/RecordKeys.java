@@ -1,9 +1,9 @@
 package dev.gramme.storage.record;
 
-import dev.gramme.replica.StoreBrokenException;
-import dev.gramme.ring.Key;
-import dev.gramme.ring.NodeId;
-import dev.gramme.version.Bytes;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package dev.gramme.storage.record;
 
-import dev.gramme.replica.StoreBrokenException;
-import dev.gramme.version.VersionSet;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import java.nio.file.Path;
 import org.h2.mvstore.Cursor;
 import org.h2.mvstore.MVMap;

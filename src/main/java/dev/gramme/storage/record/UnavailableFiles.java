@@ -1,6 +1,6 @@
 package dev.gramme.storage.record;
 
-import dev.gramme.replica.StoreBrokenException;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.DamageConfirmation;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.Disk;

@@ -1,6 +1,7 @@
 package dev.gramme.storage.scrub;
 
-import dev.gramme.replica.StoreBrokenException;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.DamageConfirmation;
 import dev.gramme.storage.hint.HintFile;
 import dev.gramme.storage.record.ReadOnlyStoreFile;
@@ -8,7 +9,6 @@ import dev.gramme.storage.record.RecordCursor;
 import dev.gramme.storage.record.RecordFile;
 import dev.gramme.storage.record.RecordFormat;
 import dev.gramme.storage.record.RecordKeys;
-import dev.gramme.wire.StateDigest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;

@@ -1,14 +1,14 @@
 package dev.gramme.storage.scrub;
 
-import dev.gramme.replica.StoreBrokenException;
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Visibility;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.partition.KeyIndex;
 import dev.gramme.storage.record.IndexKeys;
 import dev.gramme.storage.record.ReadOnlyStoreFile;
 import dev.gramme.storage.record.RecordFile;
 import dev.gramme.storage.record.RecordFormat;
 import dev.gramme.storage.record.RecordKeys;
-import dev.gramme.version.Visibility;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,8 +1,9 @@
 package dev.gramme.storage.scrub;
 
-import dev.gramme.antientropy.MerkleTree;
-import dev.gramme.replica.StoreBrokenException;
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.DamageConfirmation;
 import dev.gramme.storage.directory.StoreFailure;
 import dev.gramme.storage.partition.LeafHashes;
@@ -13,7 +14,6 @@ import dev.gramme.storage.record.RecordCursor;
 import dev.gramme.storage.record.RecordFile;
 import dev.gramme.storage.record.RecordFormat;
 import dev.gramme.storage.record.RecordKeys;
-import dev.gramme.wire.StateDigest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;

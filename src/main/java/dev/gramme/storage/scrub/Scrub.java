@@ -1,6 +1,6 @@
 package dev.gramme.storage.scrub;
 
-import dev.gramme.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundBudget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

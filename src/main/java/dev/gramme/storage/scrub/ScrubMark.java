@@ -1,10 +1,10 @@
 package dev.gramme.storage.scrub;
 
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.storage.directory.AtomicFile;
 import dev.gramme.storage.directory.DamagedFileException;
-import dev.gramme.wire.ByteReader;
-import dev.gramme.wire.ByteWriter;
-import dev.gramme.wire.MalformedException;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -2,7 +2,7 @@
  * The scrub: it reads everything on the disk from time to time, to find damage before a client does.
  *
  * <p>Latent disk errors come in groups, and show up when the other copy is already needed (Bairavasundaram et al. 2007;
- * Schwarz et al. 2004, "Disk Scrubbing in Large Archival Storage Systems"). So {@link dev.gramme.storage.scrub.Scrub}
+ * Schwarz et al. 2004, "Disk Scrubbing in Large Archival Storage Systems"). So {@link Scrub}
  * reads the partitions' files, the hints, the log and the small files, one after the other, once in an interval, or all
  * at once when an operator asks for it.
  *

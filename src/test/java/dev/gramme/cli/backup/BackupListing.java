@@ -1,10 +1,10 @@
 package dev.gramme.cli.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.gramme.api.BackupManifest;
 import dev.gramme.api.Bucket;
 import dev.gramme.api.Json;
-import dev.gramme.released.Listing;
+import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.project.released.Listing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,14 +2,14 @@ package dev.gramme.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.api.BackupManifest;
+import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.FakeNode.Asked;
 import dev.gramme.cli.Terminal;
 import dev.gramme.cli.Terminal.Run;
-import dev.gramme.ring.Key;
-import dev.gramme.version.VersionSet;
-import dev.gramme.wire.BackupPage;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.BackupPage;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -9,7 +9,7 @@ import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Reply;
 import dev.gramme.cli.Terminal;
 import dev.gramme.cli.Terminal.Run;
-import dev.gramme.wire.BackupPage;
+import dev.gramme.protocol.codec.BackupPage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

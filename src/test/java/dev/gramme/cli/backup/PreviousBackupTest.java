@@ -2,8 +2,8 @@ package dev.gramme.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.api.BackupManifest;
-import dev.gramme.cli.records.ImportRecord;
+import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.cli.input.ImportRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

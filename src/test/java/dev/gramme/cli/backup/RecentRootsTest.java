@@ -2,7 +2,7 @@ package dev.gramme.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.api.PartitionRoot;
+import dev.gramme.api.backup.PartitionRoot;
 import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Reply;
 import dev.gramme.cli.RestClient;

@@ -3,11 +3,11 @@ package dev.gramme.cli.bulk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.cli.RestClient;
-import dev.gramme.cli.records.ImportRecord;
-import dev.gramme.cli.records.Input;
-import dev.gramme.cli.records.InputFormat;
-import dev.gramme.cli.records.InputLayout;
-import dev.gramme.cli.records.Text;
+import dev.gramme.cli.input.ImportRecord;
+import dev.gramme.cli.input.Input;
+import dev.gramme.cli.input.InputFormat;
+import dev.gramme.cli.input.InputLayout;
+import dev.gramme.cli.input.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,11 +3,11 @@ package dev.gramme.cli.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.gramme.api.NewKeySecret;
+import dev.gramme.api.access.NewKeySecret;
 import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.Terminal;
 import dev.gramme.cli.Terminal.Run;
-import dev.gramme.runtime.NewKeyFile;
+import dev.gramme.runtime.security.NewKeyFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;

@@ -2,14 +2,14 @@ package dev.gramme.runtime.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.core.ExchangeReport;
-import dev.gramme.core.ExchangeStatus;
-import dev.gramme.core.MetricEvent;
-import dev.gramme.core.PurgeReport;
-import dev.gramme.node.Effect;
-import dev.gramme.node.background.BackgroundController;
-import dev.gramme.node.background.BackgroundPace;
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.ExchangeReport;
+import dev.gramme.protocol.core.ExchangeStatus;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.PurgeReport;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.background.BackgroundController;
+import dev.gramme.protocol.node.background.BackgroundPace;
 import dev.gramme.runtime.SharedBackgroundController;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

@@ -1,8 +1,8 @@
 package dev.gramme.sim.disk;
 
-import dev.gramme.core.Mutation;
-import dev.gramme.ring.Key;
-import dev.gramme.version.VersionSet;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Mutation;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;

@@ -1,13 +1,13 @@
 package dev.gramme.sim.disk;
 
-import dev.gramme.core.Mutation;
-import dev.gramme.hints.Hints.Hint;
-import dev.gramme.ring.Key;
-import dev.gramme.ring.NodeId;
-import dev.gramme.version.Version;
-import dev.gramme.version.VersionSet;
-import dev.gramme.wire.KeyDigest;
-import dev.gramme.wire.StateDigest;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.hints.Hints.Hint;
+import dev.gramme.protocol.message.KeyDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.gramme.sim.disk;
 
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
 import java.util.function.Supplier;
 
 /**

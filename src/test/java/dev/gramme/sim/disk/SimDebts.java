@@ -1,8 +1,8 @@
 package dev.gramme.sim.disk;
 
-import dev.gramme.core.Debts;
-import dev.gramme.ring.Key;
-import dev.gramme.version.VersionSet;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Debts;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

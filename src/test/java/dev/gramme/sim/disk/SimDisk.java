@@ -1,6 +1,6 @@
 package dev.gramme.sim.disk;
 
-import dev.gramme.core.Mutation;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import java.util.ArrayDeque;

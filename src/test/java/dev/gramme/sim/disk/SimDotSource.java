@@ -1,9 +1,9 @@
 package dev.gramme.sim.disk;
 
-import dev.gramme.replica.DotSource;
+import dev.gramme.model.version.ActorLine;
+import dev.gramme.model.version.Dot;
+import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.sim.engine.Randomness;
-import dev.gramme.version.ActorLine;
-import dev.gramme.version.Dot;
 
 /**
  * Mints the dots of one node. It has an actor for the versions that the node keeps as an owner, and one for those that

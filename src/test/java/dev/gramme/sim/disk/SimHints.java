@@ -1,10 +1,10 @@
 package dev.gramme.sim.disk;
 
-import dev.gramme.hints.Hints;
-import dev.gramme.ring.Key;
-import dev.gramme.ring.NodeId;
-import dev.gramme.version.VersionSet;
-import dev.gramme.wire.StateCodec;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.hints.Hints;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

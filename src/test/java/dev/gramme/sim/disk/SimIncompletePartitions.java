@@ -1,6 +1,6 @@
 package dev.gramme.sim.disk;
 
-import dev.gramme.core.IncompletePartitions;
+import dev.gramme.protocol.core.IncompletePartitions;
 import java.util.Arrays;
 
 /** The incomplete partitions that one simulated disk records. On an empty disk all partitions are incomplete. */

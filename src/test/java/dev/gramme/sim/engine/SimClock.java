@@ -1,6 +1,6 @@
 package dev.gramme.sim.engine;
 
-import dev.gramme.version.Now;
+import dev.gramme.model.version.Now;
 
 /** The wall clock and the monotonic clock of one node. Both may differ from the simulated time. */
 public final class SimClock {

@@ -1,8 +1,8 @@
 package dev.gramme.sim.history;
 
-import dev.gramme.index.Entries;
-import dev.gramme.ring.Key;
-import dev.gramme.version.ConflictPolicy;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.index.Entries;
 
 /** The buckets of every simulation, one for each conflict policy. */
 public final class Bucket {

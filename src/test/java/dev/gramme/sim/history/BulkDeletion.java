@@ -1,7 +1,7 @@
 package dev.gramme.sim.history;
 
-import dev.gramme.ring.Key;
-import dev.gramme.wire.KeyRange;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.Key;
 
 /** A background delete, as the client that began it has seen it. */
 public final class BulkDeletion {
@@ -55,7 +55,7 @@ public final class BulkDeletion {
         done = true;
     }
 
-    boolean isDone() {
+    public boolean isDone() {
         return done;
     }
 
@@ -79,7 +79,7 @@ public final class BulkDeletion {
     }
 
     /** Returns whether a node crashed before it had to force the record that the delete is cancelled. */
-    boolean mayHaveLostItsCancellation(History history) {
+    public boolean mayHaveLostItsCancellation(History history) {
         return isCancelled()
                 && history.maxUnforcedNanos() > 0
                 && history.nodesWith(
@@ -95,23 +95,23 @@ public final class BulkDeletion {
         return window > 0 && history.nodesWith(History.Loss.UNFORCED_WRITES, invokedNanos, begunNanos + window) > 0;
     }
 
-    boolean isCancelledAtEnd() {
+    public boolean isCancelledAtEnd() {
         return isCancelledAtEnd;
     }
 
     /** Returns whether a node may no longer delete anything for this delete at that time. */
-    boolean mustRestAt(long nanos) {
+    public boolean mustRestAt(long nanos) {
         return isCancelled() && nanos > Math.max(cancelledNanos, healedNanos) + NOTICED_NANOS;
     }
 
     /** Returns whether the client of this write knew that the delete had begun. */
-    boolean isBefore(Write write) {
+    public boolean isBefore(Write write) {
         return !write.attempts().isEmpty()
                 && write.attempts().stream().allMatch(attempt -> attempt.invokedNanos() > begunNanos);
     }
 
     /** Returns whether the write had ended when the client asked for the delete. */
-    boolean isAfter(Write write) {
+    public boolean isAfter(Write write) {
         return write.attempts().stream()
                 .allMatch(attempt -> attempt.outcome() != null && attempt.answeredNanos() < invokedNanos);
     }
@@ -120,14 +120,14 @@ public final class BulkDeletion {
      * Returns whether the delete can tell whether this version is older than itself: by its dot, or by its time. If the
      * answer was late, an earlier attempt may have begun the delete, when the version's node could not be reached.
      */
-    boolean canDate(VersionLedger.KnownVersion version, History history) {
+    public boolean canDate(VersionLedger.KnownVersion version, History history) {
         return history.clocksAgree()
                 || (begunNanos - invokedNanos < FIRST_ATTEMPT_NANOS
                         && history.ledger().isNodeKnown(version, invokedNanos, begunNanos));
     }
 
     /** Returns a get that would have to see at least as much as this delete. */
-    Read asReadOf(Key key) {
+    public Read asReadOf(Key key) {
         return new Read(id, key, null, r, true, invokedNanos, invokedNanos, 0, 0, false, null);
     }
 

@@ -1,7 +1,7 @@
 package dev.gramme.sim.history;
 
-import dev.gramme.ring.NodeId;
-import dev.gramme.version.CausalContext;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 

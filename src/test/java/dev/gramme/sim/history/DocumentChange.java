@@ -38,7 +38,7 @@ public record DocumentChange(Write write, Kind kind, String element, SortedSet<S
     }
 
     /** Returns the elements that the change adds, unless its writer had seen them in the set. */
-    List<String> added() {
+    public List<String> added() {
         if (kind == Kind.DELETE || kind == Kind.RENEW) {
             return List.of();
         }
@@ -57,24 +57,24 @@ public record DocumentChange(Write write, Kind kind, String element, SortedSet<S
      * Returns whether this change may have removed the element that another one added. A put or delete removes only
      * what its writer has read. A discard also removes what its coordinator has, and that may be more.
      */
-    boolean mayRemove(String item, DocumentChange add) {
+    public boolean mayRemove(String item, DocumentChange add) {
         return removes(item)
                 && (write.seen().writes().get(add.write.number())
                         || (kind == Kind.DISCARD && add.write.beganNanos() < write.endedNanos()));
     }
 
     /** Returns whether the writer may have read what the other change has written. */
-    boolean hasSeen(DocumentChange other) {
+    public boolean hasSeen(DocumentChange other) {
         return write.seen().writes().get(other.write.number());
     }
 
     /** Returns whether this change must have removed the element, if it was carried out. */
-    boolean mustRemove(String item, DocumentChange add) {
+    public boolean mustRemove(String item, DocumentChange add) {
         return removes(item) && write.seen().versions().get(add.write.number());
     }
 
     /** Returns whether this put may have found the element that another change added, and left it as it was. */
-    boolean mayKeep(String item, DocumentChange add) {
+    public boolean mayKeep(String item, DocumentChange add) {
         return kind == Kind.PUT
                 && add != this
                 && add.added().contains(item)

@@ -1,9 +1,9 @@
 package dev.gramme.sim.history;
 
-import dev.gramme.ring.Key;
-import dev.gramme.version.Version;
-import dev.gramme.version.VersionSet;
-import dev.gramme.wire.GetOutcome;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ public final class Documents {
     }
 
     /** A read that a node has answered. */
-    record Shown(Read read, Content content) {}
+    public record Shown(Read read, Content content) {}
 
     private final List<DocumentChange> changes = new ArrayList<>();
     private final SortedMap<Key, List<DocumentChange>> byKey = new TreeMap<>();
@@ -77,7 +77,7 @@ public final class Documents {
         partlyKnown.set(put.write().number());
     }
 
-    boolean isPartlyKnown(DocumentChange put) {
+    public boolean isPartlyKnown(DocumentChange put) {
         return partlyKnown.get(put.write().number());
     }
 
@@ -85,7 +85,7 @@ public final class Documents {
         reads.add(read);
     }
 
-    List<Read> reads() {
+    public List<Read> reads() {
         return reads;
     }
 
@@ -97,22 +97,22 @@ public final class Documents {
         return changes;
     }
 
-    List<DocumentChange> changesOf(Key key) {
+    public List<DocumentChange> changesOf(Key key) {
         return byKey.getOrDefault(key, List.of());
     }
 
     /** Returns the changes that need no read, and so no more nodes than other writes. */
-    Stream<Write> additions() {
+    public Stream<Write> additions() {
         return changes.stream()
                 .filter(change -> change.kind() == DocumentChange.Kind.ADD)
                 .map(DocumentChange::write);
     }
 
-    DocumentChange change(int number) {
+    public DocumentChange change(int number) {
         return changes.get(number);
     }
 
-    List<Shown> shown() {
+    public List<Shown> shown() {
         return reads.stream()
                 .filter(read -> read.outcome() instanceof GetOutcome.Read)
                 .map(read -> new Shown(read, contentOf((GetOutcome.Read) read.outcome())))

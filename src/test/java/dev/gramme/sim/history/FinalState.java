@@ -1,10 +1,10 @@
 package dev.gramme.sim.history;
 
-import dev.gramme.ring.Key;
-import dev.gramme.ring.NodeId;
-import dev.gramme.version.ConflictPolicy;
-import dev.gramme.version.Version;
-import dev.gramme.version.VersionSet;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -22,7 +22,7 @@ public record FinalState(
         VersionSet merged,
         SortedMap<NodeId, VersionSet> statesOfOwners,
         List<Read> reads) {
-    ConflictPolicy policy() {
+    public ConflictPolicy policy() {
         return lastWriteWins ? ConflictPolicy.LAST_WRITE_WINS : ConflictPolicy.SIBLINGS;
     }
 

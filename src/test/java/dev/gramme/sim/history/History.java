@@ -1,10 +1,10 @@
 package dev.gramme.sim.history;
 
-import dev.gramme.ring.Key;
-import dev.gramme.ring.NodeId;
-import dev.gramme.version.Version;
-import dev.gramme.version.VersionSet;
-import dev.gramme.wire.PutCommand;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -63,7 +63,7 @@ public final class History {
         mixedPrograms = true;
     }
 
-    boolean hasMixedPrograms() {
+    public boolean hasMixedPrograms() {
         return mixedPrograms;
     }
 
@@ -152,7 +152,7 @@ public final class History {
     }
 
     /** Returns whether every wall clock always showed the simulated time. */
-    boolean clocksAgree() {
+    public boolean clocksAgree() {
         for (VersionLedger.KnownVersion known : ledger.all()) {
             if (known.aheadMillis() != 0) {
                 return false;
@@ -214,7 +214,7 @@ public final class History {
      * expired siblings even if its writer has not seen them. The same holds if a later write expired whose writer had
      * seen this one. Last-write-wins buckets have no such rule.
      */
-    boolean mayBeReplacedAfterExpiry(Write write, long untilNanos) {
+    public boolean mayBeReplacedAfterExpiry(Write write, long untilNanos) {
         return !Bucket.isLastWriteWins(write.key())
                 && writes.stream()
                         .filter(later -> later.ttlSeconds() > 0 && later.key().equals(write.key()))

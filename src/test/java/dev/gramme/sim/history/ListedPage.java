@@ -1,10 +1,10 @@
 package dev.gramme.sim.history;
 
-import dev.gramme.ring.FullName;
-import dev.gramme.ring.Key;
-import dev.gramme.ring.NodeId;
-import dev.gramme.wire.KeyRange;
-import dev.gramme.wire.ListOutcome;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
 
 /**
  * One page of a listing.
@@ -27,24 +27,24 @@ public record ListedPage(
         long answeredNanos,
         ListOutcome.Keys page) {
     /** Returns whether the page must show the key if it has a value. */
-    boolean covers(Key key) {
+    public boolean covers(Key key) {
         FullName end = page.last();
         return range.contains(key)
                 && key.token().partition(partitions) == partition
                 && (end == null || range.order().compare(key.fullName(), end) <= 0);
     }
 
-    boolean shows(Key key) {
+    public boolean shows(Key key) {
         return page.entries().stream().anyMatch(entry -> entry.name().equals(key.fullName()));
     }
 
     /** Returns a get that would have to see at least as much as this page. */
-    Read asReadOf(Key key) {
+    public Read asReadOf(Key key) {
         return new Read("lister", key, asked, r, strict, invokedNanos, answeredNanos, 0, 0, false, null);
     }
 
     /** Describes the page for a finding. */
-    String describe() {
+    public String describe() {
         return "the listing of " + range + " in partition " + partition + " through " + asked + " at R=" + r + " from "
                 + History.seconds(invokedNanos) + " to " + History.seconds(answeredNanos);
     }

@@ -1,9 +1,9 @@
 package dev.gramme.sim.history;
 
-import dev.gramme.ring.Key;
-import dev.gramme.version.CausalContext;
-import dev.gramme.version.Version;
-import dev.gramme.version.VersionSet;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;

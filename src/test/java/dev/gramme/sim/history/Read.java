@@ -1,8 +1,8 @@
 package dev.gramme.sim.history;
 
-import dev.gramme.ring.Key;
-import dev.gramme.ring.NodeId;
-import dev.gramme.wire.GetOutcome;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,12 +30,12 @@ public record Read(
     /** The client that reads each key once more in the end, at R = N. */
     public static final String FINAL_READER = "final reader";
 
-    boolean isFinal() {
+    public boolean isFinal() {
         return client.equals(FINAL_READER);
     }
 
     /** Describes the read for a finding. */
-    String describe() {
+    public String describe() {
         return key + " read through " + asked + " at " + History.seconds(answeredNanos) + " by " + client;
     }
 }

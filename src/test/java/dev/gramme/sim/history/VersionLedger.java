@@ -1,14 +1,14 @@
 package dev.gramme.sim.history;
 
-import dev.gramme.ring.Key;
-import dev.gramme.ring.NodeId;
-import dev.gramme.version.ActorLine;
-import dev.gramme.version.Content;
-import dev.gramme.version.Dot;
-import dev.gramme.version.ReplacedWrites;
-import dev.gramme.version.Version;
-import dev.gramme.version.VersionSet;
-import dev.gramme.wire.PutOutcome;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.ActorLine;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.ReplacedWrites;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -131,7 +131,7 @@ public final class VersionLedger {
     }
 
     /** Returns whether any version of this write was altered. */
-    boolean isAnyAltered(Write write) {
+    public boolean isAnyAltered(Write write) {
         return ofWrite(write.number()).stream()
                 .anyMatch(m -> isAltered(m.version().dot()));
     }
@@ -150,7 +150,7 @@ public final class VersionLedger {
     }
 
     /** Returns the version that this answer acknowledged. No node stored it if a later write beat it at once. */
-    Version acknowledgedVersion(PutOutcome.Written written) {
+    public Version acknowledgedVersion(PutOutcome.Written written) {
         KnownVersion known = versions.get(written.dot());
         return known == null ? new Version(written.dot(), written.time(), Content.delete()) : known.version();
     }

@@ -1,8 +1,8 @@
 package dev.gramme.sim.history;
 
-import dev.gramme.ring.Key;
-import dev.gramme.ring.NodeId;
-import dev.gramme.wire.PutOutcome;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -131,12 +131,12 @@ public final class Write {
     }
 
     /** Returns when the first attempt began; {@link Long#MAX_VALUE} if none has ended. */
-    long beganNanos() {
+    public long beganNanos() {
         return attempts.stream().mapToLong(Attempt::invokedNanos).min().orElse(Long.MAX_VALUE);
     }
 
     /** Returns until when a node may have carried out an attempt; {@link Long#MAX_VALUE} if one had no answer. */
-    long endedNanos() {
+    public long endedNanos() {
         return attempts.stream()
                 .mapToLong(attempt -> attempt.outcome() instanceof PutOutcome.Written
                                 || attempt.outcome() instanceof PutOutcome.Failed

@@ -1,10 +1,10 @@
 package dev.gramme.sim.mutants;
 
-import dev.gramme.core.BackgroundBudget;
-import dev.gramme.core.BackgroundWork;
-import dev.gramme.node.background.BackgroundAdmission;
-import dev.gramme.node.background.LatencySignal;
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.node.background.BackgroundAdmission;
+import dev.gramme.protocol.node.background.LatencySignal;
 import dev.gramme.sim.Tampering;
 
 /** Mutants that break the admission of background work. */

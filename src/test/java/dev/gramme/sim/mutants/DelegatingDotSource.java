@@ -1,7 +1,7 @@
 package dev.gramme.sim.mutants;
 
-import dev.gramme.replica.DotSource;
-import dev.gramme.version.Dot;
+import dev.gramme.model.version.Dot;
+import dev.gramme.protocol.replica.DotSource;
 
 /** Passes all calls on. Mutants override some of them. */
 class DelegatingDotSource implements DotSource {

@@ -1,11 +1,11 @@
 package dev.gramme.sim.mutants;
 
-import dev.gramme.replica.ReplicaStore;
-import dev.gramme.ring.Key;
-import dev.gramme.version.VersionSet;
-import dev.gramme.wire.BucketPage;
-import dev.gramme.wire.KeyPage;
-import dev.gramme.wire.KeyRange;
+import dev.gramme.model.request.BucketPage;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.replica.ReplicaStore;
 import org.jspecify.annotations.Nullable;
 
 /** A store that does what another one does. Mutants override what they break. */

@@ -1,16 +1,16 @@
 package dev.gramme.sim.mutants;
 
-import dev.gramme.node.Effect;
-import dev.gramme.node.Event;
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.Renewal;
+import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.Tampering;
-import dev.gramme.version.Content;
-import dev.gramme.version.Version;
-import dev.gramme.version.VersionSet;
-import dev.gramme.wire.GetOutcome;
-import dev.gramme.wire.Message;
-import dev.gramme.wire.Renewal;
-import dev.gramme.wire.TimeToLive;
 import java.util.List;
 import java.util.function.LongUnaryOperator;
 

@@ -1,20 +1,20 @@
 package dev.gramme.sim.mutants;
 
-import dev.gramme.core.Mutation;
-import dev.gramme.index.Entries;
-import dev.gramme.node.Effect;
-import dev.gramme.node.Event;
-import dev.gramme.replica.ReplicaStore;
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.index.Entries;
+import dev.gramme.protocol.message.IndexReply;
+import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.sim.Tampering;
-import dev.gramme.version.Content;
-import dev.gramme.version.Dot;
-import dev.gramme.version.Register;
-import dev.gramme.version.Version;
-import dev.gramme.wire.IndexReply;
-import dev.gramme.wire.IndexRequest;
-import dev.gramme.wire.KeyPage;
-import dev.gramme.wire.KeyRange;
 import java.util.List;
 import java.util.function.UnaryOperator;
 

@@ -1,14 +1,14 @@
 package dev.gramme.sim.mutants;
 
-import dev.gramme.node.Event;
-import dev.gramme.replica.ReplicaStore;
-import dev.gramme.ring.FullName;
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.sim.Tampering;
-import dev.gramme.wire.KeyPage;
-import dev.gramme.wire.KeyRange;
-import dev.gramme.wire.ListCommand;
-import dev.gramme.wire.RequestOptions;
 import java.util.TreeSet;
 
 /** Mutants that list too few keys, or too many. */

@@ -1,8 +1,8 @@
 package dev.gramme.sim.mutants;
 
-import dev.gramme.node.Event;
-import dev.gramme.ring.ClusterView;
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.Tampering;
 import java.util.TreeMap;
 

@@ -1,13 +1,13 @@
 package dev.gramme.sim.mutants;
 
-import dev.gramme.node.Effect;
-import dev.gramme.node.Event;
-import dev.gramme.replica.ReplicaStore;
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.sim.Tampering;
-import dev.gramme.wire.KeyPage;
-import dev.gramme.wire.KeyRange;
-import dev.gramme.wire.Message;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,10 +1,10 @@
 package dev.gramme.sim.mutants;
 
-import dev.gramme.node.Event;
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.Tampering;
-import dev.gramme.version.Bytes;
-import dev.gramme.wire.PutCommand;
 
 /** Mutants that break rules about repeated requests. */
 final class RepeatMutants {

@@ -1,19 +1,19 @@
 package dev.gramme.sim.mutants;
 
-import dev.gramme.node.Effect;
-import dev.gramme.node.Event;
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.Tampering;
-import dev.gramme.version.Bytes;
-import dev.gramme.version.CausalContext;
-import dev.gramme.wire.Failure;
-import dev.gramme.wire.GetCommand;
-import dev.gramme.wire.GetOutcome;
-import dev.gramme.wire.Message;
-import dev.gramme.wire.PutCommand;
-import dev.gramme.wire.PutOutcome;
-import dev.gramme.wire.ReplicaStatus;
-import dev.gramme.wire.RequestOptions;
 import java.util.ArrayList;
 import java.util.List;
 

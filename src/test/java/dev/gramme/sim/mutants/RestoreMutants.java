@@ -1,18 +1,18 @@
 package dev.gramme.sim.mutants;
 
-import dev.gramme.core.FenceTimestamps;
-import dev.gramme.core.PurgeFences;
-import dev.gramme.node.Event;
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.FenceTimestamps;
+import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.Tampering;
-import dev.gramme.version.Bytes;
-import dev.gramme.version.CausalContext;
-import dev.gramme.version.Content;
-import dev.gramme.version.Dot;
-import dev.gramme.version.Version;
-import dev.gramme.version.VersionSet;
-import dev.gramme.wire.Message;
-import dev.gramme.wire.StateDigest;
 import java.util.List;
 
 /** Mutants that restore backups wrongly. */

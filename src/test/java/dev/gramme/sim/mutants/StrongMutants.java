@@ -1,15 +1,15 @@
 package dev.gramme.sim.mutants;
 
-import dev.gramme.node.Event;
-import dev.gramme.replica.ReplicaStore;
-import dev.gramme.ring.Key;
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.message.Vote;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.sim.Tampering;
-import dev.gramme.version.Ballot;
-import dev.gramme.version.Bytes;
-import dev.gramme.version.Register;
-import dev.gramme.version.VersionSet;
-import dev.gramme.wire.Vote;
 import java.util.function.UnaryOperator;
 
 /** Mutants that break the rules of strong buckets. The model in {@code strong.model} breaks those of rarer races. */

@@ -1,6 +1,6 @@
 package dev.gramme.sim.network;
 
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.NodeId;
 import java.util.SortedSet;
 import java.util.TreeSet;
 

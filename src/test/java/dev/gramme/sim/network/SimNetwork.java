@@ -1,12 +1,12 @@
 package dev.gramme.sim.network;
 
-import dev.gramme.ring.NodeId;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.engine.Trace;
-import dev.gramme.version.Bytes;
-import dev.gramme.wire.Message;
-import dev.gramme.wire.MessageCodec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

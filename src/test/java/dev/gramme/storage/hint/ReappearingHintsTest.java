@@ -11,12 +11,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.core.Mutation;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.NodeStorage;
 import dev.gramme.storage.PersistCallback;
 import dev.gramme.storage.PersistCallback.Outcome;
 import dev.gramme.storage.directory.FaultyDisk;
-import dev.gramme.version.VersionSet;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -4,7 +4,7 @@ import static dev.gramme.storage.Fixture.set;
 import static dev.gramme.storage.Fixture.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.core.Mutation;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.Durability;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.StorageMemory;

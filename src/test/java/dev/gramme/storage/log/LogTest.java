@@ -9,7 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.core.Mutation;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.PersistCallback;
 import dev.gramme.storage.StorageSettings;
@@ -18,7 +19,6 @@ import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.LogEndMark;
 import dev.gramme.storage.directory.LogSalt;
 import dev.gramme.storage.record.UnavailableFiles;
-import dev.gramme.wire.ByteWriter;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.antientropy.MerkleTree;
-import dev.gramme.replica.StoreBrokenException;
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordFile;

@@ -6,6 +6,7 @@ import static dev.gramme.storage.Fixture.settings;
 import static dev.gramme.storage.Fixture.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.FaultyDisk;
@@ -15,7 +16,6 @@ import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordKeys;
 import dev.gramme.storage.record.UnavailableFiles;
 import dev.gramme.storage.record.WriteBuffers;
-import dev.gramme.version.VersionSet;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

@@ -1,15 +1,15 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordKeys;
 import dev.gramme.storage.record.WriteBuffers;
-import dev.gramme.version.Bytes;
-import dev.gramme.version.CausalContext;
-import dev.gramme.version.Content;
-import dev.gramme.version.Dot;
-import dev.gramme.version.Version;
-import dev.gramme.version.VersionSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

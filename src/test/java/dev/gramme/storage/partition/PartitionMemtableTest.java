@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
 import dev.gramme.storage.record.MemtableEntry;
 import java.util.Map;
 import java.util.Set;

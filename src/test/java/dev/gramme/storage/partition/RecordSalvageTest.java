@@ -2,7 +2,7 @@ package dev.gramme.storage.partition;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.record.MemtableEntry;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.core.Mutation;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.PersistCallback.Outcome;
 import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.version.VersionSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

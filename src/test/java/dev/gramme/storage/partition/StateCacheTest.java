@@ -2,7 +2,7 @@ package dev.gramme.storage.partition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
 import dev.gramme.storage.record.MemtableEntry;
 import org.junit.jupiter.api.Test;
 

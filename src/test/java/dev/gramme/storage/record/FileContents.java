@@ -1,6 +1,6 @@
 package dev.gramme.storage.record;
 
-import dev.gramme.replica.StoreBrokenException;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.log.LogFormat;
 import dev.gramme.storage.partition.KeyIndex;
 import dev.gramme.storage.partition.LeafHashes;

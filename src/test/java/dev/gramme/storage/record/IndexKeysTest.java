@@ -2,9 +2,9 @@ package dev.gramme.storage.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gramme.ring.Key;
-import dev.gramme.version.Bytes;
-import dev.gramme.wire.KeyRange;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

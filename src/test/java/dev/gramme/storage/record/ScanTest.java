@@ -13,13 +13,13 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.replica.ReplicaStore;
-import dev.gramme.replica.StoreBrokenException;
-import dev.gramme.ring.Key;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.NodeStorage;
-import dev.gramme.version.Bytes;
-import dev.gramme.version.VersionSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,8 +5,8 @@ import static dev.gramme.storage.Fixture.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.storage.StorageMemory;
-import dev.gramme.version.VersionSet;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

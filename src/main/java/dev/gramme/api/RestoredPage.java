@@ -1,9 +1,0 @@
-package dev.gramme.api;
-
-import io.quarkus.runtime.annotations.RegisterForReflection;
-import org.eclipse.microprofile.openapi.annotations.media.Schema;
-
-/** @param records the number of records on the restored page */
-@RegisterForReflection
-@Schema
-public record RestoredPage(int records) {}

@@ -1,0 +1,31 @@
+package dev.gramme.api.access;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.quarkus.runtime.annotations.RegisterForReflection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The bodies of the requests that change access keys. */
+public sealed interface AccessKeyRequest {
+    /**
+     * @param ends the time from which the key is not valid any more; null if it never ends
+     * @param certificate the name in a client's certificate to which the key belongs; null if it has a secret
+     * @param dynamodb whether the key gets a second secret, which signs requests to DynamoDB's API
+     */
+    @RegisterForReflection
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record Add(
+            String name,
+            List<String> rights,
+            List<String> buckets,
+            @Nullable String ends,
+            int requestsPerSecond,
+            long bytesPerSecond,
+            @Nullable String certificate,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean dynamodb)
+            implements AccessKeyRequest {}
+
+    /** @param keepSeconds how long the former secrets stay valid; null for a day */
+    @RegisterForReflection
+    record Rotate(@Nullable Long keepSeconds) implements AccessKeyRequest {}
+}

@@ -1,0 +1,14 @@
+package dev.gramme.api.access;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.quarkus.runtime.annotations.RegisterForReflection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * @param removed the name of the access key that is not valid any more
+ * @param unaware the members that have not heard of it, if there are any
+ */
+@RegisterForReflection
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record RemovedKey(String removed, @Nullable List<String> unaware) {}

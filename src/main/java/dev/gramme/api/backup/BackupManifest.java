@@ -1,0 +1,74 @@
+package dev.gramme.api.backup;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.gramme.api.Bucket;
+import io.quarkus.runtime.annotations.RegisterForReflection;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content of a backup, as its directory holds it.
+ *
+ * @param scope {@code cluster}, or {@code node} and the name of the only node that was read
+ * @param unanswered the members that did not answer
+ * @param missing the partitions that no owner delivered
+ */
+@RegisterForReflection
+public record BackupManifest(
+        int format,
+        String cluster,
+        String scope,
+        String began,
+        String ended,
+        String hash,
+        int partitions,
+        int replicas,
+        long ringVersion,
+        long records,
+        long bytes,
+        List<Bucket> buckets,
+        List<String> unanswered,
+        List<Integer> missing,
+        List<String> warnings,
+        List<File> files) {
+
+    /**
+     * The data of a partition.
+     *
+     * @param file holds the whole partition, as it was when the file was written
+     * @param records in the file
+     * @param stamp the file's fence. Its records were no older when the backup read them or found them unchanged
+     *     ({@link dev.gramme.protocol.core.PurgeFences}). Manifests of older programs lack the field; their files count
+     *     as older than any purge.
+     * @param from the nodes that delivered the records
+     * @param changes what has changed since the file was written; null if nothing has
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record File(
+            int partition,
+            String file,
+            long records,
+            long bytes,
+            String sha256,
+            long stamp,
+            List<String> from,
+            @Nullable Changes changes) {
+        /** The number of records that the backup has of the partition. */
+        public long recordsInAll() {
+            return changes == null ? records : records - changes.replaced + changes.records;
+        }
+
+        /** The size of both files. */
+        public long bytesInAll() {
+            return changes == null ? bytes : bytes + changes.bytes;
+        }
+    }
+
+    /**
+     * A file with some leaves of the partition's Merkle tree, in place of those in its whole file.
+     *
+     * @param replaced how many records of the whole file it replaces
+     * @param root of the tree over the whole partition, in hexadecimal digits
+     */
+    public record Changes(String file, long records, long replaced, long bytes, String sha256, String root) {}
+}

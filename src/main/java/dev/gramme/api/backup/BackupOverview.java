@@ -1,0 +1,44 @@
+package dev.gramme.api.backup;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.gramme.api.Bucket;
+import io.quarkus.runtime.annotations.RegisterForReflection;
+import java.util.List;
+import java.util.Map;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
+import org.jspecify.annotations.Nullable;
+
+/** Says which partitions a node can back up, and how old a backup may be that it restores. */
+@RegisterForReflection
+@Schema
+public record BackupOverview(
+        @JsonProperty(required = true) String cluster,
+        String node,
+        String hash,
+        int partitions,
+        int replicas,
+        long ringVersion,
+        int format,
+
+        @Schema(description = "Whether the node answers part=root.")
+        boolean roots,
+
+        @Schema(description = "Whether the node answers part=leaves, and gives single leaves.")
+        boolean leaves,
+
+        @Schema(description = "Whether the node answers `GET /v1/backup/pages`.")
+        boolean pages,
+
+        long hints,
+
+        @Schema(description = "The promised fence of each partition, if it is not 0.")
+        Map<Integer, Long> stamps,
+
+        List<Integer> owns,
+        List<Bucket> buckets,
+
+        @Schema(description = "With `roots=true`, the partitions in `owns` whose roots the node knows at the moment.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable
+        List<PartitionRoot> partitionRoots) {}

@@ -1,0 +1,15 @@
+package dev.gramme.api.backup;
+
+import io.quarkus.runtime.annotations.RegisterForReflection;
+import java.util.List;
+
+/**
+ * The result of {@code gramme backup}.
+ *
+ * @param backup its name
+ * @param newFiles the number of files that this backup had to create
+ * @param incomplete the partitions that may lack records
+ */
+@RegisterForReflection
+public record BackupResult(
+        String backup, long records, long bytes, long newFiles, long newBytes, List<Integer> incomplete) {}

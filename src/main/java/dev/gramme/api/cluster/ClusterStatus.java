@@ -1,0 +1,31 @@
+package dev.gramme.api.cluster;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.quarkus.runtime.annotations.RegisterForReflection;
+import java.util.List;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
+import org.jspecify.annotations.Nullable;
+
+/** The ring, its changes and its members, as one node sees them. */
+@RegisterForReflection
+@Schema
+public record ClusterStatus(
+        String cluster,
+        String seenBy,
+
+        @Schema(description = "This node's part in the cluster, in a sentence.")
+        String standing,
+
+        @JsonProperty(required = true) RingHead ring,
+        @Nullable RingChange change,
+        @Schema(description = "What the change waits for.") List<String> waitingFor,
+        List<NodeChange> staged,
+
+        @Schema(
+                description = "The number of this node's partitions that may have lost data. The node compares"
+                        + " them with their other owners.")
+        int partitionsLacking,
+
+        PurgeSums collection,
+        List<String> problems,
+        List<Member> members) {}

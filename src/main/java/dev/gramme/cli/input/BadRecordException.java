@@ -1,0 +1,12 @@
+package dev.gramme.cli.input;
+
+import java.io.IOException;
+
+/** A row or line is not a valid record. The reader can continue after it. */
+public final class BadRecordException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    BadRecordException(long line, String problem) {
+        super("line " + line + ": " + problem);
+    }
+}

@@ -1,0 +1,86 @@
+package dev.gramme.cli.input;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fields that only an operation of a batch has, as {@code gramme export} writes them. Other objects may have fields
+ * with the same names and any contents, so what is wrong with them counts only if there is an {@code op}.
+ */
+final class BatchPut {
+    private String operation = "";
+    private byte @Nullable [] key;
+    private byte @Nullable [] value;
+    private String defaultType = "";
+    private String encoding = "";
+    private String problem = "";
+
+    boolean isOperation() {
+        return !operation.isEmpty();
+    }
+
+    /** @param token the first of the field's value */
+    void member(String name, JsonToken token, JsonParser parser) throws IOException {
+        try {
+            switch (name) {
+                case "op" -> operation = text(name, token, parser);
+                case "keyBase64" -> key = decoded(name, token, parser);
+                case "text" -> value(utf8(text(name, token, parser)), "text/plain; charset=utf-8");
+                case "json" -> value(utf8(JsonKeyValue.compact(parser)), "application/json");
+                case "base64" -> value(decoded(name, token, parser), "application/octet-stream");
+                case "contentEncoding" -> encoding = text(name, token, parser);
+                case "metadata" -> problem = "metadata must be an object with texts";
+                // The import has a bucket, contexts and idempotency keys of its own.
+                default -> {}
+            }
+        } catch (IllegalArgumentException e) {
+            problem = String.valueOf(e.getMessage());
+        }
+    }
+
+    private void value(byte[] bytes, String type) {
+        value = bytes;
+        defaultType = type;
+    }
+
+    private static String text(String name, JsonToken token, JsonParser parser) throws IOException {
+        if (token != JsonToken.VALUE_STRING) {
+            throw new IllegalArgumentException(name + " must be a text");
+        }
+        return parser.getText();
+    }
+
+    private static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static byte[] decoded(String name, JsonToken token, JsonParser parser) throws IOException {
+        try {
+            return Base64.getDecoder().decode(text(name, token, parser));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(name + " is not Base64: " + e.getMessage(), e);
+        }
+    }
+
+    /** @param textKey the key, if it is a text */
+    ImportRecord toRecord(@Nullable String textKey, byte[] sort, ValueFields fields, long number, long line)
+            throws BadRecordException {
+        if (!operation.equalsIgnoreCase("put")) {
+            throw new BadRecordException(line, "an import takes only puts, not the operation '" + operation + "'");
+        }
+        if (!problem.isEmpty()) {
+            throw new BadRecordException(line, problem);
+        }
+        byte[] name = key == null && textKey != null ? utf8(textKey) : key;
+        if (name == null || name.length == 0 || value == null) {
+            throw new BadRecordException(line, "a put needs a key, and a value in text, json or base64");
+        }
+        return new ImportRecord(
+                number, line, name, sort, List.of(fields.describe(value, defaultType, encoding, line)), true);
+    }
+}

@@ -1,0 +1,68 @@
+package dev.gramme.cli.input;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Joins the siblings of an exported key, which have a line each, to one record. All other records pass through. */
+final class ExportedRecords implements RecordReader {
+    private final RecordReader reader;
+    private long number;
+    /** Read already, but not returned yet. */
+    private @Nullable ImportRecord next;
+    /** Why the next record can't be read. It is thrown when it is that record's turn. */
+    private @Nullable IOException failure;
+
+    ExportedRecords(RecordReader reader) {
+        this.reader = reader;
+    }
+
+    @Override
+    public @Nullable ImportRecord next() throws IOException {
+        lookAhead();
+        if (failure != null) {
+            IOException thrown = failure;
+            failure = null;
+            throw thrown;
+        }
+        ImportRecord first = next;
+        next = null;
+        if (first == null) {
+            return null;
+        }
+        return (first.isExported() ? withSiblings(first) : first).withNumber(++number);
+    }
+
+    private ImportRecord withSiblings(ImportRecord first) {
+        List<RecordValue> siblings = new ArrayList<>(first.values());
+        lookAhead();
+        while (next != null && next.isExported() && next.name().equals(first.name())) {
+            siblings.addAll(next.values());
+            next = null;
+            lookAhead();
+        }
+        return first.withValues(siblings);
+    }
+
+    private void lookAhead() {
+        if (next == null && failure == null) {
+            try {
+                next = reader.next();
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+    }
+
+    @Override
+    public Set<String> fieldsLeftOut() {
+        return reader.fieldsLeftOut();
+    }
+
+    @Override
+    public void close() throws IOException {
+        reader.close();
+    }
+}

@@ -1,0 +1,92 @@
+package dev.gramme.cli.input;
+
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.version.Bytes;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * A key and what to write there.
+ *
+ * @param number the number of the record in its input, from 1
+ * @param line the line on which the record begins, from 1
+ * @param sort the sort key; empty for the value of the key itself
+ * @param values one; or the siblings of an exported key, the oldest first
+ * @param isExported whether it comes from an export, and stands for all that the key held
+ */
+public record ImportRecord(
+        long number, long line, byte[] key, byte[] sort, List<RecordValue> values, boolean isExported) {
+    private static final int IDEMPOTENCY_KEY_BYTES = 16;
+
+    /** A record that replaces what its key holds. */
+    static ImportRecord text(long number, long line, String key, String value) {
+        RecordValue only = new RecordValue(
+                value.getBytes(StandardCharsets.UTF_8),
+                RecordReader.TEXT,
+                "",
+                Collections.emptySortedMap(),
+                null,
+                null);
+        return new ImportRecord(number, line, bytes(key), new byte[0], List.of(only), false);
+    }
+
+    ImportRecord withNumber(long other) {
+        return new ImportRecord(other, line, key, sort, values, isExported);
+    }
+
+    ImportRecord withValues(List<RecordValue> others) {
+        return new ImportRecord(number, line, key, sort, others, isExported);
+    }
+
+    ImportRecord withSort(byte[] other) {
+        return new ImportRecord(number, line, key, other, values, isExported);
+    }
+
+    /** Identifies what is written: rows with one key and different sort keys do not replace each other. */
+    public FullName name() {
+        return new FullName(Bytes.of(key), Bytes.of(sort));
+    }
+
+    /** The size of everything in it, about. */
+    public int bytes() {
+        int bytes = key.length + sort.length;
+        for (RecordValue value : values) {
+            bytes += value.bytes().length;
+        }
+        return bytes;
+    }
+
+    /**
+     * Returns the idempotency key for all attempts to write one of the values in one run. Every other value and every
+     * other run has another key. So a second import of the same file is not taken for a retry, nor is a later row that
+     * repeats an earlier one.
+     */
+    public String idempotencyKey(String run, int index) {
+        RecordValue value = values.get(index);
+        MessageDigest digest = sha256();
+        digest.update(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
+        for (byte[] part : new byte[][] {bytes(run), key, bytes(value.contentType()), value.bytes()}) {
+            digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(part.length).array());
+            digest.update(part);
+        }
+        String name = "import-" + HexFormat.of().formatHex(digest.digest(), 0, IDEMPOTENCY_KEY_BYTES);
+        return index == 0 ? name : name + '-' + index;
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    public static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package dev.gramme.cli.input;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The format and layout of an input, decided before anything is written.
+ *
+ * @param delimiter the character between a table's columns
+ * @param skipped the number of lines above the first record
+ * @param sortColumn the index of a table's column with sort keys, from 0; null if it has none
+ * @param source the program that wrote it, if it is JSON
+ * @param description what to tell the user about the decision; empty if it is obvious
+ */
+public record InputLayout(
+        InputFormat inputFormat,
+        char delimiter,
+        long skipped,
+        @Nullable Integer sortColumn,
+        JsonSource source,
+        String description) {
+    /**
+     * The format that the user's flags ask for.
+     *
+     * @param inputFormat null to decide by the file's extension and the text
+     * @param delimiter null to detect it
+     * @param header the number of lines above the first record; null to detect it
+     * @param emptyValues whether a key without a value gets an empty one
+     * @param sortColumn the name of a table's column with sort keys, or its number from 1; null if it has none
+     */
+    public record Options(
+            @Nullable InputFormat inputFormat,
+            @Nullable Character delimiter,
+            @Nullable Integer header,
+            boolean emptyValues,
+            @Nullable String sortColumn) {}
+
+    /** @throws IOException if the text can be read in two ways; the message names the flag that decides */
+    public static InputLayout of(Text text, String name, Options options) throws IOException {
+        InputFormat inputFormat = options.inputFormat() != null ? options.inputFormat() : InputFormat.of(name);
+        if (inputFormat == null) {
+            boolean isTable =
+                    options.delimiter() != null || options.sortColumn() != null && !beginsLikeJson(text.head());
+            inputFormat = isTable ? InputFormat.CSV : guess(text, name);
+        }
+        boolean json = beginsLikeJson(text.head());
+        if (inputFormat.isTable()) {
+            if (json) {
+                throw new IOException(name + " contains JSON, not a table. Use --format json");
+            }
+            return new TableLayoutDetector(text, name, options).decide(inputFormat);
+        }
+        if (options.sortColumn() != null) {
+            throw new IOException("--sort-column is for tables, and " + name + " is not read as one. In JSON, name the"
+                    + " field of the sort key \"sort\"; for a table, use --format csv or tsv");
+        }
+        int header = options.header() == null ? 0 : options.header();
+        if (inputFormat == InputFormat.LINES) {
+            return new InputLayout(inputFormat, ',', header, null, JsonSource.PLAIN, "");
+        }
+        String first = firstLine(text.head());
+        if (!json && !first.isEmpty() && "[{".indexOf(first.charAt(0)) < 0) {
+            throw new IOException(name + " is not JSON, because it begins with '" + shortened(first)
+                    + "'. Use --format lines, csv or tsv");
+        }
+        JsonSource source = JsonSource.of(text.head());
+        boolean isOneByLine = !first.startsWith("[") && !continuesOnNextLine(first) && source != JsonSource.ETCD_ANSWER;
+        return new InputLayout(
+                isOneByLine ? InputFormat.JSONL : InputFormat.JSON, ',', 0, null, source, source.description);
+    }
+
+    /** Whether the text is a table without sort keys, or a list of keys. Any JSON object may have a sort key. */
+    public boolean lacksSortKeys() {
+        return inputFormat == InputFormat.LINES || inputFormat.isTable() && sortColumn == null;
+    }
+
+    /** Returns a reader for the text's records. Closing the reader closes the text. */
+    public RecordReader read(Text text, Options options) throws IOException {
+        return switch (inputFormat) {
+            case LINES -> new KeyLines(new Lines(text.reader()), skipped);
+            case CSV, TSV ->
+                new TableRecords(new TableRows(text.reader(), delimiter), skipped, sortColumn, options.emptyValues());
+            case JSON -> new ExportedRecords(new JsonRecords(text.reader(), source));
+            case JSONL -> new ExportedRecords(new JsonLines(new Lines(text.reader()), source));
+        };
+    }
+
+    /**
+     * Guesses the format of a text without a known extension. One key per line is the default, unless every line could
+     * also be a row of a table.
+     */
+    private static InputFormat guess(Text text, String name) throws IOException {
+        if (beginsLikeJson(text.head())) {
+            return InputFormat.JSON;
+        }
+        Character delimiter = TableLayoutDetector.delimiterOfAllRows(text);
+        if (delimiter != null) {
+            String format = delimiter == '\t' ? "tsv" : "csv";
+            throw new IOException(
+                    name + " may contain one key per line, or a table with " + TableLayoutDetector.nameOf(delimiter)
+                            + " between two columns. Use --format lines or --format " + format);
+        }
+        return InputFormat.LINES;
+    }
+
+    /** Whether the text begins with a JSON object or an array of objects, or is an empty array. */
+    private static boolean beginsLikeJson(String head) {
+        try (JsonParser parser = JsonKeyValue.JSON.createParser(head)) {
+            JsonToken token = parser.nextToken();
+            while (token == JsonToken.START_ARRAY) {
+                token = parser.nextToken();
+            }
+            return token == JsonToken.START_OBJECT && parser.nextToken() != null
+                    || token == JsonToken.END_ARRAY && parser.nextToken() == null;
+        } catch (IOException notJson) {
+            return false;
+        }
+    }
+
+    /** Whether an object that begins on this line ends on a later one. */
+    private static boolean continuesOnNextLine(String line) {
+        try (JsonParser parser = JsonKeyValue.JSON.createParser(line)) {
+            try {
+                while (parser.nextToken() != null) {
+                    // Reads to the end of the line.
+                }
+                return false;
+            } catch (IOException unfinishedOrBroken) {
+                return !parser.getParsingContext().inRoot()
+                        && parser.currentLocation().getCharOffset() >= line.length();
+            }
+        } catch (IOException broken) {
+            return false;
+        }
+    }
+
+    private static String firstLine(String head) {
+        return head.lines()
+                .map(String::strip)
+                .filter(l -> !l.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+
+    static String shortened(String text) {
+        return text.length() <= 40 ? text : text.substring(0, 40) + "…";
+    }
+}

@@ -1,0 +1,124 @@
+package dev.gramme.cli.input;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A JSON object with a key and a value, or an operation of a batch, as exports have them. Numbers stay exactly as they
+ * are written, even as keys, because a conversion to binary fractions would lose digits.
+ */
+final class JsonKeyValue {
+    static final JsonFactory JSON = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .build())
+            .build();
+
+    private static final String NO_RECORD =
+            "not an object with a \"key\" and a \"value\". If the names of its fields are"
+                    + " the keys, convert the file with: jq -c 'to_entries[]' FILE";
+
+    private static final int MAX_LEFT_OUT = 20;
+
+    private final JsonSource source;
+    private @Nullable String key;
+    private @Nullable String value;
+    private String defaultType = RecordReader.TEXT;
+    private final ValueFields fields = new ValueFields();
+    private final SortField sort = new SortField();
+    private final BatchPut put = new BatchPut();
+    /** The fields that mean nothing in a plain object. */
+    private final Set<String> others = new TreeSet<>();
+
+    private JsonKeyValue(JsonSource source) {
+        this.source = source;
+    }
+
+    /**
+     * Reads the value at the parser's position.
+     *
+     * @param leftOut receives the names of the fields that are not imported, the first {@value #MAX_LEFT_OUT}
+     * @throws BadRecordException if it is valid JSON but not such an object
+     * @throws IOException if it is not valid JSON
+     */
+    static ImportRecord read(JsonParser parser, JsonSource source, Set<String> leftOut, long number, long line)
+            throws IOException {
+        if (parser.currentToken() != JsonToken.START_OBJECT) {
+            parser.skipChildren();
+            throw new BadRecordException(line, NO_RECORD);
+        }
+        JsonKeyValue object = new JsonKeyValue(source);
+        while (parser.nextToken() != JsonToken.END_OBJECT) {
+            object.member(parser);
+        }
+        // Operations have no field "value". Other objects may have an "op" of their own.
+        if (object.value == null && object.put.isOperation()) {
+            return object.put.toRecord(object.key, object.sort.bytes(line), object.fields, number, line);
+        }
+        object.others.stream().limit(Math.max(0, MAX_LEFT_OUT - leftOut.size())).forEach(leftOut::add);
+        return object.toRecord(number, line);
+    }
+
+    private void member(JsonParser parser) throws IOException {
+        String name = source.field(parser.currentName());
+        JsonToken token = parser.nextToken();
+        switch (name) {
+            case "key" -> key = token.isScalarValue() && token != JsonToken.VALUE_NULL ? parser.getText() : null;
+            case "sort", "sortBase64" -> sort.take(name, token, parser);
+            case "value" -> {
+                boolean isText = token == JsonToken.VALUE_STRING;
+                // Consul has null for an empty value.
+                boolean isEmpty = token == JsonToken.VALUE_NULL && source != JsonSource.PLAIN;
+                defaultType = isText || isEmpty ? RecordReader.TEXT : "application/json";
+                value = isEmpty ? "" : isText ? parser.getText() : compact(parser);
+            }
+            default -> {
+                if (!fields.take(name, token, parser)) {
+                    others.add(name);
+                    put.member(name, token, parser);
+                }
+            }
+        }
+        parser.skipChildren();
+    }
+
+    private ImportRecord toRecord(long number, long line) throws BadRecordException {
+        if (key == null || key.isEmpty() || value == null) {
+            throw new BadRecordException(line, NO_RECORD);
+        }
+        RecordValue only = fields.describe(source.value(value, line), defaultType, "", line);
+        return new ImportRecord(number, line, source.key(key, line), sort.bytes(line), List.of(only), false);
+    }
+
+    /** Returns any JSON value as text, without white space between its parts. */
+    static String compact(JsonParser parser) throws IOException {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = JSON.createGenerator(text)) {
+            int depth = 0;
+            do {
+                JsonToken token = parser.currentToken();
+                if (token.isNumeric()) {
+                    out.writeNumber(parser.getText());
+                } else {
+                    out.copyCurrentEvent(parser);
+                }
+                depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+            } while (depth > 0 && parser.nextToken() != null);
+        }
+        return text.toString();
+    }
+
+    /** Returns the first line of Jackson's message. The others describe positions in its buffer. */
+    static String firstLine(IOException e) {
+        return String.valueOf(e.getMessage()).lines().findFirst().orElse("can't be read");
+    }
+}

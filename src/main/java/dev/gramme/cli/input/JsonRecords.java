@@ -1,0 +1,72 @@
+package dev.gramme.cli.input;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.io.Reader;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Reads JSON objects from an array or one after another. An object may span several lines. */
+final class JsonRecords implements RecordReader {
+    private final JsonParser parser;
+    private final JsonSource source;
+    private final Set<String> leftOut = new TreeSet<>();
+    private long number;
+
+    JsonRecords(Reader in, JsonSource source) throws IOException {
+        this.source = source;
+        parser = JsonKeyValue.JSON.createParser(in);
+    }
+
+    @Override
+    public @Nullable ImportRecord next() throws IOException {
+        try {
+            do {
+                parser.nextToken();
+            } while (isAroundRecords());
+            if (parser.currentToken() == null) {
+                return null;
+            }
+            ImportRecord record = JsonKeyValue.read(
+                    parser,
+                    source,
+                    leftOut,
+                    number + 1,
+                    parser.currentTokenLocation().getLineNr());
+            number++;
+            return record;
+        } catch (WrongEncodingException | BadRecordException e) {
+            throw e;
+        } catch (IOException e) {
+            long line = parser.currentLocation().getLineNr();
+            throw new IOException("line " + line + ": " + JsonKeyValue.firstLine(e), e);
+        }
+    }
+
+    /** Whether the current token stands before, between or after the records. */
+    private boolean isAroundRecords() {
+        JsonToken token = parser.currentToken();
+        JsonStreamContext context = parser.getParsingContext();
+        if (source == JsonSource.ETCD_ANSWER && token != null) {
+            JsonStreamContext list = context.getParent();
+            return token != JsonToken.START_OBJECT
+                    || !list.inArray()
+                    || !"kvs".equals(list.getParent().getCurrentName());
+        }
+        return token == JsonToken.END_ARRAY
+                || token == JsonToken.START_ARRAY && context.getParent().inRoot();
+    }
+
+    @Override
+    public Set<String> fieldsLeftOut() {
+        return leftOut;
+    }
+
+    @Override
+    public void close() throws IOException {
+        parser.close();
+    }
+}

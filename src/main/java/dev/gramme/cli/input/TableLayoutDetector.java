@@ -1,0 +1,264 @@
+package dev.gramme.cli.input;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Detects the layout of a table from its first rows: the delimiter and the lines above the first record. */
+final class TableLayoutDetector {
+    private static final String DELIMITERS = ",;\t|";
+
+    /** The line in which spreadsheets name the delimiter. */
+    private static final Pattern SEPARATOR_LINE =
+            Pattern.compile("\"?sep=(.)\"?[,;\\t ]*(\r\n|\r|\n|$)", Pattern.CASE_INSENSITIVE);
+
+    /** A second column with JSON whose first quote has a backslash before it, as Cassandra's COPY TO writes it. */
+    private static final Pattern ESCAPED_JSON =
+            Pattern.compile("^[^,;\\t|\\r\\n]*[,;\\t|]\"?[\\[{]+\\\\\"[^\"]", Pattern.MULTILINE);
+
+    /** Two delimiters are ambiguous if the second best fits at least this share of the rows that the best one fits. */
+    private static final double MIN_RIVAL_SHARE = 0.8;
+
+    private static final int MIN_ROWS = 3;
+
+    private final Text text;
+    private final String name;
+    private final InputLayout.Options options;
+
+    /** A row, split by one of the delimiters. */
+    private record Row(long line, List<@Nullable String> cells) {
+        boolean isRecord() {
+            return has(2);
+        }
+
+        boolean has(int columns) {
+            return cells.size() == columns && cells.getFirst() != null;
+        }
+
+        /** Returns the index of the cell with this text, or -1. */
+        int indexOf(String text) {
+            return IntStream.range(0, cells.size())
+                    .filter(i -> text.equalsIgnoreCase(cells.get(i)))
+                    .findFirst()
+                    .orElse(-1);
+        }
+    }
+
+    /**
+     * @param index from 0
+     * @param namedOnLine 0 if the user gave the column's number
+     */
+    private record SortColumn(int index, long namedOnLine) {}
+
+    TableLayoutDetector(Text text, String name, InputLayout.Options options) {
+        this.text = text;
+        this.name = name;
+        this.options = options;
+    }
+
+    /** @throws IOException if the table can be read in two ways; the message names the flag that decides */
+    InputLayout decide(InputFormat inputFormat) throws IOException {
+        if (ESCAPED_JSON.matcher(text.head()).find()) {
+            throw new IOException(
+                    name + " has backslashes before the quotes in its values. Double the quotes instead. Cassandra's"
+                            + " COPY TO also changes backslashes and line breaks, so export its tables with: dsbulk"
+                            + " unload -c json -query 'SELECT id AS key, body AS value FROM shop.carts' > FILE.json");
+        }
+        Matcher separator = SEPARATOR_LINE.matcher(text.head());
+        boolean separatorNamed = separator.lookingAt();
+        int above = separatorNamed ? 1 : 0;
+        char delimiter = options.delimiter() != null
+                ? options.delimiter()
+                : separatorNamed ? separator.group(1).charAt(0) : delimiter(inputFormat, above);
+        List<Row> rows = rows(text, delimiter, above);
+        SortColumn sort = options.sortColumn() == null ? null : sortColumn(options.sortColumn(), rows, above);
+        if (sort != null) {
+            rows = rows.stream()
+                    .map(row -> new Row(row.line(), TableRecords.without(row.cells(), sort.index())))
+                    .filter(row -> !row.cells().isEmpty())
+                    .toList();
+        }
+        long skipped = options.header() != null
+                ? above + options.header()
+                : sort != null && sort.namedOnLine() > 0 ? sort.namedOnLine() : above + header(rows, above);
+        return new InputLayout(
+                inputFormat,
+                delimiter,
+                skipped,
+                sort == null ? null : sort.index(),
+                JsonSource.PLAIN,
+                describe(rows, delimiter, skipped));
+    }
+
+    /** Finds a column by its number, or by its name in the header. Without --header, that is the first full row. */
+    private SortColumn sortColumn(String wanted, List<Row> rows, long above) throws IOException {
+        if (wanted.matches("[1-3]")) {
+            return new SortColumn(Integer.parseInt(wanted) - 1, 0);
+        }
+        Integer header = options.header();
+        Stream<Row> names = header == null
+                ? rows.stream().filter(row -> row.cells().size() >= 3).limit(1)
+                : rows.stream().filter(row -> row.line() <= above + header);
+        return names.filter(row -> row.indexOf(wanted) >= 0)
+                .map(row -> new SortColumn(row.indexOf(wanted), row.line()))
+                .findFirst()
+                .orElseThrow(() -> new IOException(name + " has no column '" + InputLayout.shortened(wanted)
+                        + "'. The table needs three columns: key, sort key and value. Give --sort-column a name from"
+                        + " its header, or a number from 1 to 3"));
+    }
+
+    /** Returns the delimiter that splits every row into two columns, or null if there is none. */
+    static @Nullable Character delimiterOfAllRows(Text text) {
+        if (SEPARATOR_LINE.matcher(text.head()).lookingAt()) {
+            return ',';
+        }
+        for (char delimiter : DELIMITERS.toCharArray()) {
+            List<Row> rows = rows(text, delimiter, 0);
+            if (!rows.isEmpty() && rows.stream().allMatch(Row::isRecord)) {
+                return delimiter;
+            }
+        }
+        return null;
+    }
+
+    private char delimiter(InputFormat inputFormat, long above) throws IOException {
+        char usual = inputFormat == InputFormat.TSV ? '\t' : ',';
+        char best = usual;
+        long bestCount = countRecords(usual, above);
+        for (char delimiter : DELIMITERS.toCharArray()) {
+            long count = countRecords(delimiter, above);
+            if (count > bestCount) {
+                best = delimiter;
+                bestCount = count;
+            }
+        }
+        for (char rival : DELIMITERS.toCharArray()) {
+            // The extension .tsv says tabs. The extension .csv says little, because tables with any delimiter have it.
+            boolean settled = best == '\t' && inputFormat == InputFormat.TSV;
+            if (rival != best
+                    && bestCount > 0
+                    && !settled
+                    && countRecords(rival, above) >= MIN_RIVAL_SHARE * bestCount) {
+                throw new IOException(name + " may have " + nameOf(best) + " or " + nameOf(rival)
+                        + " between its columns. Use --delimiter '" + flag(best) + "' or --delimiter '" + flag(rival)
+                        + "'");
+            }
+        }
+        return best;
+    }
+
+    private long countRecords(char delimiter, long above) {
+        int columns = options.sortColumn() == null ? 2 : 3;
+        return rows(text, delimiter, above).stream()
+                .filter(row -> row.has(columns))
+                .count();
+    }
+
+    /** Returns the rows in the text's head that are not blank, without a last one that may be cut off. */
+    private static List<Row> rows(Text text, char delimiter, long above) {
+        List<Row> rows = new ArrayList<>();
+        try (TableRows head = new TableRows(new StringReader(text.head()), delimiter)) {
+            for (List<@Nullable String> cells = head.next(); cells != null; cells = head.next()) {
+                if (!cells.isEmpty() && head.line() > above) {
+                    rows.add(new Row(head.line(), cells));
+                }
+            }
+            if (!text.isWhole() && !rows.isEmpty()) {
+                rows.removeLast();
+            }
+        } catch (IOException endsHere) {
+            // The quotes do not match with this delimiter, or the head ends within a quoted cell.
+        }
+        return rows;
+    }
+
+    /**
+     * Returns the number of lines that name the columns. Only a line with "key" and "value" is skipped without asking
+     * the user.
+     */
+    private long header(List<Row> rows, long above) throws IOException {
+        int first = 0;
+        while (first < rows.size() && !rows.get(first).isRecord()) {
+            first++;
+        }
+        if (first == rows.size()) {
+            refuseOneColumn(rows);
+            return 0;
+        }
+        Row row = rows.get(first);
+        boolean isHeader = "key".equalsIgnoreCase(row.cells().getFirst())
+                && "value".equalsIgnoreCase(row.cells().getLast());
+        if (first > 0 && rows.get(0).cells().size() == 1 && !options.emptyValues()) {
+            throw new IOException("line " + rows.get(0).line() + " of " + name + " has only one column: '"
+                    + InputLayout.shortened(String.valueOf(rows.get(0).cells().getFirst()))
+                    + "'. If it is above the table, use --header "
+                    + (row.line() - above - (isHeader ? 0 : 1))
+                    + "; if it is a key without a value, use --empty-values");
+        }
+        if (isHeader && first == 0) {
+            return row.line() - above;
+        }
+        if (first == 0 && looksLikeNames(rows)) {
+            throw new IOException("line " + row.line() + " of " + name + " may contain the names of the columns, '"
+                    + InputLayout.shortened(
+                            row.cells().getFirst() + "' and '" + row.cells().getLast())
+                    + "'. Use --header " + (row.line() - above) + " to skip it, or --header 0 if it is a record");
+        }
+        return 0;
+    }
+
+    private void refuseOneColumn(List<Row> rows) throws IOException {
+        if (!rows.isEmpty()
+                && !options.emptyValues()
+                && rows.stream().allMatch(r -> r.cells().size() == 1)) {
+            throw new IOException(
+                    options.sortColumn() != null
+                            ? name
+                                    + " does not have three columns: key, sort key and value. Name the character between them"
+                                    + " with --delimiter, or add --empty-values if it has no values"
+                            : name
+                                    + " has only one column. Name the character between the columns with --delimiter, or use"
+                                    + " --format lines if each line is a key");
+        }
+    }
+
+    /** Whether the first value is a word and all others are numbers. */
+    private static boolean looksLikeNames(List<Row> rows) {
+        List<Row> records = rows.stream().filter(Row::isRecord).toList();
+        return records.size() > MIN_ROWS
+                && !isNumber(records.getFirst())
+                && records.stream().skip(1).allMatch(TableLayoutDetector::isNumber);
+    }
+
+    private static boolean isNumber(Row row) {
+        return String.valueOf(row.cells().getLast()).matches("[-+]?[0-9][0-9.,]*([eE][-+]?[0-9]+)?");
+    }
+
+    private String describe(List<Row> rows, char delimiter, long skipped) {
+        return rows.stream()
+                .filter(r -> r.line() > skipped)
+                .findFirst()
+                .map(r -> "a table with " + nameOf(delimiter) + " between its columns; the first key is '"
+                        + InputLayout.shortened(String.valueOf(r.cells().getFirst())) + "' (line " + r.line() + ")")
+                .orElse("");
+    }
+
+    static String nameOf(char delimiter) {
+        return switch (delimiter) {
+            case ',' -> "commas";
+            case ';' -> "semicolons";
+            case '\t' -> "tabs";
+            default -> "'" + delimiter + "'";
+        };
+    }
+
+    private static String flag(char delimiter) {
+        return delimiter == '\t' ? "\\t" : String.valueOf(delimiter);
+    }
+}

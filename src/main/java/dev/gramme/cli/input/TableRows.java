@@ -1,0 +1,68 @@
+package dev.gramme.cli.input;
+
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.dataformat.csv.CsvFactory;
+import com.fasterxml.jackson.dataformat.csv.CsvParser;
+import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.Reader;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the rows of a table with any delimiter. */
+final class TableRows implements Closeable {
+    /** Ignores spaces around a cell. Spaces within quotes are data, and so is a quoted empty cell. */
+    private static final CsvFactory ROWS = CsvFactory.builder()
+            .enable(CsvParser.Feature.TRIM_SPACES)
+            .enable(CsvParser.Feature.EMPTY_UNQUOTED_STRING_AS_NULL)
+            .build();
+
+    private final CsvParser parser;
+    private long line;
+
+    TableRows(Reader in, char delimiter) throws IOException {
+        parser = ROWS.createParser(in);
+        parser.setSchema(CsvSchema.emptySchema().withColumnSeparator(delimiter));
+    }
+
+    /** Returns the line on which the last row began, or would have begun. */
+    long line() {
+        return line;
+    }
+
+    /**
+     * Returns the cells of the next row, or null after the last one. An empty cell is null; empty cells at the end are
+     * left out, so a blank row has no cells.
+     *
+     * @throws IOException if the quotes do not match; nothing more can be read then
+     */
+    @Nullable
+    List<@Nullable String> next() throws IOException {
+        line = parser.currentLocation().getLineNr();
+        try {
+            if (parser.nextToken() == null) {
+                return null;
+            }
+            List<@Nullable String> cells = new ArrayList<>(2);
+            for (JsonToken token = parser.nextToken(); token != null && token != JsonToken.END_ARRAY; ) {
+                cells.add(token == JsonToken.VALUE_NULL ? null : parser.getText());
+                token = parser.nextToken();
+            }
+            while (!cells.isEmpty() && cells.getLast() == null) {
+                cells.removeLast();
+            }
+            return cells;
+        } catch (WrongEncodingException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new IOException("line " + line + ": " + JsonKeyValue.firstLine(e), e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        parser.close();
+    }
+}

@@ -1,0 +1,101 @@
+package dev.gramme.cli.input;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import dev.gramme.model.request.TimeToLive;
+import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The fields of a JSON object that say more of its value: {@code contentType, ttl, expires, metadata}. */
+final class ValueFields {
+    /** Times in seconds have fewer digits than this, and times in milliseconds have more. */
+    private static final long MANY_SECONDS = 100_000_000_000L;
+
+    private @Nullable String contentType;
+    private SortedMap<String, String> metadata = Collections.emptySortedMap();
+    private @Nullable String ttl;
+    private @Nullable Instant expires;
+    private String problem = "";
+
+    /**
+     * Takes a field. Returns false if it has another name, or if its contents have no meaning here.
+     *
+     * @param token the first of the field's value
+     */
+    boolean take(String name, JsonToken token, JsonParser parser) throws IOException {
+        switch (name) {
+            case "contentType" -> contentType = token.isScalarValue() ? parser.getText() : "";
+            case "ttl" ->
+                ttl = token == JsonToken.VALUE_NULL ? null : ttl(token.isScalarValue() ? parser.getText() : "");
+            case "expires" -> expires = token == JsonToken.VALUE_NULL ? null : expires(token, parser);
+            case "metadata" -> {
+                return metadata(token, parser);
+            }
+            default -> {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Redis writes a negative number for a value that never expires. */
+    private String ttl(String text) {
+        if (text.equalsIgnoreCase("never") || text.matches("-[0-9]+")) {
+            return "never";
+        }
+        if (!text.matches("0*[1-9][0-9]{0,8}") || Integer.parseInt(text) > TimeToLive.MAX_SECONDS) {
+            problem = "ttl is '" + text + "', not a number of seconds from 1 to " + TimeToLive.MAX_SECONDS
+                    + ", nor \"never\". For a point in time, name the field expires";
+        }
+        return text;
+    }
+
+    private @Nullable Instant expires(JsonToken token, JsonParser parser) throws IOException {
+        String text = token.isScalarValue() ? parser.getText() : "";
+        try {
+            if (!text.matches("[0-9]{1,18}")) {
+                return Instant.parse(text);
+            }
+            long time = Long.parseLong(text);
+            return time < MANY_SECONDS ? Instant.ofEpochSecond(time) : Instant.ofEpochMilli(time);
+        } catch (DateTimeException e) {
+            problem = "expires is '" + text + "', not a time such as 2030-01-31T12:00:00Z, nor seconds since 1970";
+            return null;
+        }
+    }
+
+    private boolean metadata(JsonToken token, JsonParser parser) throws IOException {
+        if (token != JsonToken.START_OBJECT) {
+            return token == JsonToken.VALUE_NULL;
+        }
+        SortedMap<String, String> found = new TreeMap<>();
+        boolean areTexts = true;
+        while (parser.nextToken() != JsonToken.END_OBJECT) {
+            String name = parser.currentName();
+            areTexts &= parser.nextToken().isScalarValue();
+            found.put(name, parser.getText());
+            parser.skipChildren();
+        }
+        if (areTexts) {
+            metadata = found;
+        }
+        return areTexts;
+    }
+
+    /** @throws BadRecordException if a field had an invalid value */
+    RecordValue describe(byte[] value, String defaultType, String encoding, long line) throws BadRecordException {
+        String type = contentType == null ? defaultType : contentType;
+        if (!type.matches("[ -~]+")) {
+            problem = "the contentType contains characters other than ASCII";
+        }
+        if (!problem.isEmpty()) {
+            throw new BadRecordException(line, problem);
+        }
+        return new RecordValue(value, type, encoding, metadata, ttl, expires);
+    }
+}

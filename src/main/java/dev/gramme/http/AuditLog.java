@@ -1,0 +1,158 @@
+package dev.gramme.http;
+
+import dev.gramme.api.access.AuditEntries;
+import dev.gramme.http.access.Routes;
+import dev.gramme.model.version.Bytes;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.SocketAddress;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes a line of JSON for each change that an operator makes and for each refused request, in the log category {@code
+ * gramme.audit}: when, who, what, from where, and the status of the answer. It never contains values or secrets, nor
+ * the names of keys under which values are stored.
+ */
+@ApplicationScoped
+public class AuditLog {
+    private static final Logger LOG = Logger.getLogger("gramme.audit");
+    private static final String DETAIL = "gramme.audit-detail";
+
+    /** The status of a change whose client has left before the answer. The change may still be made. */
+    private static final int UNANSWERED = 0;
+
+    /** Strangers choose paths and names, and could fill the log with long ones. */
+    private static final int MAX_CHARACTERS = 200;
+
+    /** The number of lines that the node remembers, and the longest body of a change in them. */
+    private static final int REMEMBERED = 200;
+
+    private static final int MAX_REMEMBERED_BODY_BYTES = 1_000;
+
+    private final Routes routes = new Routes();
+    private final RefusalBudget ofStrangers = new RefusalBudget(System.nanoTime());
+    private final ArrayDeque<AuditEntries.Entry> latest = new ArrayDeque<>();
+    private final RestoreLines restoreLines = new RestoreLines();
+
+    /** Remembers the body of a request that changes something, for its line. It must never contain a secret. */
+    public static void describe(RoutingContext http, Bytes body) {
+        http.put(DETAIL, body);
+    }
+
+    /** Writes a line about a change as soon as its answer was sent, or its client has left. */
+    public void logWhenAnswered(RoutingContext http) {
+        http.addEndHandler(ended -> {
+            // A response has the status 200 until it gets another one.
+            int status = http.response().headWritten() ? http.response().getStatusCode() : UNANSWERED;
+            if (!restoreLines.isRepeated(http, status)) {
+                write(http, line(http, status));
+            }
+        });
+    }
+
+    /**
+     * Writes a line about a refused request. If its client has had too many, the next line says how many were left out.
+     *
+     * @param why the detail of the refusal
+     */
+    public void logRefusal(RoutingContext http, int status, String why) {
+        Client client = Client.of(http);
+        long leftOut = (client == null ? ofStrangers : client.refusals()).take(System.nanoTime());
+        if (leftOut >= 0) {
+            JsonObject line = line(http, status).put("why", bounded(why));
+            write(http, leftOut == 0 ? line : line.put("refusalsLeftOut", leftOut));
+        }
+    }
+
+    /** The lines since the node's start, the newest first, but not more than it remembers. */
+    public List<AuditEntries.Entry> latest() {
+        synchronized (latest) {
+            return List.copyOf(latest);
+        }
+    }
+
+    private void write(RoutingContext http, JsonObject line) {
+        LOG.info(line.encode());
+        Bytes body = http.get(DETAIL);
+        JsonObject detail =
+                body == null || body.size() > MAX_REMEMBERED_BODY_BYTES ? null : line.getJsonObject("detail");
+        AuditEntries.Entry entry = new AuditEntries.Entry(
+                line.getString("time"),
+                line.getString("who"),
+                line.getString("what"),
+                line.getString("from"),
+                line.getInteger("status"),
+                line.getString("why"),
+                line.getLong("refusalsLeftOut"),
+                detail == null ? null : detail.getMap());
+        synchronized (latest) {
+            latest.addFirst(entry);
+            if (latest.size() > REMEMBERED) {
+                latest.removeLast();
+            }
+        }
+    }
+
+    private JsonObject line(RoutingContext http, int status) {
+        Client client = Client.of(http);
+        JsonObject line = new JsonObject()
+                .put("time", Instant.now().truncatedTo(ChronoUnit.MILLIS).toString())
+                .put("who", client == null ? null : bounded(client.name()))
+                .put("what", bounded(http.request().method() + " " + path(http)))
+                .put("from", from(http))
+                .put("status", status);
+        Bytes body = http.get(DETAIL);
+        // The body of a refused change may be anything.
+        return body == null || body.isEmpty() || status >= 400
+                ? line
+                : line.put("detail", new JsonObject(Buffer.buffer(body.array())));
+    }
+
+    private static String bounded(String text) {
+        return text.length() <= MAX_CHARACTERS ? text : text.substring(0, MAX_CHARACTERS) + "…";
+    }
+
+    /** The path without its query and without a value's key, which may say something about a person. */
+    private String path(RoutingContext http) {
+        KeyPath key = KeyPathFilter.find(http);
+        return key == null
+                ? routes.withoutKey(http.normalizedPath())
+                : key.area() + key.bucket() + (key.name() == null ? "" : "/…");
+    }
+
+    private static @Nullable String from(RoutingContext http) {
+        SocketAddress address = http.request().remoteAddress();
+        return address == null ? null : address.toString();
+    }
+
+    /** A restore sends thousands of pages. Only the first one of a client gets a line, and those that fail. */
+    private static final class RestoreLines {
+        private static final String PATH = "/v1/restore";
+        private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+        private String lastWho = "";
+        private long lastNanos = System.nanoTime() - PAUSE_NANOS;
+
+        synchronized boolean isRepeated(RoutingContext http, int status) {
+            if (status != 200 || !http.normalizedPath().equals(PATH)) {
+                return false;
+            }
+            Client client = Client.of(http);
+            SocketAddress address = http.request().remoteAddress();
+            String who = (client == null ? "" : client.name()) + "@" + (address == null ? "" : address.host());
+            long nowNanos = System.nanoTime();
+            boolean repeated = who.equals(lastWho) && nowNanos - lastNanos < PAUSE_NANOS;
+            lastWho = who;
+            lastNanos = nowNanos;
+            return repeated;
+        }
+    }
+}

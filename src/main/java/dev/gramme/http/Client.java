@@ -1,0 +1,233 @@
+package dev.gramme.http;
+
+import dev.gramme.model.access.Grant;
+import dev.gramme.model.access.Right;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.deletion.BackgroundDeletes;
+import io.vertx.ext.web.RoutingContext;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The holder of an access key or of an identity provider's tokens, and how much of this node it uses. Thread-safe. */
+public final class Client {
+    /**
+     * The most requests of one key that a node works on at the same time: three quarters of what one of its loops can
+     * hold ({@link dev.gramme.protocol.node.DataPlaneSettings#maxRequestsPerLoop}). So others always find room.
+     */
+    public static final int MAX_UNDER_WAY = 3_072;
+
+    private static final String CLIENT = "gramme.client";
+
+    private final String name;
+    /** In sentences. */
+    private final String described;
+
+    private final List<Grant> grants;
+    private final AtomicInteger underWay = new AtomicInteger();
+    private final long requestsPerSecond;
+    private final long bytesPerSecond;
+    private final @Nullable Rate requests;
+    private final @Nullable Rate bytes;
+    private final RefusalBudget refusals;
+
+    /** @param grants the client may do what any of them allows, up to the highest of their limits */
+    private Client(String name, String described, List<Grant> grants, long nowNanos) {
+        this.name = name;
+        this.described = described;
+        this.grants = List.copyOf(grants);
+        this.requestsPerSecond = highest(Grant::requestsPerSecond);
+        this.bytesPerSecond = highest(Grant::bytesPerSecond);
+        this.requests = requestsPerSecond == 0 ? null : new Rate(requestsPerSecond, nowNanos);
+        this.bytes = bytesPerSecond == 0 ? null : new Rate(bytesPerSecond, nowNanos);
+        this.refusals = new RefusalBudget(nowNanos);
+    }
+
+    /** @param grants of the access key; of several ones if a certificate has several names */
+    public static Client ofKeys(List<Grant> grants, long nowNanos) {
+        String name = grants.stream().map(Grant::name).distinct().collect(Collectors.joining(" and "));
+        return new Client(name, "the key " + name, grants, nowNanos);
+    }
+
+    /** @param subject the name that an identity provider gives to the client */
+    public static Client ofToken(String subject, List<Grant> grants, long nowNanos) {
+        return new Client("token of " + subject, "the token of " + subject, grants, nowNanos);
+    }
+
+    /** The highest limit; 0 if one of the grants has none. */
+    private long highest(ToLongFunction<Grant> limit) {
+        return grants.stream().mapToLong(limit).anyMatch(each -> each == 0)
+                ? 0
+                : grants.stream().mapToLong(limit).max().orElse(0);
+    }
+
+    /** The name for the audit log. */
+    public String name() {
+        return name;
+    }
+
+    /** Its lines in the audit log about refused requests. */
+    RefusalBudget refusals() {
+        return refusals;
+    }
+
+    public List<Grant> grants() {
+        return grants;
+    }
+
+    /** Returns the sender of a request; null if the cluster asks for no keys. */
+    public static @Nullable Client of(RoutingContext http) {
+        return http.get(CLIENT);
+    }
+
+    /** Notes that this client sent the request. */
+    public void sent(RoutingContext http) {
+        http.put(CLIENT, this);
+    }
+
+    /**
+     * Whether the client may do something with all keys of a bucket.
+     *
+     * @param bucket null for what concerns all buckets, or the cluster
+     */
+    public boolean may(Right right, @Nullable String bucket) {
+        return may(right, bucket, Bytes.EMPTY);
+    }
+
+    /**
+     * Whether the client may do something with all keys of a bucket that begin with {@code beginning}, such as one key,
+     * or those that a request lists.
+     */
+    public boolean may(Right right, @Nullable String bucket, Bytes beginning) {
+        Right needed = needed(right, bucket);
+        for (int i = 0; i < grants.size(); i++) {
+            if (grants.get(i).allows(needed, bucket, beginning)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A record of a background delete, written by hand, could delete any bucket. */
+    private static Right needed(Right right, @Nullable String bucket) {
+        return right == Right.WRITE && BackgroundDeletes.RECORDS.bucket().equals(bucket) ? Right.ADMIN : right;
+    }
+
+    /**
+     * @param bucket null for all buckets
+     * @throws ProblemException if the client lacks the right for all keys of the bucket
+     */
+    public void require(Right right, @Nullable String bucket) {
+        require(right, bucket, Bytes.EMPTY);
+    }
+
+    /** @throws ProblemException if the client lacks the right for a key that begins with {@code beginning} */
+    public void require(Right right, @Nullable String bucket, Bytes beginning) {
+        if (!may(right, bucket, beginning)) {
+            throw lacks(right, bucket).toException();
+        }
+    }
+
+    /**
+     * Checks a request that concerns many keys, once its resource knows which.
+     *
+     * @throws ProblemException if the client lacks one of the rights for a key that begins with {@code beginning}
+     */
+    public static void check(RoutingContext http, String bucket, Bytes beginning, Right... rights) {
+        Client client = of(http);
+        if (client != null) {
+            for (Right right : rights) {
+                client.require(right, bucket, beginning);
+            }
+        }
+    }
+
+    /** @throws ProblemException if the client has the right for no key of the bucket */
+    public void requireForSome(Right right, String bucket) {
+        if (!mayForSome(right, bucket)) {
+            throw lacks(right, bucket).toException();
+        }
+    }
+
+    public boolean mayForSome(Right right, String bucket) {
+        return may(right, bucket) || !prefixes(needed(right, bucket), bucket).isEmpty();
+    }
+
+    private List<String> prefixes(Right right, String bucket) {
+        return grants.stream()
+                .flatMap(grant -> grant.prefixes(right, bucket).stream())
+                .distinct()
+                .toList();
+    }
+
+    private Problem lacks(Right right, @Nullable String bucket) {
+        Right needed = needed(right, bucket);
+        List<String> prefixes = bucket == null ? List.of() : prefixes(needed, bucket);
+        if (!prefixes.isEmpty()) {
+            return Problem.of(
+                            ProblemKind.RIGHT_MISSING,
+                            described + " has the right " + needed.text() + " in the bucket " + bucket
+                                    + " only for keys that begin with " + String.join(" or ", prefixes))
+                    .withHint(
+                            "Ask for such keys alone. A listing takes the beginning as prefix=" + prefixes.getFirst());
+        }
+        String where = bucket == null ? " for all buckets" : " for the bucket " + bucket;
+        return Problem.of(
+                ProblemKind.RIGHT_MISSING,
+                described + " lacks the right " + needed.text() + (right == Right.METRICS ? "" : where));
+    }
+
+    /** Counts the operations of a batch, beside the request that brings them. */
+    public void addOperations(int count) {
+        if (requests != null) {
+            requests.take(count, System.nanoTime());
+        }
+    }
+
+    /**
+     * Begins a request. {@link #end} must follow.
+     *
+     * @throws ProblemException if the client has used up what it may use
+     */
+    public void begin(long nowNanos) {
+        long waitNanos = Math.max(
+                requests == null ? 0 : requests.waitNanos(nowNanos), bytes == null ? 0 : bytes.waitNanos(nowNanos));
+        if (waitNanos > 0) {
+            throw tooMany(
+                    described + " may send " + limits() + " to each node",
+                    TimeUnit.NANOSECONDS.toSeconds(waitNanos - 1) + 1);
+        }
+        if (underWay.incrementAndGet() > MAX_UNDER_WAY) {
+            underWay.decrementAndGet();
+            throw tooMany(described + " has " + MAX_UNDER_WAY + " requests under way at this node", 1);
+        }
+        if (requests != null) {
+            requests.take(1, nowNanos);
+        }
+    }
+
+    private String limits() {
+        String perSecond = (requests == null ? "" : requestsPerSecond + " requests")
+                + (requests == null || bytes == null ? "" : " and ")
+                + (bytes == null ? "" : bytesPerSecond + " bytes");
+        return perSecond + " a second";
+    }
+
+    private static ProblemException tooMany(String detail, long seconds) {
+        return Problem.of(ProblemKind.TOO_MANY_REQUESTS, detail)
+                .withHeader(ProblemReply.RETRY_AFTER, Long.toString(seconds))
+                .withOutcome(Problem.FAILED)
+                .toException();
+    }
+
+    /** @param size the bytes of the request's and the answer's body */
+    public void end(long size, long nowNanos) {
+        underWay.decrementAndGet();
+        if (bytes != null) {
+            bytes.take(size, nowNanos);
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package dev.gramme.http;
+
+import io.netty.channel.Channel;
+import io.netty.util.AttributeKey;
+import io.quarkus.vertx.http.runtime.filters.Filters;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.net.impl.ConnectionBase;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+
+/**
+ * Keeps some connections free for health probes and metrics. At its limit the server closes every new connection, and a
+ * node whose liveness probe can't connect is restarted.
+ */
+@ApplicationScoped
+public class ConnectionReserve {
+    static final int RESERVED = 100;
+
+    private final AttributeKey<Boolean> counted = AttributeKey.valueOf("gramme.counted");
+    private final AtomicInteger ofClients = new AtomicInteger();
+    private final int mostOfClients;
+
+    public ConnectionReserve(@ConfigProperty(name = "quarkus.http.limits.max-connections") int most) {
+        // An operator may allow only a few connections.
+        this.mostOfClients = most - Math.min(RESERVED, most / 10);
+    }
+
+    void registerFilter(@Observes Filters filters) {
+        filters.register(this::check, KeyPathFilter.PRIORITY + 1);
+    }
+
+    /** Counts a connection with its first request that is no probe. */
+    private void check(RoutingContext http) {
+        Channel channel = ((ConnectionBase) http.request().connection()).channel();
+        if (http.request().uri().startsWith("/q/") || channel.attr(counted).setIfAbsent(true) != null) {
+            http.next();
+            return;
+        }
+        channel.closeFuture().addListener(closed -> ofClients.decrementAndGet());
+        if (ofClients.incrementAndGet() <= mostOfClients) {
+            http.next();
+            return;
+        }
+        // Not before the body was read: that would reset the connection, and the client would not see the answer.
+        http.request().end().onComplete(read -> http.request().connection().close());
+        if (http.request().version() != HttpVersion.HTTP_2) {
+            http.response().putHeader(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
+        }
+        ProblemReply.send(
+                Problem.of(
+                                ProblemKind.OVERLOADED,
+                                "this node has " + mostOfClients + " connections, which is the limit")
+                        .withOutcome(Problem.FAILED)
+                        .toException(),
+                http);
+    }
+}

@@ -1,0 +1,70 @@
+package dev.gramme.http;
+
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives every write an idempotency key: the client's {@code Idempotency-Key}, or a new one of 12 random characters for
+ * this process and a count. New keys are text, so that a client can send one back when the outcome of its write is
+ * unknown.
+ */
+@ApplicationScoped
+public class IdempotencyKeys {
+    public static final String HEADER = "Idempotency-Key";
+
+    private final String process = text(random(9));
+    private final AtomicLong count = new AtomicLong();
+
+    /** The request's own key, or a new one that is unique in the cluster. */
+    public Bytes of(@Nullable String header) {
+        if (header == null) {
+            return Bytes.utf8(process + Long.toString(count.incrementAndGet(), Character.MAX_RADIX));
+        }
+        if (header.isEmpty() || header.length() > Content.MAX_IDEMPOTENCY_KEY_BYTES) {
+            String detail =
+                    HEADER + " must have 1 to " + Content.MAX_IDEMPOTENCY_KEY_BYTES + " bytes, not " + header.length();
+            throw Problem.of(ProblemKind.BAD_HEADER, detail).toException();
+        }
+        // The server decodes headers as ISO-8859-1 and encodes them so again, which keeps every byte.
+        return Bytes.of(header.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    public static String header(Bytes key) {
+        return new String(key.array(), StandardCharsets.ISO_8859_1);
+    }
+
+    /**
+     * Derives the key's name for a {@code POST}. The same idempotency key gives the same name, so a retried request
+     * does not write a second key.
+     */
+    public static String nameFor(String bucket, Bytes idempotencyKey) {
+        try {
+            MessageDigest sha = MessageDigest.getInstance("SHA-256");
+            sha.update(bucket.getBytes(StandardCharsets.UTF_8));
+            sha.update((byte) 0);
+            byte[] digest = sha.digest(idempotencyKey.array());
+            return text(Arrays.copyOf(digest, 16));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+
+    private static byte[] random(int bytes) {
+        byte[] random = new byte[bytes];
+        new SecureRandom().nextBytes(random);
+        return random;
+    }
+
+    private static String text(byte[] bytes) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+    }
+}

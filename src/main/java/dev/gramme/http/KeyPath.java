@@ -1,0 +1,238 @@
+package dev.gramme.http;
+
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.runtime.beans.Buckets;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bucket and the key of a request, read from the request line before any framework decodes or normalises the path.
+ *
+ * @param uri the request target as the client sent it, also where the request was rerouted
+ * @param area {@link #KV} or {@link #EXPLAIN}
+ * @param name the key's bytes; null if the path ends with the bucket
+ * @param sort the bytes of a second segment; null if there is none, and empty if the path ends with a slash
+ * @param normalised whether the path has nothing that a router would change, so that it reaches its resource as it is
+ */
+public record KeyPath(
+        String uri,
+        String area,
+        String bucket,
+        @Nullable Bytes name,
+        @Nullable Bytes sort,
+        boolean normalised) {
+    public static final String KV = "/v1/kv/";
+    static final String EXPLAIN = "/v1/explain/";
+    static final int MAX_BUCKET_CHARACTERS = 64;
+    private static final String SLASH = "the key contains a slash that is not percent-encoded";
+
+    /**
+     * Reads bucket and key from a request target.
+     *
+     * @param uri in origin form or absolute form
+     * @return null if the path belongs to neither area
+     * @throws ProblemException if the bucket or the key is not valid
+     */
+    static @Nullable KeyPath parse(String uri, int maxKeyBytes) {
+        int start = pathStart(uri);
+        String area = uri.startsWith(KV, start) ? KV : uri.startsWith(EXPLAIN, start) ? EXPLAIN : null;
+        if (area == null) {
+            return null;
+        }
+        int from = start + area.length();
+        int end = pathEnd(uri, from);
+        int slash = uri.indexOf('/', from);
+        boolean alone = slash < 0 || slash >= end;
+        String segment = uri.substring(from, alone ? end : slash);
+        String bucket = decodeBucketName(segment);
+        if (alone) {
+            return new KeyPath(uri, area, bucket, null, null, bucket.equals(segment));
+        }
+        int second = uri.indexOf('/', slash + 1);
+        int keyEnd = second < 0 ? end : Math.min(second, end);
+        if (keyEnd == slash + 1) {
+            throw Problem.of(ProblemKind.BAD_KEY, "the key is empty").toException();
+        }
+        Segment key = Segment.decode("key", uri, slash + 1, keyEnd, maxKeyBytes);
+        Segment sort = keyEnd == end ? null : Segment.decode("sort key", uri, keyEnd + 1, end, maxKeyBytes);
+        boolean normalised = bucket.equals(segment) && key.normalised && (sort == null || sort.normalised);
+        return new KeyPath(uri, area, bucket, key.bytes, sort == null ? null : sort.bytes, normalised);
+    }
+
+    /** Decodes and checks a bucket's name from a URI. Clients may escape characters that need no escape. */
+    public static String decodeBucketName(String segment) {
+        if (segment.indexOf('%') < 0) {
+            return checkBucketName(segment);
+        }
+        StringBuilder name = new StringBuilder(segment.length());
+        for (int i = 0; i < segment.length(); i++) {
+            boolean escape = segment.charAt(i) == '%';
+            name.append(escape ? (char) escaped(segment, i, segment.length()) : segment.charAt(i));
+            i += escape ? 2 : 0;
+        }
+        return checkBucketName(name.toString());
+    }
+
+    /** @throws ProblemException if this can't be a bucket's name */
+    public static String checkBucketName(String name) {
+        boolean allowed = !name.isEmpty() && name.length() <= MAX_BUCKET_CHARACTERS;
+        for (int i = 0; allowed && i < name.length(); i++) {
+            allowed = isUnreserved(name.charAt(i)) && name.charAt(i) != '~';
+        }
+        // Clients and proxies resolve the path segments "." and "..", so such a bucket could not be reached.
+        if (!allowed || name.equals(".") || name.equals("..")) {
+            throw Problem.of(ProblemKind.BAD_BUCKET, "'" + abbreviated(name) + "' is not a valid bucket name")
+                    .toException();
+        }
+        return name;
+    }
+
+    /** Whether the path names the records of a key: it ends with a slash behind the key. */
+    public boolean isRange() {
+        return sort != null && sort.isEmpty();
+    }
+
+    /** @throws ProblemException if the path names no single value */
+    public Key key(Buckets buckets) {
+        if (name == null) {
+            throw Problem.of(ProblemKind.BAD_KEY, "the path has no key").toException();
+        }
+        if (sort == null) {
+            return new Key(bucket, name);
+        }
+        Bytes first = keyOfRecords(buckets);
+        if (sort.isEmpty()) {
+            throw Problem.of(ProblemKind.BAD_KEY, "the sort key is empty")
+                    .withHint("Name a record as KEY/SORT, and the value of the key itself without a slash.")
+                    .toException();
+        }
+        return Key.of(bucket, new FullName(first, sort), buckets.partitions());
+    }
+
+    /**
+     * Returns the first part of a path with two.
+     *
+     * @throws ProblemException if the bucket has no records
+     */
+    public Bytes keyOfRecords(Buckets buckets) {
+        if (!buckets.properties(bucket).hasRecords()) {
+            throw noRecords(ProblemKind.BAD_KEY, bucket, isRange() ? "a slash behind a key names its records" : SLASH);
+        }
+        return Objects.requireNonNull(name);
+    }
+
+    /** @param what the request has, although the bucket has no records */
+    public static ProblemException noRecords(ProblemKind kind, String bucket, String what) {
+        return Problem.of(kind, what + ", and the bucket " + bucket + " has no records")
+                .withHint(
+                        "In a path, write a slash of a key as %2F. For records beneath keys, PUT {\"records\":true} to /v1/buckets/"
+                                + bucket + " first.")
+                .toException();
+    }
+
+    /** A decoded segment of the path, and whether a router leaves it as it is. */
+    private record Segment(Bytes bytes, boolean normalised) {
+        static Segment decode(String what, String uri, int from, int end, int maxBytes) {
+            byte[] bytes = new byte[end - from];
+            int size = 0;
+            boolean normalised = true;
+            for (int i = from; i < end; size++) {
+                char c = uri.charAt(i);
+                if (c == '%') {
+                    bytes[size] = (byte) escaped(uri, i, end);
+                    // A router could take a decoded dot, slash or semicolon for a part of the path's syntax.
+                    normalised &= bytes[size] != '.' && bytes[size] != '/' && bytes[size] != ';' && bytes[size] > ' ';
+                    i += 3;
+                } else {
+                    bytes[size] = literal(c);
+                    normalised &= isUnreserved(c) || "!$&'()*+,=:@".indexOf(c) >= 0;
+                    i++;
+                }
+            }
+            if (size > maxBytes) {
+                throw Problem.of(
+                                ProblemKind.KEY_TOO_LONG,
+                                "the " + what + " has " + size + " bytes; at most " + maxBytes + " are allowed")
+                        .toException();
+            }
+            return new Segment(Bytes.of(Arrays.copyOf(bytes, size)), normalised && !isDotSegment(bytes, size));
+        }
+    }
+
+    private static boolean isDotSegment(byte[] bytes, int size) {
+        return (size == 1 || size == 2) && bytes[0] == '.' && bytes[size - 1] == '.';
+    }
+
+    private static byte literal(char c) {
+        if (c == '/') {
+            throw Problem.of(ProblemKind.BAD_KEY, SLASH).toException();
+        }
+        if (c > 0xFF) {
+            throw Problem.of(ProblemKind.BAD_KEY, "the key contains a character that is not percent-encoded")
+                    .toException();
+        }
+        // The server decodes the request line as ISO-8859-1, so one character here is one byte.
+        return (byte) c;
+    }
+
+    private static int escaped(String uri, int at, int end) {
+        int high = at + 2 < end ? Character.digit(uri.charAt(at + 1), 16) : -1;
+        int low = at + 2 < end ? Character.digit(uri.charAt(at + 2), 16) : -1;
+        if (high < 0 || low < 0) {
+            throw Problem.of(ProblemKind.BAD_KEY, "two hexadecimal digits must follow each percent sign")
+                    .toException();
+        }
+        return high << 4 | low;
+    }
+
+    /** @throws ProblemException if a router could not decode the path of a request outside the two areas */
+    static void checkEscapes(String uri) {
+        int start = pathStart(uri);
+        int end = pathEnd(uri, start);
+        for (int i = uri.indexOf('%', start); i >= 0 && i < end; i = uri.indexOf('%', i + 1)) {
+            if (Character.digit(i + 1 < end ? uri.charAt(i + 1) : '%', 16) < 0
+                    || Character.digit(i + 2 < end ? uri.charAt(i + 2) : '%', 16) < 0) {
+                throw Problem.of(
+                                ProblemKind.BAD_REQUEST,
+                                "in the path, two hexadecimal digits must follow each percent sign")
+                        .toException();
+            }
+        }
+    }
+
+    /** In the absolute form (RFC 9112, section 3.2.2) the path starts after the authority. */
+    private static int pathStart(String uri) {
+        if (uri.startsWith("/")) {
+            return 0;
+        }
+        int authority = uri.indexOf("://");
+        int path = authority < 0 ? -1 : uri.indexOf('/', authority + 3);
+        return path < 0 ? uri.length() : path;
+    }
+
+    private static int pathEnd(String uri, int from) {
+        int query = uri.indexOf('?', from);
+        int fragment = uri.indexOf('#', from);
+        int end = query < 0 ? uri.length() : query;
+        return fragment < 0 ? end : Math.min(end, fragment);
+    }
+
+    private static boolean isUnreserved(char c) {
+        return c >= 'a' && c <= 'z'
+                || c >= 'A' && c <= 'Z'
+                || c >= '0' && c <= '9'
+                || c == '.'
+                || c == '-'
+                || c == '_'
+                || c == '~';
+    }
+
+    private static String abbreviated(String name) {
+        String cut = name.length() <= 80 ? name : name.substring(0, 80) + "…";
+        return new String(cut.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,32 @@
+package dev.gramme.http;
+
+import java.util.Locale;
+
+/** The operations that have their own request metrics. The names are values of the metrics' label {@code operation}. */
+public enum MeasuredOperation {
+    GET,
+    HEAD,
+    PUT,
+    POST,
+    DELETE,
+    PATCH,
+    RENEW,
+    BATCH,
+    BULK_DELETE,
+    EXPLAIN,
+    LIST,
+    LIST_BUCKETS,
+    BUCKET_GET,
+    BUCKET_PUT,
+    CLUSTER,
+    CLUSTER_CHANGE,
+    BACKUP,
+    RESTORE,
+    ECHO,
+    /** Any operation of DynamoDB's API. */
+    DYNAMODB;
+
+    String tag() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

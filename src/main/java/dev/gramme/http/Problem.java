@@ -1,0 +1,46 @@
+package dev.gramme.http;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An error that a client sees, with the fields of RFC 9457.
+ *
+ * @param detail what happened, and to what
+ * @param hint what the user can do
+ * @param outcome {@link #FAILED} or {@link #INDETERMINATE} for a write; null if the request never reached the store
+ * @param headers more headers for the answer, such as {@code Retry-After}
+ */
+public record Problem(
+        ProblemKind kind,
+        String detail,
+        String hint,
+        @Nullable String outcome,
+        Map<String, String> headers) {
+    public static final String FAILED = "failed";
+    public static final String INDETERMINATE = "indeterminate";
+
+    public static Problem of(ProblemKind kind, String detail) {
+        return new Problem(kind, detail, kind.hint(), null, Map.of());
+    }
+
+    public Problem withHint(String newHint) {
+        return new Problem(kind, detail, newHint, outcome, headers);
+    }
+
+    public Problem withOutcome(String newOutcome) {
+        return new Problem(kind, detail, hint, newOutcome, headers);
+    }
+
+    public Problem withHeader(String name, String value) {
+        Map<String, String> more = new LinkedHashMap<>(headers);
+        more.put(name, value);
+        return new Problem(kind, detail, hint, outcome, more);
+    }
+
+    /** An exception that ends the request with this problem. */
+    public ProblemException toException() {
+        return new ProblemException(this);
+    }
+}

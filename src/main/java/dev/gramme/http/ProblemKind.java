@@ -1,0 +1,155 @@
+package dev.gramme.http;
+
+import java.util.Locale;
+
+/**
+ * The kinds of problems that clients see, each with its HTTP status, a title, and a hint that says what the user can
+ * do.
+ *
+ * <p>The type URI of a problem is {@code urn:gramme:problem:} and the constant's name in lower case, with dashes. These
+ * URIs are released, so the constants keep their names, also where the glossary has a newer word.
+ */
+public enum ProblemKind {
+    BAD_KEY(
+            400,
+            "The key is not valid",
+            "A key is one percent-encoded path segment of at least 1 byte: write a slash as %2F and a percent sign as"
+                    + " %25."),
+    BAD_BUCKET(400, "The bucket name is not valid", "Use 1 to 64 letters, digits, dots, dashes or underscores."),
+    BAD_PARAMETER(
+            400,
+            "A query parameter is not valid",
+            "See /q/swagger-ui for the parameters of each operation and their ranges."),
+    BAD_CONTEXT(
+            400,
+            "The Gramme-Context is not valid",
+            "Send the Gramme-Context exactly as an answer for this key returned it, or read the key again to get a new"
+                    + " one."),
+    BAD_HEADER(400, "A header is not valid", "Correct the header that the detail names."),
+    BAD_BODY(400, "The body is not valid", "See /q/swagger-ui for the body that this operation expects."),
+    BAD_REQUEST(400, "The request is not valid", "Correct what the detail names."),
+    NO_VALID_KEY(
+            401,
+            "This cluster asks for an access key",
+            "Send the key's secret as Authorization: Bearer SECRET, or as the password of Authorization: Basic. An"
+                    + " operator makes a key with gramme key add."),
+    RIGHT_MISSING(
+            403,
+            "The access key does not allow this",
+            "Use another key, or ask an operator to add one with this right: gramme key add."),
+    FOREIGN_PAGE(
+            403,
+            "A page of another site may change nothing here",
+            "Send the request from a program, or from a page of this node. A proxy in front of the node must pass the"
+                    + " header Host on."),
+    KEY_NOT_FOUND(
+            404,
+            "The key has no value",
+            "If this answer has a Gramme-Context, the key was deleted or its value has expired: send that context with"
+                    + " the next write."),
+    NO_SUCH_RESOURCE(404, "There is nothing at this path", "See /q/swagger-ui for all operations."),
+    NO_SUCH_NODE(404, "The node is not known", "See /v1/cluster/members for the nodes that this one knows."),
+    METHOD_NOT_ALLOWED(405, "This path does not support the method", "Use one of the methods in the Allow header."),
+    NOT_ACCEPTABLE(
+            406,
+            "The operation offers no type that the Accept header allows",
+            "Leave the Accept header out, or name a type that the operation offers."),
+    BODY_TIMEOUT(408, "The body took too long to arrive", "Send the body faster, or store a smaller value."),
+    TOO_MANY_SIBLINGS(
+            409,
+            "The key has too many siblings",
+            "Read the key, merge its siblings, and write the result with the Gramme-Context of that read."),
+    CHANGE_REFUSED(
+            409,
+            "The document does not allow this change",
+            "Do what the detail says. Read the document to see what it holds now."),
+    RING_REFUSED(
+            409,
+            "This change of the ring is not possible now",
+            "Do what the detail says. /v1/cluster/status shows the ring, and /v1/cluster/plan what is staged."),
+    BUCKET_REFUSED(409, "This change of the bucket is not possible", "Do what the detail says."),
+    ACCESS_KEY_REFUSED(409, "This change of the access keys is not possible", "Do what the detail says."),
+    NOT_OWNER(409, "This node does not own the partition", "Ask one of its owners: see /v1/cluster/ring."),
+    PARTITION_LACKING(
+            409,
+            "This node's copy of the partition is incomplete",
+            "Ask another owner of the partition. This node rebuilds its copy by itself; /v1/cluster/status counts its"
+                    + " incomplete partitions."),
+    DELETES_FORGOTTEN(
+            409,
+            "The backup may contain values that were deleted since",
+            "Restore a newer backup, or restore this one into another cluster. To restore it here anyway, use gramme"
+                    + " restore --return-deleted: then values that were deleted since the backup come back."),
+    PRECONDITION_FAILED(412, "The key does not meet the condition", "Read the key again, then decide."),
+    RENEWAL_WITH_BODY(
+            413,
+            "This bucket takes no PATCH with a body",
+            "Here PATCH only renews a value's expiry: leave the body out. To change the value, use PUT. To change parts of"
+                    + " JSON documents with PATCH, set the bucket's conflictPolicy to merge, or use a strong bucket."),
+    VALUE_TOO_LARGE(413, "The value is too large", "Split the value over several keys, or compress it."),
+    BODY_TOO_LARGE(413, "The body is too large", "Send only what the operation needs."),
+    BATCH_TOO_LARGE(413, "The batch is too large", "Send fewer operations at once, or read large values one by one."),
+    METADATA_TOO_LARGE(
+            413, "The metadata is too large", "Put large metadata into the value, or under a key of its own."),
+    KEY_TOO_LONG(414, "The key is too long", "Use a shorter key, for example a hash of this one."),
+    UNSUPPORTED_TYPE(415, "The operation does not accept this content type", "Send application/json."),
+    IDEMPOTENCY_KEY_REUSED(
+            422,
+            "The Idempotency-Key was used for another write",
+            "Use a new Idempotency-Key for each write, and repeat one only to retry the same write."),
+    TOO_MANY_REQUESTS(
+            429,
+            "The access key has reached its limit",
+            "Try again after the time in Retry-After, or ask an operator for a key with a higher limit."),
+    INTERNAL(
+            500,
+            "The node failed unexpectedly",
+            "Try again. If the error persists, look for its cause in the node's log."),
+    STORAGE_BROKEN(500, "The node's disk failed", "Ask another node, and check this node's log and disk."),
+    INDEX_NOT_BUILT(
+            503,
+            "The index is still being built",
+            "Ask again later. The build goes on while all partitions have a majority of their owners."),
+    UNAVAILABLE(
+            503,
+            "Too few nodes can be reached",
+            "Try again soon, or ask for fewer replicas with a lower r or w. /q/health/group/cluster shows which nodes"
+                    + " are down."),
+    OVERLOADED(503, "The node is overloaded", "Try again after the time in Retry-After, or ask another node."),
+    NOT_READY(503, "The node is starting or stopping", "Try again soon, or ask another node."),
+    INDETERMINATE(
+            503,
+            "The outcome of the write is unknown",
+            "Repeat the write with the Idempotency-Key of this answer: it can't be written twice."),
+    TIMEOUT(504, "The deadline passed", "Try again, or allow more time with the timeout parameter."),
+    STORAGE_FULL(
+            507,
+            "The disk is full",
+            "Enlarge the nodes' disks, or add a node. Reads continue meanwhile, and writes resume by themselves.");
+
+    private final int status;
+    private final String title;
+    private final String hint;
+
+    ProblemKind(int status, String title, String hint) {
+        this.status = status;
+        this.title = title;
+        this.hint = hint;
+    }
+
+    public int status() {
+        return status;
+    }
+
+    public String title() {
+        return title;
+    }
+
+    public String hint() {
+        return hint;
+    }
+
+    public String type() {
+        return "urn:gramme:problem:" + name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

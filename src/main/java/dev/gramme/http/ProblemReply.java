@@ -1,0 +1,106 @@
+package dev.gramme.http;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.runtime.beans.NotReadyException;
+import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.RoutingContext;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/** Turns problems, and failures of any kind, into answers. */
+public final class ProblemReply {
+    static final String TYPE = "application/problem+json";
+    static final String RETRY_AFTER = "Retry-After";
+
+    private static final Logger LOG = Logger.getLogger(ProblemReply.class);
+    private static final int MAX_INSTANCE_CHARACTERS = 256;
+
+    private ProblemReply() {}
+
+    /** @param uri the request's target; its path becomes the problem's {@code instance} */
+    public static Reply of(Problem problem, String uri) {
+        ProblemKind kind = problem.kind();
+        JsonObject json = new JsonObject()
+                .put("type", kind.type())
+                .put("title", kind.title())
+                .put("status", kind.status())
+                .put("detail", problem.detail())
+                .put("instance", instance(uri))
+                .put("hint", problem.hint());
+        if (problem.outcome() != null) {
+            json.put("outcome", problem.outcome());
+        }
+        Reply reply = Reply.of(kind.status(), ending(problem))
+                .body(TYPE, json.toBuffer().getBytes())
+                // The next request may succeed, so no cache may repeat this answer.
+                .header("Cache-Control", "no-store")
+                .header("Vary", "Accept");
+        problem.headers().forEach(reply::header);
+        if (kind.status() == 503 && !problem.headers().containsKey(RETRY_AFTER)) {
+            reply.header(RETRY_AFTER, "1");
+        }
+        return reply;
+    }
+
+    /**
+     * Answers a request that failed with an exception. Unexpected ones are logged with their stack trace; the client
+     * does not see their message.
+     */
+    public static Reply of(Throwable failure, String uri) {
+        return of(problemOf(failure, uri), uri);
+    }
+
+    /** Answers a request that reaches no resource, and ignores its body. */
+    public static void send(Throwable refusal, RoutingContext http) {
+        RequestBody.discard(http.request());
+        of(refusal, KeyPathFilter.uri(http)).writeTo(http.response());
+    }
+
+    private static Problem problemOf(Throwable failure, String uri) {
+        if (failure instanceof ProblemException known) {
+            return known.problem();
+        }
+        if (failure instanceof NotReadyException) {
+            return Problem.of(ProblemKind.NOT_READY, String.valueOf(failure.getMessage()))
+                    .withOutcome(Problem.FAILED);
+        }
+        LOG.errorf(failure, "unexpected failure while answering %s", instance(uri));
+        return Problem.of(ProblemKind.INTERNAL, "the node failed unexpectedly; its log has the cause");
+    }
+
+    /** The problem for a request that had no effect. */
+    public static Problem of(Failure failure, String detail) {
+        ProblemKind kind = switch (failure) {
+            case UNAVAILABLE -> ProblemKind.UNAVAILABLE;
+            case TIMEOUT -> ProblemKind.TIMEOUT;
+            case OVERLOADED -> ProblemKind.OVERLOADED;
+            case IMPOSSIBLE_QUORUM -> ProblemKind.BAD_PARAMETER;
+            case STORAGE_FULL -> ProblemKind.STORAGE_FULL;
+            case STORAGE_BROKEN -> ProblemKind.STORAGE_BROKEN;
+            case TOO_MANY_SIBLINGS -> ProblemKind.TOO_MANY_SIBLINGS;
+            case IDEMPOTENCY_KEY_REUSED -> ProblemKind.IDEMPOTENCY_KEY_REUSED;
+            case CHANGE_REFUSED -> ProblemKind.CHANGE_REFUSED;
+            case CONDITION_FAILED -> ProblemKind.PRECONDITION_FAILED;
+        };
+        return Problem.of(kind, detail).withOutcome(Problem.FAILED);
+    }
+
+    private static Reply.Ending ending(Problem problem) {
+        if (Problem.INDETERMINATE.equals(problem.outcome())) {
+            return Reply.Ending.INDETERMINATE;
+        }
+        if (problem.kind() == ProblemKind.KEY_NOT_FOUND) {
+            return Reply.Ending.NOT_FOUND;
+        }
+        return problem.kind().status() < 500 ? Reply.Ending.REJECTED : Reply.Ending.FAILED;
+    }
+
+    private static String instance(@Nullable String uri) {
+        if (uri == null) {
+            return "/";
+        }
+        int query = uri.indexOf('?');
+        String path = query < 0 ? uri : uri.substring(0, query);
+        return path.length() <= MAX_INSTANCE_CHARACTERS ? path : path.substring(0, MAX_INSTANCE_CHARACTERS) + "…";
+    }
+}

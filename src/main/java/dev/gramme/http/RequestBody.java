@@ -1,0 +1,148 @@
+package dev.gramme.http;
+
+import dev.gramme.model.version.Bytes;
+import io.smallrye.mutiny.Uni;
+import io.smallrye.mutiny.subscription.UniEmitter;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpServerRequest;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a request's body within limits of size and time.
+ *
+ * <p>A body that is too large gets its answer at once. The server then reads and discards up to
+ * {@link #MAX_DISCARDED_BYTES} more, so that the client can read the answer: closing a connection with unread bytes
+ * resets it, and the answer is lost. Beyond that limit the server closes the connection.
+ */
+public final class RequestBody {
+    static final long MAX_DISCARDED_BYTES = 16L * 1024 * 1024;
+
+    private final HttpServerRequest request;
+    private final int maxBytes;
+    private final long deadlineNanos;
+    private final ProblemKind tooLarge;
+    private final UniEmitter<? super Bytes> emitter;
+    private @Nullable Buffer first;
+    private byte @Nullable [] joined;
+    private int size;
+    private boolean done;
+
+    private RequestBody(
+            HttpServerRequest request,
+            int maxBytes,
+            int maxMillis,
+            ProblemKind tooLarge,
+            UniEmitter<? super Bytes> emitter) {
+        this.request = request;
+        this.maxBytes = maxBytes;
+        this.deadlineNanos = System.nanoTime() + maxMillis * 1_000_000L;
+        this.tooLarge = tooLarge;
+        this.emitter = emitter;
+    }
+
+    /**
+     * Reads the body. Call this once, on the request's event loop, before any byte of the body was handled.
+     *
+     * @param tooLarge the problem for a body of more than {@code maxBytes}
+     */
+    public static Uni<Bytes> read(HttpServerRequest request, int maxBytes, int maxMillis, ProblemKind tooLarge) {
+        String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
+        // The server accepts only digits here. A number that does not fit into a long is too large anyway.
+        if (length != null && (length.length() > 18 || Long.parseLong(length.trim()) > maxBytes)) {
+            discard(request);
+            throw Problem.of(tooLarge, "the body has " + length + " bytes; at most " + maxBytes + " are allowed")
+                    .toException();
+        }
+        return Uni.createFrom()
+                .emitter(emitter -> new RequestBody(request, maxBytes, maxMillis, tooLarge, emitter).start());
+    }
+
+    /** Whether the headers announce a body. */
+    public static boolean isSent(HttpServerRequest request) {
+        String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
+        return length == null ? request.headers().contains(HttpHeaders.TRANSFER_ENCODING) : !length.equals("0");
+    }
+
+    private void start() {
+        if ("100-continue".equalsIgnoreCase(request.getHeader(HttpHeaders.EXPECT))) {
+            request.response().writeContinue();
+        }
+        request.exceptionHandler(this::interrupted);
+        request.endHandler(ended -> complete());
+        request.handler(this::chunk);
+        request.resume();
+    }
+
+    private void chunk(Buffer chunk) {
+        if (done) {
+            return;
+        }
+        if (size + (long) chunk.length() > maxBytes) {
+            fail(tooLarge, "the body has more than " + maxBytes + " bytes, which is the limit");
+        } else if (System.nanoTime() - deadlineNanos > 0) {
+            fail(ProblemKind.BODY_TIMEOUT, "the time to send the body was over after " + size + " bytes");
+        } else if (size == 0) {
+            first = chunk;
+            size = chunk.length();
+        } else {
+            append(chunk);
+        }
+    }
+
+    private void append(Buffer chunk) {
+        int needed = size + chunk.length();
+        byte[] bytes = joined == null ? new byte[Math.max(needed, Math.min(maxBytes, 2 * needed))] : joined;
+        if (joined == null && first != null) {
+            first.getBytes(bytes, 0);
+        }
+        if (bytes.length < needed) {
+            bytes = Arrays.copyOf(bytes, (int) Math.min(maxBytes, Math.max(needed, 2L * bytes.length)));
+        }
+        chunk.getBytes(bytes, size);
+        joined = bytes;
+        size = needed;
+    }
+
+    private void complete() {
+        if (!done) {
+            done = true;
+            emitter.complete(Bytes.of(bytes()));
+        }
+    }
+
+    private byte[] bytes() {
+        if (joined != null) {
+            return joined.length == size ? joined : Arrays.copyOf(joined, size);
+        }
+        return first == null ? new byte[0] : first.getBytes();
+    }
+
+    private void interrupted(Throwable cause) {
+        if (!done) {
+            done = true;
+            String detail = "the body ended early, after " + size + " bytes: " + cause.getMessage();
+            emitter.fail(Problem.of(ProblemKind.BAD_BODY, detail).toException());
+        }
+    }
+
+    private void fail(ProblemKind kind, String detail) {
+        done = true;
+        discard(request);
+        emitter.fail(Problem.of(kind, detail).toException());
+    }
+
+    /** Reads and discards the rest of a body, up to {@link #MAX_DISCARDED_BYTES}. */
+    static void discard(HttpServerRequest request) {
+        long[] discarded = {0};
+        request.handler(chunk -> {
+            discarded[0] += chunk.length();
+            if (discarded[0] > MAX_DISCARDED_BYTES) {
+                request.connection().close();
+            }
+        });
+        request.exceptionHandler(ignored -> discarded[0] = 0);
+        request.resume();
+    }
+}

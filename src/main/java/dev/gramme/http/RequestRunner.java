@@ -1,0 +1,142 @@
+package dev.gramme.http;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.smallrye.mutiny.Uni;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a request, turns every failure into a problem, and records metrics: {@code gramme.request}, a histogram of times
+ * for each operation, and {@code gramme.request.endings}, a counter for each operation and ending. It also counts what
+ * a client with an access key uses, and refuses what is beyond the key's limits.
+ *
+ * <p>All meters exist from the start, because looking one up by its labels costs more than recording a value.
+ */
+@ApplicationScoped
+public class RequestRunner {
+    /** Upper bounds of the histogram's buckets in microseconds, from 0.1 ms to 5 s. */
+    private static final long[] BUCKETS_MICROS = {
+        100, 200, 350, 500, 750, 1_000, 1_500, 2_000, 3_000, 5_000, 7_500, 10_000, 20_000, 35_000, 50_000, 100_000,
+        200_000, 500_000, 1_000_000, 2_000_000, 5_000_000
+    };
+
+    private final Timer[] timers = new Timer[MeasuredOperation.values().length];
+    private final Counter[][] endings = new Counter[timers.length][Reply.Ending.values().length];
+
+    private final AuditLog auditLog;
+    private final BodyMemory bodyMemory = new BodyMemory(Runtime.getRuntime().maxMemory() / 8);
+
+    public RequestRunner(MeterRegistry registry, AuditLog auditLog) {
+        this.auditLog = auditLog;
+        Duration[] buckets = LongStream.of(BUCKETS_MICROS)
+                .mapToObj(m -> Duration.ofNanos(m * 1_000))
+                .toArray(Duration[]::new);
+        for (MeasuredOperation measuredOperation : MeasuredOperation.values()) {
+            timers[measuredOperation.ordinal()] = Timer.builder("gramme.request")
+                    .description(
+                            "Time from receiving a request's headers until its answer is ready, or its client has gone")
+                    .tag("operation", measuredOperation.tag())
+                    .serviceLevelObjectives(buckets)
+                    .register(registry);
+            for (Reply.Ending ending : Reply.Ending.values()) {
+                endings[measuredOperation.ordinal()][ending.ordinal()] = Counter.builder("gramme.request.endings")
+                        .description("Answered requests by operation and result")
+                        .tag("operation", measuredOperation.tag())
+                        .tag("ending", ending.name().toLowerCase(Locale.ROOT))
+                        .register(registry);
+            }
+        }
+    }
+
+    /** @param work handles the request; it may throw a {@link ProblemException} or fail later */
+    public Uni<Reply> run(MeasuredOperation measuredOperation, RoutingContext http, Supplier<Uni<Reply>> work) {
+        long count = bodyMemory.countOf(http.request());
+        if (!bodyMemory.take(count)) {
+            return measure(measuredOperation, http, () -> {
+                RequestBody.discard(http.request());
+                throw Problem.of(ProblemKind.OVERLOADED, "the bodies of other requests leave no memory for this one")
+                        .withOutcome(Problem.FAILED)
+                        .toException();
+            });
+        }
+        Uni<Reply> reply = measure(measuredOperation, http, work);
+        return count == 0 ? reply : reply.onTermination().invoke(() -> bodyMemory.giveBack(count));
+    }
+
+    private Uni<Reply> measure(MeasuredOperation measuredOperation, RoutingContext http, Supplier<Uni<Reply>> work) {
+        long started = System.nanoTime();
+        String uri = KeyPathFilter.uri(http);
+        Client client = Client.of(http);
+        if (client != null) {
+            try {
+                client.begin(started);
+            } catch (ProblemException e) {
+                auditLog.logRefusal(
+                        http, e.problem().kind().status(), e.problem().detail());
+                RequestBody.discard(http.request());
+                return Uni.createFrom().item(ended(measuredOperation, started, http, null, ProblemReply.of(e, uri)));
+            }
+        }
+        Uni<Reply> replies;
+        try {
+            replies = work.get();
+        } catch (RuntimeException e) {
+            return Uni.createFrom().item(ended(measuredOperation, started, http, client, failed(http, e, uri)));
+        }
+        return replies.onCancellation()
+                .invoke(() -> abandoned(measuredOperation, started, http, client))
+                .onItemOrFailure()
+                .transform((reply, failure) -> ended(
+                        measuredOperation,
+                        started,
+                        http,
+                        client,
+                        failure == null ? reply : failed(http, failure, uri)));
+    }
+
+    /** Only the resource of a listing, or of a delete of many keys, knows whether the client's rights are enough. */
+    private Reply failed(RoutingContext http, Throwable failure, String uri) {
+        if (failure instanceof ProblemException refusal && refusal.problem().kind() == ProblemKind.RIGHT_MISSING) {
+            auditLog.logRefusal(
+                    http, refusal.problem().kind().status(), refusal.problem().detail());
+        }
+        return ProblemReply.of(failure, uri);
+    }
+
+    /** The client has closed its connection before the answer. */
+    private void abandoned(
+            MeasuredOperation measuredOperation, long started, RoutingContext http, @Nullable Client client) {
+        long now = System.nanoTime();
+        if (client != null) {
+            client.end(http.request().bytesRead(), now);
+        }
+        timers[measuredOperation.ordinal()].record(now - started, TimeUnit.NANOSECONDS);
+    }
+
+    private Reply ended(
+            MeasuredOperation measuredOperation,
+            long started,
+            RoutingContext http,
+            @Nullable Client client,
+            Reply reply) {
+        if (http.request().method() == HttpMethod.HEAD) {
+            http.addHeadersEndHandler(ended -> reply.replaceHeadOf(http.response()));
+        }
+        long now = System.nanoTime();
+        if (client != null) {
+            client.end(http.request().bytesRead() + reply.size(), now);
+        }
+        timers[measuredOperation.ordinal()].record(now - started, TimeUnit.NANOSECONDS);
+        endings[measuredOperation.ordinal()][reply.ending().ordinal()].increment();
+        return reply;
+    }
+}

@@ -1,0 +1,50 @@
+package dev.gramme.http;
+
+import dev.gramme.runtime.beans.RingAdmin;
+import dev.gramme.runtime.settings.NodeConfig;
+import dev.gramme.runtime.settings.Settings;
+import jakarta.inject.Singleton;
+
+/**
+ * Limits on what clients send. Quarkus limits the connections themselves ({@code quarkus.http.limits.*},
+ * {@code quarkus.http.idle-timeout}).
+ */
+@Singleton
+public final class RestLimits {
+    /** Nodes send each other at most 16 MiB at once, in Base64. The rest is for what belongs to the value. */
+    private static final int MAX_COPIED_BYTES = 12_000_000;
+
+    private final NodeConfig config;
+    private final RingAdmin ring;
+
+    RestLimits(NodeConfig config, RingAdmin ring) {
+        this.config = config;
+        this.ring = ring;
+    }
+
+    /** The largest value, in bytes. */
+    public int valueBytes() {
+        long configured = config.get(Settings.LIMITS_VALUE_BYTES).asLongValue();
+        boolean isAlone = config.get(Settings.REPLICAS) == 1
+                && ring.view().topology().members().size() <= 1;
+        return (int) (isAlone ? configured : Math.min(configured, MAX_COPIED_BYTES));
+    }
+
+    /** The longest key, in bytes after decoding. */
+    public int keyBytes() {
+        return (int) config.get(Settings.LIMITS_KEY_BYTES).asLongValue();
+    }
+
+    /** The size of the names and values of all {@code Gramme-Meta-*} headers of a value together, in bytes. */
+    public int metadataBytes() {
+        return (int) config.get(Settings.LIMITS_METADATA_BYTES).asLongValue();
+    }
+
+    /**
+     * The longest time for a whole body, in milliseconds. It is checked when bytes arrive; the idle timeout ends silent
+     * connections.
+     */
+    public int bodyMillis() {
+        return (int) config.get(Settings.LIMITS_BODY_MILLIS).toMillis();
+    }
+}

@@ -1,0 +1,357 @@
+package dev.gramme.http.access;
+
+import dev.gramme.http.AdminBody;
+import dev.gramme.http.AuditLog;
+import dev.gramme.http.Client;
+import dev.gramme.http.KeyPath;
+import dev.gramme.http.KeyPathFilter;
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemException;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.http.ProblemReply;
+import dev.gramme.http.RequestBody;
+import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.model.access.Right;
+import dev.gramme.model.access.SecretText;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.deletion.BackgroundDeletes;
+import dev.gramme.protocol.node.admin.KeyComparison;
+import dev.gramme.runtime.beans.AccessKeys;
+import dev.gramme.runtime.beans.NotReadyException;
+import io.quarkus.vertx.http.runtime.filters.Filters;
+import io.smallrye.mutiny.Uni;
+import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import java.security.cert.CertificateException;
+import java.util.List;
+import java.util.SortedSet;
+import org.eclipse.microprofile.config.ConfigProvider;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a request pass if its client may send it. It runs before every route, those of Quarkus included, and after
+ * {@link KeyPathFilter}.
+ */
+@ApplicationScoped
+public class AccessFilter {
+    private static final String BEARER = "Bearer realm=\"gramme\"";
+    private static final String BASIC = ", Basic realm=\"gramme\", charset=\"UTF-8\"";
+    /** RFC 6750, section 3.1. */
+    private static final String INVALID = ", error=\"invalid_token\"";
+
+    private final AccessKeys keys;
+    private final IdentityProvider identityProvider;
+    private final ClientCertificates certificates;
+    private final AuditLog auditLog;
+    private final Routes routes = new Routes();
+    private final WrongKeys wrongKeys = new WrongKeys();
+    private final ForeignPages foreignPages = new ForeignPages(ConfigProvider.getConfig()
+            .getOptionalValue("quarkus.http.cors.enabled", Boolean.class)
+            .orElse(false));
+    private volatile @Nullable Clients clients;
+
+    public AccessFilter(
+            AccessKeys keys, IdentityProvider identityProvider, ClientCertificates certificates, AuditLog auditLog) {
+        this.keys = keys;
+        this.identityProvider = identityProvider;
+        this.certificates = certificates;
+        this.auditLog = auditLog;
+    }
+
+    void registerFilter(@Observes Filters filters) {
+        filters.register(this::check, KeyPathFilter.PRIORITY - 1);
+    }
+
+    private void check(RoutingContext http) {
+        AccessKeyTable table;
+        try {
+            foreignPages.check(http.request());
+            table = keys.table();
+        } catch (ProblemException foreign) {
+            refuse(http, foreign);
+            return;
+        } catch (NotReadyException starting) {
+            checkAtStart(http, starting);
+            return;
+        }
+        check(http, table);
+    }
+
+    /**
+     * Before the node knows the keys, it answers only what needs none. Other requests must not pass, whatever they ask:
+     * their bodies may end after the start, and then they would be carried out.
+     */
+    private void checkAtStart(RoutingContext http, NotReadyException starting) {
+        Routes.Route route = routes.of(http.normalizedPath());
+        if (route != null && route.need(http.request().method().name()) == Need.NOTHING) {
+            http.next();
+        } else {
+            ProblemReply.send(starting, http);
+        }
+    }
+
+    private void check(RoutingContext http, AccessKeyTable table) {
+        KeyPath keyPath = KeyPathFilter.find(http);
+        if ((keyPath != null && table.isOpen()) || isSigned(http)) {
+            http.next();
+            return;
+        }
+        Routes.@Nullable Route route = keyPath == null ? routes.of(http.normalizedPath()) : routeOf(keyPath);
+        Need need = route == null ? null : route.need(http.request().method().name());
+        if (need == Need.NOTHING) {
+            http.next();
+            return;
+        }
+        if (!table.isOpen()) {
+            @Nullable Client client;
+            try {
+                client = client(http, table);
+            } catch (ProblemException unknown) {
+                refuseUnknown(http, unknown);
+                return;
+            }
+            if (client == null) {
+                refuseUnknown(http, unknown(http));
+                return;
+            }
+            client.sent(http);
+            try {
+                checkRights(http, client, route, need, keyPath);
+            } catch (ProblemException refusal) {
+                refuse(http, refusal);
+                return;
+            }
+        }
+        boolean isChange = need == Need.ADMIN && !isRead(http.request());
+        if (isChange || isDeleteRecord(need, keyPath)) {
+            checkWithMembers(http, route, need, keyPath);
+        } else {
+            http.next();
+        }
+    }
+
+    /** Whether the request is for DynamoDB's API. That checks signatures itself, because they cover the body. */
+    private static boolean isSigned(RoutingContext http) {
+        return http.request().method() == HttpMethod.POST
+                && http.normalizedPath().equals("/");
+    }
+
+    /** The holder of a key for DynamoDB's API, and the secrets with which it may sign now. */
+    public record Signer(Client client, List<String> secrets) {}
+
+    /** Returns null if no valid key of this name can sign. */
+    public @Nullable Signer signer(String keyName) {
+        return clients(keys.table()).signer(keyName, System.currentTimeMillis());
+    }
+
+    private Clients clients(AccessKeyTable table) {
+        Clients known = clients;
+        if (known == null || !known.isOf(table)) {
+            known = new Clients(table, known, System.nanoTime());
+            clients = known;
+        }
+        return known;
+    }
+
+    /** A record of a background delete, written by hand, could delete any bucket: see {@link Client#require}. */
+    private static boolean isDeleteRecord(@Nullable Need need, @Nullable KeyPath keyPath) {
+        return need == Need.WRITE
+                && keyPath != null
+                && BackgroundDeletes.RECORDS.bucket().equals(keyPath.bucket());
+    }
+
+    /**
+     * Lets a change pass that needs the right {@code admin}, if most members agree about its key: the key may have been
+     * removed while this node was away. The same is checked again when the request's body has arrived.
+     */
+    private void checkWithMembers(
+            RoutingContext http, Routes.@Nullable Route route, @Nullable Need need, @Nullable KeyPath keyPath) {
+        Uni<Void> check = Uni.createFrom().deferred(() -> {
+            if (keys.table().isOpen()) {
+                return Uni.createFrom().voidItem();
+            }
+            return keys.compare(false)
+                    .invoke(compared -> {
+                        if (!compared.isMajority()) {
+                            throw undecided(compared);
+                        }
+                        Client client = client(http, keys.table());
+                        if (client == null) {
+                            throw unknown(http);
+                        }
+                        checkRights(http, client, route, need, keyPath);
+                    })
+                    .replaceWithVoid();
+        });
+        AdminBody.checkWith(http, check);
+        check.subscribe()
+                .with(
+                        allowed -> {
+                            if (need == Need.ADMIN) {
+                                auditLog.logWhenAnswered(http);
+                            }
+                            http.next();
+                        },
+                        refusal -> refuse(http, refusal));
+    }
+
+    private void refuse(RoutingContext http, Throwable failure) {
+        if (failure instanceof ProblemException refusal) {
+            auditLog.logRefusal(
+                    http, refusal.problem().kind().status(), refusal.problem().detail());
+        }
+        ProblemReply.send(failure, http);
+    }
+
+    private static ProblemException undecided(KeyComparison compared) {
+        return Problem.of(
+                        ProblemKind.UNAVAILABLE,
+                        "a key may have been removed while this node was away, so most members must confirm the keys"
+                                + " first. Not heard from: " + compared.others())
+                .withHint(
+                        "Try again soon, or ask another node. If most members are gone for good, run on the machine of"
+                                + " this node: gramme key init --members-lost")
+                .withOutcome(Problem.FAILED)
+                .toException();
+    }
+
+    private Routes.Route routeOf(KeyPath path) {
+        if (!path.area().equals(KeyPath.KV)) {
+            return routes.explain;
+        }
+        return path.name() == null ? routes.bucket : routes.key;
+    }
+
+    /**
+     * Finds out who sent the request. An {@code Authorization} header decides alone: a certificate counts only without
+     * one.
+     *
+     * @return null if that can't be said
+     * @throws ProblemException if the client may have a valid token, and the node can't check it yet; or if it has a
+     *     certificate that does not let it in
+     */
+    private @Nullable Client client(RoutingContext http, AccessKeyTable table) {
+        Clients known = clients(table);
+        String header = http.request().getHeader(HttpHeaders.AUTHORIZATION);
+        long wallMillis = System.currentTimeMillis();
+        return header == null ? byCertificate(http, known, wallMillis) : byHeader(header, known, wallMillis);
+    }
+
+    private @Nullable Client byCertificate(RoutingContext http, Clients known, long wallMillis) {
+        String objection;
+        try {
+            SortedSet<String> names = certificates.names(http, wallMillis);
+            if (names == null) {
+                return null;
+            }
+            Client client = known.of(new Clients.CertificateHolder(names), wallMillis);
+            if (!client.grants().isEmpty()) {
+                return client;
+            }
+            objection = "no access key was made for the certificate's names " + names;
+        } catch (CertificateException e) {
+            objection = String.valueOf(e.getMessage());
+        }
+        throw noValidKey("the request has no key, and " + objection, "", http);
+    }
+
+    private @Nullable Client byHeader(String header, Clients known, long wallMillis) {
+        String secret = Credentials.secret(header);
+        if (secret == null) {
+            return null;
+        }
+        Bytes hash = SecretText.hash(secret);
+        Client client = known.find(hash, wallMillis);
+        if (client != null || !identityProvider.isConfigured()) {
+            return client;
+        }
+        ProviderKeys.Token token = identityProvider.check(secret, hash, wallMillis);
+        return token == null ? null : known.of(token.holder(), wallMillis);
+    }
+
+    private void refuseUnknown(RoutingContext http, ProblemException why) {
+        wrongKeys.inTurn(http, () -> {
+            if (why.problem().kind() == ProblemKind.NO_VALID_KEY) {
+                refuse(http, why);
+            } else {
+                ProblemReply.send(why, http);
+            }
+        });
+    }
+
+    private static ProblemException unknown(RoutingContext http) {
+        return http.request().headers().contains(HttpHeaders.AUTHORIZATION)
+                ? noValidKey("the request has no valid key", INVALID, http)
+                : noValidKey("the request has no key", "", http);
+    }
+
+    private static ProblemException noValidKey(String detail, String error, RoutingContext http) {
+        // A browser asks for a password by itself if Basic is offered to a request of a script.
+        boolean isScript = http.request().headers().contains("X-Requested-With");
+        return Problem.of(ProblemKind.NO_VALID_KEY, detail)
+                .withHeader("WWW-Authenticate", BEARER + error + (isScript ? "" : BASIC))
+                .toException();
+    }
+
+    /** @throws ProblemException if a right is missing, or if the path or the method does not exist */
+    private static void checkRights(
+            RoutingContext http,
+            Client client,
+            Routes.@Nullable Route route,
+            @Nullable Need need,
+            @Nullable KeyPath keyPath) {
+        if (route == null || need == null) {
+            if (!client.may(Right.ADMIN, null)) {
+                throw Problem.of(
+                                ProblemKind.NO_SUCH_RESOURCE,
+                                "there is no operation " + http.request().method() + " at this path")
+                        .toException();
+            }
+            return;
+        }
+        if (need.right == null) {
+            return;
+        }
+        String segment = keyPath == null ? route.bucket(http.normalizedPath()) : null;
+        String bucket = keyPath != null ? keyPath.bucket() : segment == null ? null : KeyPath.decodeBucketName(segment);
+        Bytes name = keyPath == null || keyPath.name() == null ? Bytes.EMPTY : keyPath.name();
+        require(client, need.right, need, bucket, name);
+        if (need.right == Right.WRITE && !client.may(Right.READ, bucket, name) && tellsWhatIsStored(http)) {
+            require(client, Right.READ, need, bucket, name);
+        }
+    }
+
+    private static void require(Client client, Right right, Need need, @Nullable String bucket, Bytes name) {
+        if (need.isForSome() && bucket != null) {
+            client.requireForSome(right, bucket);
+        } else {
+            client.require(right, bucket, name);
+        }
+    }
+
+    /**
+     * Whether the answer to a write tells something about the present values: the write is conditional, or a renewal,
+     * or a delete of many keys, which are counted.
+     */
+    private static boolean tellsWhatIsStored(RoutingContext http) {
+        MultiMap headers = http.request().headers();
+        String method = http.request().method().name();
+        KeyPath path = KeyPathFilter.find(http);
+        return (method.equals("PATCH") && !RequestBody.isSent(http.request()))
+                || (method.equals("DELETE") && (path == null || path.name() == null))
+                || headers.contains(HttpHeaders.IF_MATCH)
+                || headers.contains(HttpHeaders.IF_NONE_MATCH)
+                || headers.contains(HttpHeaders.IF_MODIFIED_SINCE)
+                || headers.contains("If-Unmodified-Since");
+    }
+
+    static boolean isRead(HttpServerRequest request) {
+        String method = request.method().name();
+        return method.equals("GET") || method.equals("HEAD") || method.equals("OPTIONS");
+    }
+}

@@ -1,0 +1,155 @@
+package dev.gramme.http.access;
+
+import dev.gramme.http.Client;
+import dev.gramme.model.access.AccessKey;
+import dev.gramme.model.access.AccessKey.Secret;
+import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.model.access.Grant;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Dot;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The clients of one table of keys: by the hashes of their secrets, by the roles that an identity provider gives them,
+ * or by the names in their certificates. Thread-safe.
+ */
+final class Clients {
+    /** The access key {@code role.NAME} says what the role NAME allows. Other keys are for nobody's roles. */
+    private static final String ROLE = "role.";
+
+    private static final int MAX_HOLDERS = 10_000;
+
+    /** Somebody who has proved who they are without the secret of an access key. */
+    sealed interface Holder {
+        /** Whether an access key was made for the holder. */
+        boolean has(AccessKey key);
+
+        Client client(List<Grant> grants);
+    }
+
+    /** @param roles that an identity provider gives to {@code subject} */
+    record TokenHolder(String subject, SortedSet<String> roles) implements Holder {
+        TokenHolder {
+            roles = Collections.unmodifiableSortedSet(new TreeSet<>(roles));
+        }
+
+        @Override
+        public boolean has(AccessKey key) {
+            return key.name().startsWith(ROLE) && roles.contains(key.name().substring(ROLE.length()));
+        }
+
+        @Override
+        public Client client(List<Grant> grants) {
+            return Client.ofToken(subject, grants, System.nanoTime());
+        }
+    }
+
+    /** @param names in the certificate, as {@link dev.gramme.tls.ClientTrust} writes them */
+    record CertificateHolder(SortedSet<String> names) implements Holder {
+        @Override
+        public boolean has(AccessKey key) {
+            String wanted = key.grant().certificate();
+            return !wanted.isEmpty() && names.contains(wanted);
+        }
+
+        @Override
+        public Client client(List<Grant> grants) {
+            return Client.ofKeys(grants, System.nanoTime());
+        }
+    }
+
+    private record Entry(AccessKey key, Secret secret, Client client) {}
+
+    /** @param endsMillis when the first of the roles' keys ends */
+    private record HolderEntry(Client client, long endsMillis) {}
+
+    private final AccessKeyTable table;
+    private final Map<Bytes, Entry> bySecret = new HashMap<>();
+    private final Map<Dot, Client> byKey = new HashMap<>();
+    private final Map<String, AccessKey> signing = new HashMap<>();
+    private final Map<Holder, HolderEntry> byHolder = new ConcurrentHashMap<>();
+
+    /** @param before the clients of the former table. Their use still counts */
+    Clients(AccessKeyTable table, @Nullable Clients before, long nowNanos) {
+        this.table = table;
+        for (AccessKey key : table.keys().values()) {
+            Client known = before == null ? null : before.byKey.get(key.id());
+            Client client = known == null || !known.grants().equals(List.of(key.grant()))
+                    ? Client.ofKeys(List.of(key.grant()), nowNanos)
+                    : known;
+            byKey.put(key.id(), client);
+            if (key.grant().signs()) {
+                signing.put(key.name(), key);
+            }
+            key.secrets().values().forEach(secret -> bySecret.put(secret.hash(), new Entry(key, secret, client)));
+        }
+        if (before != null) {
+            // They are compared with the new table when they come next.
+            before.byHolder.forEach((holder, entry) -> byHolder.put(holder, new HolderEntry(entry.client(), 0)));
+        }
+    }
+
+    boolean isOf(AccessKeyTable other) {
+        return table == other;
+    }
+
+    /**
+     * Returns the client with a secret; null if there is none, or if its key or secret has ended.
+     *
+     * @param hash of the secret
+     */
+    @Nullable
+    Client find(Bytes hash, long wallMillis) {
+        Entry found = bySecret.get(hash);
+        return found != null
+                        && found.key().isValid(wallMillis)
+                        && found.secret().isValid(wallMillis)
+                ? found.client()
+                : null;
+    }
+
+    /** Returns null if no valid key of this name can sign. */
+    AccessFilter.@Nullable Signer signer(String name, long wallMillis) {
+        AccessKey key = signing.get(name);
+        if (key == null || !key.isValid(wallMillis)) {
+            return null;
+        }
+        List<String> secrets = key.secrets().values().stream()
+                .filter(secret ->
+                        secret.isValid(wallMillis) && !secret.forSigning().isEmpty())
+                .map(Secret::forSigning)
+                .toList();
+        return new AccessFilter.Signer(Objects.requireNonNull(byKey.get(key.id())), secrets);
+    }
+
+    /** Returns the client with all keys that were made for the holder. It may have no right at all. */
+    Client of(Holder holder, long wallMillis) {
+        HolderEntry known = byHolder.get(holder);
+        if (known != null && wallMillis < known.endsMillis()) {
+            return known.client();
+        }
+        List<Grant> grants = table.keys().values().stream()
+                .filter(key -> holder.has(key) && key.isValid(wallMillis))
+                .map(AccessKey::grant)
+                .toList();
+        Client client =
+                known != null && known.client().grants().equals(grants) ? known.client() : holder.client(grants);
+        if (byHolder.size() >= MAX_HOLDERS) {
+            byHolder.clear();
+        }
+        byHolder.put(
+                holder,
+                new HolderEntry(
+                        client,
+                        grants.stream().mapToLong(Grant::endsMillis).min().orElse(Grant.NEVER)));
+        return client;
+    }
+}

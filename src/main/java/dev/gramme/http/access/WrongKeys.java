@@ -1,0 +1,47 @@
+package dev.gramme.http.access;
+
+import dev.gramme.http.Rate;
+import io.vertx.ext.web.RoutingContext;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Delays the answers to requests without a valid key when there are many, so that a node spends a small part of one
+ * core on them. A connection whose answer waits sends no further request. Clients with a valid key do not wait.
+ */
+final class WrongKeys {
+    private static final int ANSWERS_PER_SECOND = 1_000;
+
+    /** If the answer had to wait for longer, the connection is closed without one. */
+    static final long MAX_WAIT_MILLIS = 10_000;
+
+    private final Rate answers;
+
+    WrongKeys() {
+        this(ANSWERS_PER_SECOND);
+    }
+
+    /** @param perSecond the most answers in a second */
+    WrongKeys(int perSecond) {
+        answers = new Rate(perSecond, System.nanoTime());
+    }
+
+    /** Runs {@code answer} on the request's event loop, now or when it is the request's turn. */
+    void inTurn(RoutingContext http, Runnable answer) {
+        long nowNanos = System.nanoTime();
+        if (answers.waitNanos(nowNanos) > TimeUnit.MILLISECONDS.toNanos(MAX_WAIT_MILLIS)) {
+            // It takes no turn. Otherwise connections would still be closed long after a flood.
+            http.request().connection().close();
+            return;
+        }
+        long waitMillis = TimeUnit.NANOSECONDS.toMillis(answers.take(1, nowNanos));
+        if (waitMillis == 0) {
+            answer.run();
+        } else {
+            http.vertx().setTimer(waitMillis, ignored -> {
+                if (!http.response().closed()) {
+                    answer.run();
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package dev.gramme.http.dynamodb;
+
+import dev.gramme.http.Client;
+import dev.gramme.model.access.Right;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.table.Value;
+import dev.gramme.model.version.Bytes;
+import io.vertx.ext.web.RoutingContext;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request, with its sender.
+ *
+ * @param client null if the cluster asks for no keys
+ * @param region that the client has signed for
+ * @param idempotencyKey the same in all attempts of an SDK's call, and in no other request
+ * @param mayBeRetry whether an earlier attempt may have been carried out
+ */
+record Call(
+        String operation,
+        Input input,
+        RoutingContext http,
+        @Nullable Client client,
+        String region,
+        Bytes idempotencyKey,
+        boolean mayBeRetry) {
+    private static final Pattern ARN = Pattern.compile("arn:[^:]+:dynamodb:[^:]*:[^:]*:table/([a-zA-Z0-9_.-]{3,255})");
+
+    /** Returns the name in the parameter TableName. AWS checks it before all others. */
+    String tableName() {
+        Input.Member given = input.get("TableName").required();
+        String name = nameIn(given.text());
+        if (given.isGiven() && name.equals(given.text())) {
+            if (name.isEmpty() && !operation.endsWith("Table")) {
+                given.length(1, 1);
+            } else {
+                given.name();
+            }
+        }
+        input.check();
+        return name;
+    }
+
+    /** Returns the name of a table that is given by its name or its ARN. */
+    static String nameIn(String given) {
+        Matcher arn = ARN.matcher(given);
+        return arn.matches() ? arn.group(1) : given;
+    }
+
+    /** Access keys name tables as they name buckets. A prefix of keys concerns partition keys that are texts. */
+    void require(Right right, String table, @Nullable Value partitionKey) {
+        if (client != null) {
+            client.require(right, table, partitionKey instanceof Value.Text text ? text.ordered() : Bytes.EMPTY);
+        }
+    }
+
+    /** Whether the client may do anything with the table, and so know of it. */
+    boolean maySee(String table) {
+        return client == null
+                || Stream.of(Right.READ, Right.WRITE, Right.ADMIN).anyMatch(right -> client.mayForSome(right, table));
+    }
+
+    void requireToSee(String table) {
+        if (!maySee(table)) {
+            require(Right.READ, table, null);
+        }
+    }
+
+    void require(Right right, Table table, Item item) {
+        require(right, table.name(), item.get(table.key().hash().name()));
+    }
+}

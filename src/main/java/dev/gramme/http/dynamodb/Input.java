@@ -1,0 +1,177 @@
+package dev.gramme.http.dynamodb;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.gramme.model.table.Refusal;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/**
+ * An object within a request. Its members are read with their constraints, and {@link #check} then reports all that do
+ * not hold at once, as AWS does. JSON of the wrong type is refused at once.
+ */
+final class Input {
+    private final JsonNode json;
+    private final String path;
+    private final List<String> violations;
+
+    Input(JsonNode request) {
+        this(request, "", new ArrayList<>());
+    }
+
+    private Input(JsonNode json, String path, List<String> violations) {
+        if (!json.isObject() && !json.isMissingNode() && !json.isNull()) {
+            throw Refusal.unexpected(json, "Structure");
+        }
+        this.json = json;
+        this.path = path;
+        this.violations = violations;
+    }
+
+    boolean has(String name) {
+        return json.hasNonNull(name);
+    }
+
+    Member get(String name) {
+        return new Member(json.path(name), path + Character.toLowerCase(name.charAt(0)) + name.substring(1));
+    }
+
+    /** @throws Refusal if a constraint of any member of the request does not hold */
+    void check() {
+        if (!violations.isEmpty()) {
+            String count = violations.size() + (violations.size() == 1 ? " validation error" : " validation errors");
+            throw Refusal.invalid(count + " detected: " + String.join("; ", violations));
+        }
+    }
+
+    /**
+     * A member of an object, or an element of a list or a map. A missing one keeps every constraint but {@link
+     * #required}.
+     */
+    final class Member {
+        private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_.-]+");
+
+        private final JsonNode value;
+        private final String at;
+
+        private Member(JsonNode value, String at) {
+            this.value = value.isNull() ? MissingNode.getInstance() : value;
+            this.at = at;
+        }
+
+        boolean isGiven() {
+            return !value.isMissingNode();
+        }
+
+        JsonNode json() {
+            return value;
+        }
+
+        Member violates(String constraint) {
+            String shown = !isGiven()
+                    ? "null"
+                    : "'"
+                            + (value.isValueNode()
+                                    ? value.asText()
+                                    : value.isObject()
+                                            ? value.toString()
+                                            : value.valueStream()
+                                                    .map(each -> each.isValueNode() ? each.asText() : each.toString())
+                                                    .toList())
+                            + "'";
+            violations.add("Value " + shown + " at '" + at + "' failed to satisfy constraint: " + constraint);
+            return this;
+        }
+
+        Member required() {
+            return isGiven() ? this : violates("Member must not be null");
+        }
+
+        /** Of a text, a list or a map. */
+        Member length(int least, int most) {
+            int length = value.isTextual() ? value.textValue().length() : value.size();
+            if (!value.isTextual() && !value.isContainerNode()) {
+                return this;
+            }
+            return length < least
+                    ? violates("Member must have length greater than or equal to " + least)
+                    : length > most ? violates("Member must have length less than or equal to " + most) : this;
+        }
+
+        /** Of a table or an index. */
+        Member name() {
+            if (isGiven() && !text().isEmpty() && !NAME.matcher(text()).matches()) {
+                violates("Member must satisfy regular expression pattern: " + NAME);
+            }
+            return length(3, 255);
+        }
+
+        /** Returns an empty text if the member is missing. */
+        String text() {
+            if (isGiven() && !value.isTextual()) {
+                throw Refusal.unexpected(value, "String");
+            }
+            return value.asText();
+        }
+
+        /** Returns an empty text if the member is missing. */
+        String oneOf(String... allowed) {
+            if (isGiven() && !List.of(allowed).contains(text())) {
+                violates("Member must satisfy enum value set: " + List.of(allowed));
+            }
+            return text();
+        }
+
+        boolean flag(boolean otherwise) {
+            if (isGiven() && !value.isBoolean()) {
+                throw Refusal.unexpected(value, "Boolean");
+            }
+            return value.asBoolean(otherwise);
+        }
+
+        long number(long least, long most, long otherwise) {
+            if (isGiven() && !value.isNumber()) {
+                throw Refusal.unexpected(value, "Long");
+            }
+            long number = value.asLong(otherwise);
+            if (isGiven() && (number < least || number > most)) {
+                violates("Member must have value "
+                        + (number < least ? "greater than or equal to " + least : "less than or equal to " + most));
+            }
+            return number;
+        }
+
+        /** A missing one has no members. */
+        Input object() {
+            return new Input(value, at + '.', violations);
+        }
+
+        List<Member> elements() {
+            if (isGiven() && !value.isArray()) {
+                throw Refusal.unexpected(value, "List");
+            }
+            return IntStream.range(0, value.size())
+                    .mapToObj(i -> new Member(value.get(i), at + '.' + (i + 1) + ".member"))
+                    .toList();
+        }
+
+        List<Input> objects() {
+            return elements().stream().map(Member::object).toList();
+        }
+
+        Map<String, Member> entries() {
+            if (isGiven() && !value.isObject()) {
+                throw Refusal.unexpected(value, "Map");
+            }
+            Map<String, Member> entries = new LinkedHashMap<>();
+            value.properties()
+                    .forEach(entry -> entries.put(
+                            entry.getKey(), new Member(entry.getValue(), at + '.' + entry.getKey() + ".member")));
+            return entries;
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package dev.gramme.http.dynamodb;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.model.access.Right;
+import dev.gramme.model.expression.Projection;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.table.TableIndex;
+import dev.gramme.model.table.WireItems;
+import io.smallrye.mutiny.Uni;
+import jakarta.inject.Singleton;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/** GetItem, PutItem, UpdateItem and DeleteItem. */
+@Singleton
+class ItemOperations implements Operations {
+    private final Tables tables;
+    private final ItemStore items;
+
+    ItemOperations(Tables tables, ItemStore items) {
+        this.tables = tables;
+        this.items = items;
+    }
+
+    @Override
+    public Map<String, Function<Call, Uni<ObjectNode>>> byName() {
+        return Map.of(
+                "GetItem", this::get, "PutItem", this::write, "UpdateItem", this::write, "DeleteItem", this::write);
+    }
+
+    /** Reads what GetItem and each table of BatchGetItem have in common. */
+    static UnaryOperator<Item> projection(Input input) {
+        Expressions expressions =
+                new Expressions(input, List.of(OlderParameters.ATTRIBUTES), List.of(Expressions.PROJECTION));
+        Projection projection = expressions.projection();
+        expressions.checkAllUsed();
+        return projection == null ? item -> item : projection::of;
+    }
+
+    private Uni<ObjectNode> get(Call call) {
+        String name = call.tableName();
+        Input input = call.input();
+        Input.Member given = input.get("Key").required();
+        Capacity.Wanted wanted = Capacity.Wanted.of(input);
+        boolean isConsistent = input.get("ConsistentRead").flag(false);
+        input.check();
+        Item key = WireItems.item(given.json());
+        UnaryOperator<Item> projection = projection(input);
+        StoredTable stored = tables.require(call, name);
+        stored.table().checkKey(key);
+        call.require(Right.READ, stored.table(), key);
+        return items.get(stored, stored.keyOf(key), isConsistent).map(found -> {
+            Capacity capacity = new Capacity(stored.table(), wanted);
+            capacity.read(null, capacity.isWanted() ? found.map(Item::itemBytes).orElse(0) : 0, isConsistent);
+            ObjectNode answer = Replies.object();
+            found.ifPresent(item -> answer.set("Item", WireItems.json(projection.apply(item))));
+            return capacity.addTo(answer);
+        });
+    }
+
+    private Uni<ObjectNode> write(Call call) {
+        String name = call.tableName();
+        WriteParameters asked = WriteParameters.of(call);
+        StoredTable stored = tables.require(call, name);
+        Table table = stored.table();
+        asked.checkAgainst(table);
+        call.require(Right.WRITE, table, asked.item());
+        if (asked.tellsWhatIsStored()) {
+            call.require(Right.READ, table, asked.item());
+        }
+        return items.write(asked.toWrite(stored, call)).map(result -> {
+            ObjectNode answer = Replies.object();
+            Item shown = asked.returned(result);
+            if (!shown.attributes().isEmpty()) {
+                answer.set("Attributes", WireItems.json(shown));
+            }
+            if (asked.wantsMetrics()) {
+                collectionMetrics(table, asked.item())
+                        .ifPresent(metrics -> answer.set("ItemCollectionMetrics", metrics));
+            }
+            Capacity capacity = new Capacity(table, asked.capacity());
+            capacity.wrote(result);
+            return capacity.addTo(answer);
+        });
+    }
+
+    /**
+     * Only tables with local indexes have them. They warn of a limit that Gramme does not have, so they name the least
+     * size.
+     */
+    static Optional<ObjectNode> collectionMetrics(Table table, Item item) {
+        if (table.indexes().stream().allMatch(TableIndex::isGlobal)) {
+            return Optional.empty();
+        }
+        ObjectNode metrics = Replies.object()
+                .set(
+                        "ItemCollectionKey",
+                        WireItems.json(item.only(List.of(table.key().hash().name()))));
+        metrics.putArray("SizeEstimateRangeGB").add(0.0).add(1.0);
+        return Optional.of(metrics);
+    }
+}

@@ -1,0 +1,241 @@
+package dev.gramme.http.dynamodb;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.http.listing.IndexBuilds;
+import dev.gramme.http.listing.ListPosition;
+import dev.gramme.model.access.Right;
+import dev.gramme.model.expression.Condition;
+import dev.gramme.model.expression.KeyCondition;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.KeySchema;
+import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.table.TableIndex;
+import dev.gramme.model.table.Value;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.index.Entries;
+import io.smallrye.mutiny.Uni;
+import jakarta.inject.Singleton;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Query and Scan. */
+@Singleton
+class PageOperations implements Operations {
+    private static final int MAX_SEGMENTS = 1_000_000;
+
+    /** The sort keys of a table's items. */
+    private static final KeyCondition.Order OF_ITEMS = new KeyCondition.Order() {
+        @Override
+        public Bytes first(Value.Scalar value) {
+            return value.ordered();
+        }
+
+        @Override
+        public Bytes behind(Value.Scalar value) {
+            return value.ordered().next();
+        }
+
+        @Override
+        public @Nullable Bytes behindPrefix(Value.Scalar prefix) {
+            return prefix.ordered().afterPrefix();
+        }
+    };
+
+    /** The sort keys of an index's entries, which go on behind the value. */
+    private static final KeyCondition.Order OF_ENTRIES = new KeyCondition.Order() {
+        @Override
+        public Bytes first(Value.Scalar value) {
+            return Entries.beginningOfSortKeys(Bytes.utf8(StoredItems.text(value)), value instanceof Value.Decimal);
+        }
+
+        @Override
+        public Bytes behind(Value.Scalar value) {
+            return Objects.requireNonNull(first(value).afterPrefix());
+        }
+
+        @Override
+        public @Nullable Bytes behindPrefix(Value.Scalar prefix) {
+            Bytes behind = Bytes.utf8(StoredItems.text(prefix)).afterPrefix();
+            return behind == null ? null : Entries.beginningOfSortKeys(behind, false);
+        }
+    };
+
+    private final Tables tables;
+    private final ItemStore items;
+    private final IndexBuilds builds;
+
+    PageOperations(Tables tables, ItemStore items, IndexBuilds builds) {
+        this.tables = tables;
+        this.items = items;
+        this.builds = builds;
+    }
+
+    @Override
+    public Map<String, Function<Call, Uni<ObjectNode>>> byName() {
+        return Map.of("Query", this::query, "Scan", this::scan);
+    }
+
+    private Uni<ObjectNode> query(Call call) {
+        String name = call.tableName();
+        boolean backwards = !call.input().get("ScanIndexForward").flag(true);
+        PageParameters asked = PageParameters.of(call.input(), true);
+        StoredTable stored = tables.require(call, name);
+        TableIndex index = asked.indexIn(stored.table());
+        KeySchema key = index == null ? stored.table().key() : index.key();
+        KeyCondition condition = KeyCondition.of(asked.keyTests(), key);
+        checkFilter(asked, key, call.input().has(Expressions.FILTER) ? "Filter Expression" : "QueryFilter");
+        Item start = asked.start();
+        if (start != null && !condition.whole().holdsFor(start)) {
+            throw Refusal.invalid(
+                    condition.hash().equals(key.hash().of(start))
+                            ? "The provided starting key does not match the range key predicate"
+                            : "The provided starting key is outside query boundaries based on provided conditions");
+        }
+        call.require(Right.READ, name, index != null && index.isGlobal() ? null : condition.hash());
+        if (index == null) {
+            return new Page(
+                            asked,
+                            stored.table(),
+                            null,
+                            key.range() == null
+                                    ? only(stored, condition, asked)
+                                    : collection(stored, condition, start, backwards, asked.isConsistent()))
+                    .read();
+        }
+        KeyRange all = KeyRange.ofRecords(
+                Entries.bucketOf(stored.bucket().bucket(), stored.inBucket(index)),
+                Entries.keyOf(Bytes.utf8(StoredItems.text(condition.hash()))),
+                condition.from(OF_ENTRIES),
+                condition.to(OF_ENTRIES),
+                backwards);
+        KeyRange entries = start == null
+                ? all
+                : all.behind(
+                        Objects.requireNonNull(stored.entryOf(start, index)).fullName());
+        KeyCondition whole = new KeyCondition(condition.hash(), null, condition.whole());
+        Walk walk = asked.isConsistent()
+                ? new SortingWalk(
+                        () -> collection(stored, whole, null, false, true),
+                        item -> stored.entryOf(item, index),
+                        entries)
+                : new IndexWalk(items, stored, index, first(entries, stored), condition.whole());
+        return whenBuilt(stored, index, new Page(asked, stored.table(), index, walk));
+    }
+
+    private static void checkFilter(PageParameters asked, KeySchema key, String parameter) {
+        Optional.ofNullable(asked.filter()).stream()
+                .flatMap(Condition::tests)
+                .flatMap(Condition.Test::attributes)
+                .filter(key.names()::contains)
+                .findFirst()
+                .ifPresent(attribute -> {
+                    throw Refusal.invalid(parameter
+                            + " can only contain non-primary key attributes: Primary key attribute: " + attribute);
+                });
+    }
+
+    /** A table without sort keys has one item for a partition key. */
+    private Walk only(StoredTable stored, KeyCondition condition, PageParameters asked) {
+        Key key = new Key(stored.bucket().bucket(), Table.nameOf(condition.hash()));
+        return new Walk() {
+            @Override
+            public Uni<List<Item>> next(int wanted) {
+                return asked.start() != null
+                        ? Uni.createFrom().item(List.of())
+                        : items.get(stored, key, asked.isConsistent())
+                                .map(found -> found.stream().toList());
+            }
+
+            @Override
+            public boolean isOver() {
+                return true;
+            }
+        };
+    }
+
+    private Walk collection(
+            StoredTable stored, KeyCondition condition, @Nullable Item start, boolean backwards, boolean isConsistent) {
+        KeyRange all = KeyRange.ofRecords(
+                stored.bucket().bucket(),
+                Table.nameOf(condition.hash()),
+                condition.from(OF_ITEMS),
+                condition.to(OF_ITEMS),
+                backwards);
+        return new TableWalk(
+                items,
+                stored,
+                first(start == null ? all : all.behind(stored.table().nameOf(start)), stored),
+                isConsistent);
+    }
+
+    private static ListPosition first(KeyRange range, StoredTable stored) {
+        return ListPosition.first(range, Page.MAX_STEP, true, RequestOptions.DEFAULT, stored.partitions());
+    }
+
+    private Uni<ObjectNode> whenBuilt(StoredTable stored, TableIndex index, Page page) {
+        return builds.partitionsDone(stored.bucket().bucket(), stored.inBucket(index))
+                .chain(done -> {
+                    if (done < stored.partitions()) {
+                        throw Refusal.invalid("Cannot read from backfilling global secondary index: " + index.name());
+                    }
+                    return page.read();
+                });
+    }
+
+    private Uni<ObjectNode> scan(Call call) {
+        String name = call.tableName();
+        int segments = (int) call.input().get("TotalSegments").number(1, MAX_SEGMENTS, 1);
+        int segment = (int) call.input().get("Segment").number(0, MAX_SEGMENTS - 1, 0);
+        PageParameters asked = PageParameters.of(call.input(), false);
+        checkSegment(call.input(), segment, segments);
+        StoredTable stored = tables.require(call, name);
+        call.require(Right.READ, name, null);
+        TableIndex index = asked.indexIn(stored.table());
+        // The entries of a local index may lag, so a consistent scan takes the items of the table that belong to it.
+        TableIndex listed = asked.isConsistent() ? null : index;
+        String bucket = listed == null
+                ? stored.bucket().bucket()
+                : Entries.bucketOf(stored.bucket().bucket(), stored.inBucket(listed));
+        ListPosition position =
+                first(KeyRange.all(bucket).in(stored.bucket()), stored).part(segment, segments);
+        Item start = asked.start();
+        if (start != null) {
+            Key last = listed == null ? stored.keyOf(start) : Objects.requireNonNull(stored.entryOf(start, listed));
+            int partition = last.token().partition(stored.partitions());
+            if (!position.isYetToList(partition, last.fullName())) {
+                throw Refusal.invalid(
+                        "The provided starting key is invalid: Invalid ExclusiveStartKey. Please use ExclusiveStartKey with correct Segment. TotalSegments: "
+                                + segments + " Segment: " + segment);
+            }
+            position = position.behind(partition, last.fullName());
+        }
+        Walk walk = listed == null
+                ? new TableWalk(items, stored, position, asked.isConsistent())
+                : new IndexWalk(items, stored, listed, position, new Condition.All(List.of()));
+        Page page = new Page(asked, stored.table(), index, walk);
+        return index == null ? page.read() : whenBuilt(stored, index, page);
+    }
+
+    private static void checkSegment(Input input, int segment, int segments) {
+        if (input.has("Segment") != input.has("TotalSegments")) {
+            throw Refusal.invalid(
+                    input.has("Segment")
+                            ? "The TotalSegments parameter is required but was not present in the request when Segment parameter is present"
+                            : "The Segment parameter is required but was not present in the request when parameter TotalSegments is present");
+        }
+        if (segment >= segments) {
+            throw Refusal.invalid(
+                    "The Segment parameter is zero-based and must be less than parameter TotalSegments: Segment: "
+                            + segment + " is not less than TotalSegments: " + segments);
+        }
+    }
+}

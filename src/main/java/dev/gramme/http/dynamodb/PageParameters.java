@@ -1,0 +1,145 @@
+package dev.gramme.http.dynamodb;
+
+import dev.gramme.model.expression.Condition;
+import dev.gramme.model.expression.Path;
+import dev.gramme.model.expression.Projection;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.table.TableIndex;
+import dev.gramme.model.table.WireItems;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parameters of Query and Scan.
+ *
+ * @param indexName empty for the table itself
+ * @param keyTests of a query, by their attributes; empty for a scan
+ * @param select empty if it is not given
+ */
+record PageParameters(
+        String indexName,
+        Map<String, Condition.Test> keyTests,
+        @Nullable Condition filter,
+        @Nullable Projection projection,
+        String select,
+        long limit,
+        boolean isConsistent,
+        @Nullable Item start,
+        Capacity.Wanted capacity) {
+    private static final String SPECIFIC = "SPECIFIC_ATTRIBUTES";
+    private static final String PROJECTED = "ALL_PROJECTED_ATTRIBUTES";
+    private static final String ALL = "ALL_ATTRIBUTES";
+    private static final String COUNT = "COUNT";
+
+    static PageParameters of(Input input, boolean isQuery) {
+        String indexName = input.get("IndexName").name().text();
+        String select = input.get("Select").oneOf(SPECIFIC, COUNT, ALL, PROJECTED);
+        Capacity.Wanted capacity = Capacity.Wanted.of(input);
+        long limit = input.get("Limit").number(1, Integer.MAX_VALUE, Integer.MAX_VALUE);
+        boolean isConsistent = input.get("ConsistentRead").flag(false);
+        input.check();
+        String olderFilter = isQuery ? "QueryFilter" : "ScanFilter";
+        Expressions expressions = isQuery
+                ? new Expressions(
+                        input,
+                        List.of(
+                                OlderParameters.ATTRIBUTES,
+                                olderFilter,
+                                OlderParameters.JOINED_BY,
+                                OlderParameters.KEY_CONDITIONS),
+                        List.of(Expressions.PROJECTION, Expressions.FILTER, Expressions.KEY_CONDITION))
+                : new Expressions(
+                        input,
+                        List.of(OlderParameters.ATTRIBUTES, olderFilter, OlderParameters.JOINED_BY),
+                        List.of(Expressions.PROJECTION, Expressions.FILTER));
+        Map<String, Condition.Test> keyTests = isQuery ? expressions.keyCondition() : Map.of();
+        Condition filter = expressions.condition(Expressions.FILTER, olderFilter);
+        Projection projection = expressions.projection();
+        expressions.checkAllUsed();
+        checkSelect(select, input, isQuery);
+        Input.Member start = input.get("ExclusiveStartKey");
+        return new PageParameters(
+                indexName,
+                keyTests,
+                filter,
+                projection,
+                select,
+                limit,
+                isConsistent,
+                start.isGiven() ? WireItems.item(start.json()) : null,
+                capacity);
+    }
+
+    private static void checkSelect(String select, Input input, boolean isQuery) {
+        String named = input.has(Expressions.PROJECTION)
+                ? Expressions.PROJECTION
+                : input.has(OlderParameters.ATTRIBUTES) ? OlderParameters.ATTRIBUTES : "";
+        if (select.equals(SPECIFIC) && named.isEmpty()) {
+            throw Refusal.invalid(
+                    "Must specify the AttributesToGet or ProjectionExpression when choosing to get " + SPECIFIC);
+        }
+        if (!select.isEmpty() && !select.equals(SPECIFIC) && !named.isEmpty()) {
+            throw Refusal.invalid("Cannot specify the " + named + " when choosing to get "
+                    + (select.equals(COUNT) ? "only the Count" : select));
+        }
+        if (select.equals(PROJECTED) && !input.has("IndexName")) {
+            throw Refusal.invalid(PROJECTED + " can be used only when " + (isQuery ? "Querying" : "Scanning")
+                    + " using an IndexName");
+        }
+    }
+
+    boolean onlyCounts() {
+        return select.equals(COUNT);
+    }
+
+    boolean wantsAllAttributes() {
+        return select.equals(ALL);
+    }
+
+    /** Returns the index that is asked; null for the table itself. Checks all that depends on it. */
+    @Nullable
+    TableIndex indexIn(Table table) {
+        TableIndex index = table.index(indexName);
+        if (index == null && !indexName.isEmpty()) {
+            throw Refusal.invalid("The table does not have the specified index: " + indexName);
+        }
+        if (index != null && index.isGlobal()) {
+            checkGlobal(index);
+        }
+        if (start != null) {
+            if (!start.attributes().keySet().equals(Page.keyNames(table, index))
+                    || !table.key().isIn(start)
+                    || (index != null && !index.key().isIn(start))) {
+                throw Refusal.invalid(
+                        "The provided starting key is invalid: The provided key element does not match the schema");
+            }
+            table.key().checkValues(start);
+        }
+        return index;
+    }
+
+    private void checkGlobal(TableIndex index) {
+        if (isConsistent) {
+            throw Refusal.invalid("Consistent reads are not supported on global secondary indexes");
+        }
+        Set<String> projected = index.projected();
+        if (projected != null && wantsAllAttributes()) {
+            throw Refusal.invalidParameter("Select type " + ALL + " is not supported for global secondary index "
+                    + indexName + " because its projection type is not ALL");
+        }
+        List<String> missing = projected == null || projection == null
+                ? List.of()
+                : projection.paths().stream()
+                        .map(Path::attribute)
+                        .filter(name -> !projected.contains(name))
+                        .distinct()
+                        .toList();
+        if (!missing.isEmpty()) {
+            throw Refusal.invalidParameter("Global secondary index " + indexName + " does not project " + missing);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package dev.gramme.http.dynamodb;
+
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.Key;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.SequencedMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The index entries of this node's last writes. Queries look at them beside those in the index, so a program sees its
+ * own writes at once, as it does with emulators, although the index lags. Thread-safe.
+ */
+final class RecentEntries {
+    private static final int MAX_ENTRIES = 4_096;
+    private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** When each was noted, the oldest first. */
+    private final SequencedMap<Key, Long> noted = new LinkedHashMap<>();
+
+    private final NavigableSet<Key> byName = new TreeSet<>(Key.BY_NAME);
+
+    synchronized void add(Key entry) {
+        noted.putLast(entry, System.nanoTime());
+        byName.add(entry);
+        forgetOld();
+    }
+
+    /** @param partitions Q */
+    synchronized List<Key> in(KeyRange range, int partitions) {
+        forgetOld();
+        return byName.tailSet(Key.of(range.bucket(), range.from(), partitions)).stream()
+                .takeWhile(range::contains)
+                .toList();
+    }
+
+    private void forgetOld() {
+        while (!noted.isEmpty()
+                && (noted.size() > MAX_ENTRIES
+                        || System.nanoTime() - noted.firstEntry().getValue() > KEPT_NANOS)) {
+            byName.remove(noted.pollFirstEntry().getKey());
+        }
+    }
+}

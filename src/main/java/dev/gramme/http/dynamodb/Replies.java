@@ -1,0 +1,109 @@
+package dev.gramme.http.dynamodb;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.http.ProblemException;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.http.Reply;
+import dev.gramme.model.document.RefusedChangeException;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.table.WireItems;
+import dev.gramme.runtime.beans.NotReadyException;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.zip.CRC32;
+import org.jboss.logging.Logger;
+
+/** Makes the answers of the API, and words Gramme's failures as errors that SDKs know whether to retry. */
+final class Replies {
+    private static final Logger LOG = Logger.getLogger(Replies.class);
+    private static final String TYPE = "application/x-amz-json-1.0";
+
+    private Replies() {}
+
+    static ObjectNode object() {
+        return JsonNodeFactory.instance.objectNode();
+    }
+
+    static Reply of(ObjectNode answer) {
+        return reply(200, Reply.Ending.OK, answer);
+    }
+
+    static Reply of(Refusal refusal) {
+        Refusal.Kind kind = refusal.kind();
+        ObjectNode error = object().put("__type", kind.type).put("message", refusal.getMessage());
+        Item item = refusal.item();
+        if (item != null) {
+            error.set("Item", WireItems.json(item));
+        }
+        Reply.Ending ending = switch (kind) {
+            case INTERNAL -> Reply.Ending.INDETERMINATE;
+            case UNAVAILABLE, THROTTLING -> Reply.Ending.FAILED;
+            default -> Reply.Ending.REJECTED;
+        };
+        return reply(kind.status, ending, error);
+    }
+
+    private static Reply reply(int status, Reply.Ending ending, ObjectNode json) {
+        byte[] body = StoredItems.bytes(json).array();
+        ThreadLocalRandom random = ThreadLocalRandom.current();
+        return Reply.of(status, ending)
+                .body(TYPE, body)
+                .header("x-amzn-RequestId", new UUID(random.nextLong(), random.nextLong()).toString())
+                .header("x-amz-crc32", Long.toString(checksum(body)));
+    }
+
+    static long checksum(byte[] bytes) {
+        CRC32 crc = new CRC32();
+        crc.update(bytes);
+        return crc.getValue();
+    }
+
+    static boolean isAboutAccess(Refusal refusal) {
+        return switch (refusal.kind()) {
+            case MISSING_TOKEN, INCOMPLETE_SIGNATURE, INVALID_SIGNATURE, UNRECOGNIZED_CLIENT, ACCESS_DENIED -> true;
+            default -> false;
+        };
+    }
+
+    /** Refuses a request that has had no effect. */
+    static Refusal refusalOf(Failure failure, String detail) {
+        return failure == Failure.CHANGE_REFUSED
+                ? beyondDocuments(detail)
+                : new Refusal(
+                        failure == Failure.OVERLOADED ? Refusal.Kind.THROTTLING : Refusal.Kind.UNAVAILABLE, detail);
+    }
+
+    static Refusal refusalOf(Throwable failure) {
+        String message = String.valueOf(failure.getMessage());
+        return switch (failure) {
+            case Refusal refusal -> refusal;
+            case RefusedChangeException refused -> beyondDocuments(message);
+            case NotReadyException starting -> new Refusal(Refusal.Kind.UNAVAILABLE, message);
+            case ProblemException problem ->
+                new Refusal(kindOf(problem.problem().kind()), message);
+            default -> {
+                LOG.error("unexpected failure while answering a request of DynamoDB's API", failure);
+                yield new Refusal(Refusal.Kind.INTERNAL, "The node failed unexpectedly; its log has the cause.");
+            }
+        };
+    }
+
+    private static Refusal beyondDocuments(String detail) {
+        return Refusal.invalid(
+                "An item of an always-writable table has up to 4,096 values and 1 MiB of JSON, and ADD needs numbers with up to 20 digits before and after the point. This write goes beyond that: "
+                        + detail);
+    }
+
+    private static Refusal.Kind kindOf(ProblemKind problem) {
+        return switch (problem) {
+            case RIGHT_MISSING -> Refusal.Kind.ACCESS_DENIED;
+            case TOO_MANY_REQUESTS, OVERLOADED -> Refusal.Kind.THROTTLING;
+            case BODY_TOO_LARGE -> Refusal.Kind.TOO_LARGE;
+            default -> problem.status() < 500 ? Refusal.Kind.VALIDATION : Refusal.Kind.UNAVAILABLE;
+        };
+    }
+}

@@ -1,0 +1,141 @@
+package dev.gramme.http.dynamodb;
+
+import dev.gramme.model.table.Refusal;
+import dev.gramme.model.version.Bytes;
+import io.vertx.core.http.HttpServerRequest;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The {@code Authorization} of a request that is signed with AWS's Signature Version 4.
+ *
+ * @param keyName the access key id
+ * @param scope the date, the region, the service and {@code aws4_request}, with slashes between them
+ * @param headers the names of the signed headers, with semicolons between them
+ */
+record Signature(String keyName, String scope, String headers, String hex) {
+    private static final String ALGORITHM = "AWS4-HMAC-SHA256";
+    private static final Pattern FORM = Pattern.compile(
+            ALGORITHM
+                    + " +Credential=([^/,]+)/([0-9]{8}/[^/,]+/[^/,]+/aws4_request), *SignedHeaders=([^, ]+), *Signature=([0-9A-Za-z]+)");
+    private static final Pattern SPACES = Pattern.compile(" +");
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final Duration MAX_SKEW = Duration.ofMinutes(15);
+
+    /** Returns null if the header is something else. */
+    static @Nullable Signature parse(@Nullable String authorization) {
+        Matcher form = FORM.matcher(authorization == null ? "" : authorization);
+        return form.matches() ? new Signature(form.group(1), form.group(2), form.group(3), form.group(4)) : null;
+    }
+
+    String region() {
+        return scope.split("/", -1)[1];
+    }
+
+    /** @throws Refusal if the request is not for this API or not from now, or leaves its operation unsigned */
+    void checkScope(HttpServerRequest request, Instant now) {
+        String time = String.valueOf(request.getHeader("X-Amz-Date"));
+        Instant signed;
+        try {
+            signed = TIME.parse(time, Instant::from);
+        } catch (DateTimeException e) {
+            throw new Refusal(
+                    Refusal.Kind.INCOMPLETE_SIGNATURE,
+                    "Authorization header requires existence of a 'X-Amz-Date' header in ISO-8601 'basic format'.");
+        }
+        if (!List.of(headers.split(";", -1)).containsAll(List.of("host", "x-amz-target"))) {
+            throw new Refusal(
+                    Refusal.Kind.INCOMPLETE_SIGNATURE,
+                    "'Host' and 'X-Amz-Target' must be a 'SignedHeader' in the AWS Authorization.");
+        }
+        if (!scope.startsWith(time.substring(0, 8)) || !scope.endsWith("/dynamodb/aws4_request")) {
+            throw invalid("Credential should be scoped to the date of the request and to correct service: 'dynamodb'.");
+        }
+        if (signed.isBefore(now.minus(MAX_SKEW))) {
+            throw invalid("Signature expired: " + time + " is now earlier than " + TIME.format(now.minus(MAX_SKEW))
+                    + " (" + TIME.format(now) + " - 15 min.)");
+        }
+        if (signed.isAfter(now.plus(MAX_SKEW))) {
+            throw invalid("Signature not yet current: " + time + " is still later than "
+                    + TIME.format(now.plus(MAX_SKEW)) + " (" + TIME.format(now) + " + 15 min.)");
+        }
+    }
+
+    /** @throws Refusal unless one of the secrets has signed this request */
+    void verify(HttpServerRequest request, Bytes body, List<String> secrets) {
+        String signed = String.join(
+                "\n", ALGORITHM, request.getHeader("X-Amz-Date"), scope, hashOf(Bytes.utf8(canonical(request, body))));
+        for (String secret : secrets) {
+            byte[] key = Bytes.utf8("AWS4" + secret).array();
+            for (String part : scope.split("/", -1)) {
+                key = hmac(key, part);
+            }
+            if (MessageDigest.isEqual(
+                    Bytes.utf8(HexFormat.of().formatHex(hmac(key, signed))).array(),
+                    Bytes.utf8(hex).array())) {
+                return;
+            }
+        }
+        throw invalid(
+                "The request signature we calculated does not match the signature you provided. Check your AWS Secret Access Key and signing method. Consult the service documentation for details.");
+    }
+
+    private String canonical(HttpServerRequest request, Bytes body) {
+        StringBuilder lines = new StringBuilder("POST\n")
+                .append(request.path())
+                .append('\n')
+                .append(Objects.requireNonNullElse(request.query(), ""))
+                .append('\n');
+        for (String name : headers.split(";", -1)) {
+            // HTTP/2 has no header Host.
+            List<String> values = name.equals("host") && !request.headers().contains(name)
+                    ? List.of(String.valueOf(request.authority()))
+                    : request.headers().getAll(name);
+            lines.append(name)
+                    .append(':')
+                    .append(values.stream()
+                            .map(value -> SPACES.matcher(value.strip()).replaceAll(" "))
+                            .collect(Collectors.joining(",")))
+                    .append('\n');
+        }
+        return lines.append('\n')
+                .append(headers)
+                .append('\n')
+                .append(hashOf(body))
+                .toString();
+    }
+
+    private static String hashOf(Bytes bytes) {
+        return HexFormat.of().formatHex(bytes.sha256().array());
+    }
+
+    private static byte[] hmac(byte[] key, String text) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(key, mac.getAlgorithm()));
+            return mac.doFinal(Bytes.utf8(text).array());
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java platform has HmacSHA256", e);
+        }
+    }
+
+    private static Refusal invalid(String message) {
+        return new Refusal(Refusal.Kind.INVALID_SIGNATURE, message);
+    }
+}

@@ -1,0 +1,65 @@
+package dev.gramme.http.dynamodb;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.table.TableIndex;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import dev.gramme.protocol.index.Entries;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** A table with the bucket in which it lies. */
+record StoredTable(Table table, BucketProperties bucket, int partitions) {
+    Key keyOf(Item item) {
+        return Key.of(bucket.bucket(), table.nameOf(item), partitions);
+    }
+
+    /** Returns the item that a read has found; null if there is none. */
+    @Nullable
+    Item itemOf(GetOutcome.Read read) {
+        Version value = read.visible().latestValue();
+        Item item = value == null ? null : StoredItems.decode(value.content().value());
+        return item != null && table.key().isIn(item) ? item : null;
+    }
+
+    Index inBucket(TableIndex index) {
+        Index known = bucket.indexes().named(index.inBucket().name());
+        if (known == null) {
+            throw Refusal.invalid("The bucket " + bucket.bucket() + " has lost the index " + index.name()
+                    + ": delete it and create it again");
+        }
+        return known;
+    }
+
+    /** Returns the entries that an item has in these indexes of the bucket. */
+    Set<Key> entriesOf(Item item, List<Index> indexes) {
+        Version version = new Version(
+                new Dot(1, 1),
+                1,
+                Content.value(StoredItems.encode(item.only(indexedNames())), StoredItems.CONTENT_TYPE));
+        return Entries.of(keyOf(item), Register.alone(version), indexes, partitions)
+                .keySet();
+    }
+
+    /** Returns null if the item is not in the index. */
+    @Nullable
+    Key entryOf(Item item, TableIndex index) {
+        return entriesOf(item, List.of(inBucket(index))).stream().findFirst().orElse(null);
+    }
+
+    private List<String> indexedNames() {
+        return table.indexes().stream()
+                .flatMap(index -> index.key().names().stream())
+                .toList();
+    }
+}

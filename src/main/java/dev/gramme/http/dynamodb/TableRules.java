@@ -1,0 +1,173 @@
+package dev.gramme.http.dynamodb;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.Table;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Checks that the parts of a table's description go together. Each check throws a {@link Refusal}. */
+final class TableRules {
+    private static final int MAX_LOCAL_INDEXES = 5;
+    private static final int MAX_GLOBAL_INDEXES = 20;
+    private static final int MAX_PROJECTED = 100;
+    private static final int MAX_TAGS = 50;
+
+    private TableRules() {}
+
+    static void checkDefinition(ObjectNode definition) {
+        JsonNode table = definition.path(Table.DESCRIPTION);
+        boolean isOnDemand = isOnDemand(table);
+        if (isOnDemand == TableParameters.hasThroughput(table)) {
+            throw Refusal.invalidParameter(
+                    isOnDemand
+                            ? "Neither ReadCapacityUnits nor WriteCapacityUnits can be specified when BillingMode is PAY_PER_REQUEST"
+                            : "ReadCapacityUnits and WriteCapacityUnits must both be specified when BillingMode is PROVISIONED");
+        }
+        List<String> defined = names(table.path(TableParameters.DEFINITIONS));
+        if (table.path(TableParameters.KEY_SCHEMA).size() > defined.size()) {
+            throw Refusal.invalid("Invalid KeySchema: Some index key attribute have no definition");
+        }
+        checkKey(table, defined);
+        if (Set.copyOf(defined).size() < defined.size()) {
+            throw Refusal.invalid("Cannot have two attributes with the same name");
+        }
+        checkIndexes(table, defined);
+        Set<String> used = usedAttributes(table);
+        if (used.size() < defined.size()) {
+            throw Refusal.invalidParameter(
+                    indexes(table).isEmpty()
+                            ? "Number of attributes in KeySchema does not exactly match number of attributes defined in AttributeDefinitions"
+                            : "Some AttributeDefinitions are not used. AttributeDefinitions: " + defined
+                                    + ", keys used: " + used);
+        }
+        if (definition.path(Table.TAGS).size() > MAX_TAGS) {
+            throw Refusal.invalidParameter("Number of Tags exceed the current limit for the provided ResourceArn");
+        }
+    }
+
+    static boolean isOnDemand(JsonNode table) {
+        return table.path("BillingModeSummary").path("BillingMode").asText().equals(TableParameters.ON_DEMAND);
+    }
+
+    static List<JsonNode> indexes(JsonNode table) {
+        return Stream.concat(
+                        table.path(Table.LOCAL_INDEXES).valueStream(),
+                        table.path(Table.GLOBAL_INDEXES).valueStream())
+                .toList();
+    }
+
+    /** Returns the attributes of all keys. */
+    static Set<String> usedAttributes(JsonNode table) {
+        Set<String> used = new LinkedHashSet<>(keyOf(table));
+        indexes(table).forEach(index -> used.addAll(keyOf(index)));
+        return used;
+    }
+
+    private static List<String> keyOf(JsonNode tableOrIndex) {
+        return names(tableOrIndex.path(TableParameters.KEY_SCHEMA));
+    }
+
+    private static List<String> names(JsonNode elements) {
+        return elements.valueStream()
+                .map(element -> element.path("AttributeName").asText())
+                .toList();
+    }
+
+    private static void checkKey(JsonNode tableOrIndex, List<String> defined) {
+        List<String> key = keyOf(tableOrIndex);
+        JsonNode elements = tableOrIndex.path(TableParameters.KEY_SCHEMA);
+        if (!defined.containsAll(key)) {
+            throw Refusal.invalidParameter("Some index key attributes are not defined in AttributeDefinitions. Keys: "
+                    + key + ", AttributeDefinitions: " + defined);
+        }
+        if (!elements.path(0).path("KeyType").asText().equals("HASH")) {
+            throw Refusal.invalid("Invalid KeySchema: The first KeySchemaElement is not a HASH key type");
+        }
+        if (key.size() == 2 && key.getFirst().equals(key.getLast())) {
+            throw Refusal.invalid("Both the Hash Key and the Range Key element in the KeySchema have the same name");
+        }
+        if (key.size() == 2 && !elements.path(1).path("KeyType").asText().equals("RANGE")) {
+            throw Refusal.invalid("Invalid KeySchema: The second KeySchemaElement is not a RANGE key type");
+        }
+    }
+
+    private static void checkIndexes(JsonNode table, List<String> defined) {
+        for (String kind : List.of(Table.LOCAL_INDEXES, Table.GLOBAL_INDEXES)) {
+            if (table.has(kind) && table.path(kind).isEmpty()) {
+                throw Refusal.invalidParameter("List of " + kind + " is empty");
+            }
+        }
+        table.path(Table.LOCAL_INDEXES).forEach(index -> checkLocal(index, keyOf(table), defined));
+        table.path(Table.GLOBAL_INDEXES).forEach(index -> checkGlobal(index, isOnDemand(table), defined));
+        Set<String> names = new HashSet<>();
+        int projected = 0;
+        for (JsonNode index : indexes(table)) {
+            checkProjection(index.path("Projection"));
+            projected += index.path("Projection").path("NonKeyAttributes").size();
+            if (!names.add(nameOf(index))) {
+                throw Refusal.invalidParameter("Duplicate index name: " + nameOf(index));
+            }
+        }
+        if (table.path(Table.LOCAL_INDEXES).size() > MAX_LOCAL_INDEXES) {
+            throw Refusal.invalidParameter(
+                    "Number of LocalSecondaryIndexes exceeds per-table limit of " + MAX_LOCAL_INDEXES);
+        }
+        if (table.path(Table.GLOBAL_INDEXES).size() > MAX_GLOBAL_INDEXES) {
+            throw Refusal.invalidParameter(
+                    "GlobalSecondaryIndex count exceeds the per-table limit of " + MAX_GLOBAL_INDEXES);
+        }
+        if (projected > MAX_PROJECTED) {
+            throw Refusal.invalidParameter("Number of projected attributes in all indexes exceeds limit of "
+                    + MAX_PROJECTED + ", number of projected attributes: " + projected);
+        }
+    }
+
+    static String nameOf(JsonNode index) {
+        return index.path(TableParameters.INDEX_NAME).asText();
+    }
+
+    private static void checkLocal(JsonNode index, List<String> ofTable, List<String> defined) {
+        if (ofTable.size() < 2) {
+            throw Refusal.invalidParameter(
+                    "Table KeySchema does not have a range key, which is required when specifying a LocalSecondaryIndex");
+        }
+        checkKey(index, defined);
+        List<String> key = keyOf(index);
+        if (key.size() < 2) {
+            throw Refusal.invalidParameter("Index KeySchema does not have a range key for index: " + nameOf(index));
+        }
+        if (!key.getFirst().equals(ofTable.getFirst())) {
+            throw Refusal.invalidParameter(
+                    "Index KeySchema does not have the same leading hash key as table KeySchema for index: "
+                            + nameOf(index) + ". index hash key: " + key.getFirst() + ", table hash key: "
+                            + ofTable.getFirst());
+        }
+    }
+
+    private static void checkGlobal(JsonNode index, boolean isOnDemand, List<String> defined) {
+        checkKey(index, defined);
+        if (isOnDemand == TableParameters.hasThroughput(index)) {
+            throw Refusal.invalidParameter(
+                    isOnDemand
+                            ? "ProvisionedThroughput should not be specified for index: " + nameOf(index)
+                                    + " when BillingMode is PAY_PER_REQUEST"
+                            : "ProvisionedThroughput must be specified for index: " + nameOf(index));
+        }
+    }
+
+    private static void checkProjection(JsonNode projection) {
+        if (!projection.has("ProjectionType")) {
+            throw Refusal.invalidParameter("Unknown ProjectionType: null");
+        }
+        String type = projection.path("ProjectionType").asText();
+        if (type.equals("INCLUDE") != projection.has("NonKeyAttributes")) {
+            throw Refusal.invalidParameter("ProjectionType is " + type + ", but NonKeyAttributes is "
+                    + (type.equals("INCLUDE") ? "not " : "") + "specified");
+        }
+    }
+}

@@ -1,0 +1,205 @@
+package dev.gramme.http.dynamodb;
+
+import dev.gramme.http.IdempotencyKeys;
+import dev.gramme.http.listing.ListPosition;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.expression.Condition;
+import dev.gramme.model.expression.Operand;
+import dev.gramme.model.expression.Path;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.table.Value;
+import dev.gramme.protocol.deletion.BackgroundDeletes;
+import dev.gramme.protocol.deletion.DeleteAnswer;
+import dev.gramme.runtime.beans.Buckets;
+import dev.gramme.runtime.beans.BulkDeletes;
+import dev.gramme.runtime.beans.LocalNode;
+import dev.gramme.runtime.beans.RingAdmin;
+import io.smallrye.mutiny.Multi;
+import io.smallrye.mutiny.Uni;
+import io.vertx.core.Vertx;
+import io.vertx.ext.web.Router;
+import jakarta.enterprise.event.Observes;
+import jakarta.inject.Singleton;
+import java.math.BigDecimal;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jboss.logging.Logger;
+
+/**
+ * Deletes the items of deleted tables, and those that have expired. Every node takes part, whether it serves the API or
+ * not: it looks for expired items in the partitions of which it is the first owner that is up.
+ */
+@Singleton
+class TableUpkeep {
+    private static final Logger LOG = Logger.getLogger(TableUpkeep.class);
+    private static final int LEAST_PAUSE_MILLIS = 5_000;
+
+    /** The search for expired items rests so many times as long as it works. */
+    private static final int REST_FACTOR = 20;
+
+    /** Leaves room among the background deletes for those of clients. */
+    private static final int MAX_DELETES = 4;
+
+    /** DynamoDB takes an older time for a mistake. */
+    private static final long MAX_AGE_SECONDS = TimeUnit.DAYS.toSeconds(5 * 365);
+
+    private final Vertx vertx;
+    private final Buckets buckets;
+    private final Tables tables;
+    private final ItemStore items;
+    private final BulkDeletes deletes;
+    private final RingAdmin ring;
+    private final LocalNode node;
+    private final IdempotencyKeys idempotencyKeys;
+
+    TableUpkeep(
+            Vertx vertx,
+            Buckets buckets,
+            Tables tables,
+            ItemStore items,
+            BulkDeletes deletes,
+            RingAdmin ring,
+            LocalNode node,
+            IdempotencyKeys idempotencyKeys) {
+        this.vertx = vertx;
+        this.buckets = buckets;
+        this.tables = tables;
+        this.items = items;
+        this.deletes = deletes;
+        this.ring = ring;
+        this.node = node;
+        this.idempotencyKeys = idempotencyKeys;
+    }
+
+    void start(@Observes Router router) {
+        repeat(this::emptyDeletedTables, 0, LEAST_PAUSE_MILLIS);
+        repeat(this::deleteExpiredItems, REST_FACTOR, LEAST_PAUSE_MILLIS);
+    }
+
+    private void repeat(Supplier<Uni<?>> task, int restFactor, long afterMillis) {
+        vertx.setTimer(afterMillis, timer -> {
+            long began = System.nanoTime();
+            Uni.createFrom()
+                    .deferred(task::get)
+                    .onTermination()
+                    .invoke(() -> repeat(
+                            task,
+                            restFactor,
+                            Math.max(
+                                    LEAST_PAUSE_MILLIS,
+                                    restFactor * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began))))
+                    .subscribe()
+                    .with(done -> {}, TableUpkeep::postponed);
+        });
+    }
+
+    private static void postponed(Throwable failure) {
+        LOG.debug("the upkeep of tables goes on later", failure);
+    }
+
+    /** Does a task for each of some things in turn. One that fails does not stop the others. */
+    private static <T> Uni<?> forEach(List<T> all, Function<T, Uni<?>> task) {
+        return Multi.createFrom()
+                .iterable(all)
+                .onItem()
+                .transformToUniAndConcatenate(each -> Uni.createFrom()
+                        .deferred(() -> task.apply(each).replaceWithVoid())
+                        .onFailure()
+                        .invoke(TableUpkeep::postponed)
+                        .onFailure()
+                        .recoverWithNull())
+                .collect()
+                .last();
+    }
+
+    private Uni<?> emptyDeletedTables() {
+        List<BucketProperties> deleted = buckets.all().values().stream()
+                .filter(bucket -> TableDefinition.DELETED_WITH_ITEMS.equals(bucket.table()))
+                .sorted(Comparator.comparingLong(BucketProperties::time))
+                .limit(MAX_DELETES)
+                .toList();
+        // One node is enough.
+        return forEach(node.id().equals(ring.view().firstWritableOwner(0)) ? deleted : List.of(), this::empty);
+    }
+
+    /** Begins a background delete, or finds the one that was begun before. */
+    private Uni<?> empty(BucketProperties bucket) {
+        int r = BackgroundDeletes.ownersToAsk(
+                buckets.replicas(), bucket.w(), ring.view().ring().members().size());
+        return deletes.begin(
+                        "table-" + Long.toHexString(bucket.time()),
+                        KeyRange.all(bucket.bucket()).in(bucket),
+                        r)
+                .chain(answer -> answer instanceof DeleteAnswer.Found found
+                                && found.delete().isOver()
+                                && bucket.equals(buckets.properties(bucket.bucket()))
+                        ? buckets.set(bucket.with(TableDefinition.DELETED))
+                        : Uni.createFrom().nullItem());
+    }
+
+    private Uni<?> deleteExpiredItems() {
+        return forEach(
+                tables.all().values().stream()
+                        .filter(stored -> stored.table().timeToLive() != null)
+                        .toList(),
+                stored -> {
+                    ClusterView view = ring.view();
+                    return forEach(
+                            IntStream.range(0, stored.partitions())
+                                    .filter(partition -> node.id().equals(view.firstWritableOwner(partition)))
+                                    .boxed()
+                                    .toList(),
+                            partition -> deleteExpired(stored, partition));
+                });
+    }
+
+    private Uni<?> deleteExpired(StoredTable stored, int partition) {
+        StoredTable current = tables.find(stored.table().name());
+        String attribute = current == null
+                        || !current.bucket().bucket().equals(stored.bucket().bucket())
+                ? null
+                : current.table().timeToLive();
+        if (attribute == null) {
+            return Uni.createFrom().voidItem();
+        }
+        long now = TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
+        Condition expired = new Condition.Test(
+                Condition.Operator.BETWEEN,
+                List.of(Path.of(attribute), seconds(now - MAX_AGE_SECONDS), seconds(now - 1)));
+        KeyRange all = KeyRange.all(stored.bucket().bucket()).in(stored.bucket());
+        Walk walk = new TableWalk(
+                items,
+                stored,
+                ListPosition.first(all, 1, true, RequestOptions.DEFAULT, stored.partitions())
+                        .part(partition, stored.partitions()),
+                true);
+        return Uni.createFrom()
+                .deferred(() -> walk.next(Page.MAX_STEP))
+                .call(some -> forEach(
+                        some.stream().filter(expired::holdsFor).toList(),
+                        item -> items.write(new ItemWrite(
+                                stored,
+                                item,
+                                true,
+                                null,
+                                expired,
+                                ItemWrite.Shown.NOTHING,
+                                idempotencyKeys.of(null),
+                                false))))
+                .repeat()
+                .whilst(some -> !walk.isOver())
+                .collect()
+                .last();
+    }
+
+    private static Operand seconds(long since1970) {
+        return new Operand.Literal(new Value.Decimal(BigDecimal.valueOf(since1970)));
+    }
+}

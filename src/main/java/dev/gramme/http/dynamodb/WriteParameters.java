@@ -1,0 +1,116 @@
+package dev.gramme.http.dynamodb;
+
+import dev.gramme.model.expression.Condition;
+import dev.gramme.model.expression.Projection;
+import dev.gramme.model.expression.Update;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.table.WireItems;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parameters of PutItem, UpdateItem and DeleteItem.
+ *
+ * @param item the new item of a put; otherwise the key
+ * @param update null unless this is one
+ */
+record WriteParameters(
+        Item item,
+        boolean isPut,
+        @Nullable Update update,
+        @Nullable Condition condition,
+        String returnValues,
+        boolean showsOnFailure,
+        boolean wantsMetrics,
+        Capacity.Wanted capacity) {
+    static WriteParameters of(Call call) {
+        Input input = call.input();
+        boolean isPut = call.operation().equals("PutItem");
+        boolean isUpdate = call.operation().equals("UpdateItem");
+        Input.Member given = input.get(isPut ? "Item" : "Key").required();
+        Capacity.Wanted capacity = Capacity.Wanted.of(input);
+        boolean wantsMetrics = wantsMetrics(input);
+        String returnValues =
+                input.get("ReturnValues").oneOf("ALL_NEW", "UPDATED_OLD", "ALL_OLD", "NONE", "UPDATED_NEW");
+        boolean showsOnFailure = input.get("ReturnValuesOnConditionCheckFailure")
+                .oneOf("ALL_OLD", "NONE")
+                .equals("ALL_OLD");
+        input.check();
+        Item item = WireItems.item(given.json());
+        if (!isUpdate && !Set.of("", "NONE", "ALL_OLD").contains(returnValues)) {
+            throw Refusal.invalid("ReturnValues can only be ALL_OLD or NONE");
+        }
+        Expressions expressions = isUpdate
+                ? new Expressions(
+                        input,
+                        List.of(OlderParameters.UPDATES, OlderParameters.EXPECTED, OlderParameters.JOINED_BY),
+                        List.of(Expressions.UPDATE, Expressions.CONDITION))
+                : new Expressions(
+                        input,
+                        List.of(OlderParameters.EXPECTED, OlderParameters.JOINED_BY),
+                        List.of(Expressions.CONDITION));
+        Update update = isUpdate ? expressions.update() : null;
+        Condition condition = expressions.condition(Expressions.CONDITION, OlderParameters.EXPECTED);
+        expressions.checkAllUsed();
+        return new WriteParameters(
+                item, isPut, update, condition, returnValues, showsOnFailure, wantsMetrics, capacity);
+    }
+
+    static boolean wantsMetrics(Input input) {
+        return input.get("ReturnItemCollectionMetrics").oneOf("SIZE", "NONE").equals("SIZE");
+    }
+
+    void checkAgainst(Table table) {
+        if (isPut) {
+            table.checkItem(item);
+            return;
+        }
+        table.checkKey(item);
+        for (String name : table.key().names()) {
+            if (update != null && update.attributes().contains(name)) {
+                throw Refusal.invalidParameter(
+                        "Cannot update attribute " + name + ". This attribute is part of the key");
+            }
+        }
+    }
+
+    /** Whether the client needs the right to read too. */
+    boolean tellsWhatIsStored() {
+        return condition != null || returnValues.contains("_");
+    }
+
+    ItemWrite toWrite(StoredTable stored, Call call) {
+        ItemWrite.Shown shown = new ItemWrite.Shown(
+                returnValues.endsWith("_OLD") || capacity != Capacity.Wanted.NONE,
+                returnValues.endsWith("_NEW"),
+                showsOnFailure);
+        return new ItemWrite(
+                stored,
+                item,
+                !isPut && update == null,
+                update,
+                condition,
+                shown,
+                call.idempotencyKey(),
+                call.mayBeRetry());
+    }
+
+    /** Returns the attributes that the answer has. */
+    Item returned(ItemWrite.Result result) {
+        Item whole =
+                returnValues.endsWith("_OLD") ? result.before() : returnValues.endsWith("_NEW") ? result.after() : null;
+        if (whole == null || update == null || returnValues.startsWith("ALL_")) {
+            return whole == null ? Item.EMPTY : whole;
+        }
+        // Another element has moved to the position of a removed one.
+        boolean isNew = returnValues.endsWith("_NEW");
+        return new Projection(update.actions().stream()
+                        .filter(action -> !isNew || action.kind() != Update.Kind.REMOVE)
+                        .map(Update.Action::path)
+                        .toList())
+                .of(whole);
+    }
+}

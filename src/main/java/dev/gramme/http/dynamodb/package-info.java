@@ -1,0 +1,17 @@
+/**
+ * DynamoDB's API, as {@code POST /} with JSON 1.0 and signature 4. It translates requests to the reads, writes and
+ * listings that the REST API uses, and shares that API's clients, limits and metrics. The packages {@code table} and
+ * {@code expression} decide what items and expressions mean.
+ *
+ * <p>{@link Endpoint} takes a request and finds its operation. Each operation checks its parameters
+ * in AWS's order: first their form ({@link Input}), then how they go together, then the
+ * expressions, then whether the table exists, and last what depends on the table.
+ *
+ * <p>A write reads its item, computes the new one, and writes that. In a strong table the write holds only if the item
+ * is unchanged, and is repeated otherwise ({@link StrongItemWrite}). In an always-writable table it
+ * becomes a change of a document ({@link MergedItemWrite}).
+ */
+@NullMarked
+package dev.gramme.http.dynamodb;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,83 @@
+package dev.gramme.http.health;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.node.admin.ClusterSnapshot.MemberState;
+import dev.gramme.protocol.node.transition.RingStatus;
+import dev.gramme.runtime.beans.AntiEntropy;
+import dev.gramme.runtime.beans.LocalNode;
+import dev.gramme.runtime.beans.RingAdmin;
+import io.smallrye.health.api.HealthGroup;
+import jakarta.enterprise.context.ApplicationScoped;
+import org.eclipse.microprofile.health.HealthCheck;
+import org.eclipse.microprofile.health.HealthCheckResponse;
+
+/**
+ * Passes while every member is up, every disk takes writes, every partition has N live owners, and this node has no
+ * incomplete partition. Otherwise an operator could replace the next disk before this one holds its copies again.
+ *
+ * <p>A member that announced a restart counts as down too, because its partitions do have one owner less. The check
+ * also lists it under {@code restarting}, so that an alarm can wait for it.
+ */
+@HealthGroup("cluster")
+@ApplicationScoped
+public class ClusterCheck implements HealthCheck {
+    private final LocalNode node;
+    private final RingAdmin ringAdmin;
+    private final AntiEntropy antiEntropy;
+
+    public ClusterCheck(LocalNode node, RingAdmin ringAdmin, AntiEntropy antiEntropy) {
+        this.node = node;
+        this.ringAdmin = ringAdmin;
+        this.antiEntropy = antiEntropy;
+    }
+
+    @Override
+    public HealthCheckResponse call() {
+        LocalNode.NodeState state = node.state();
+        if (!state.recovered()) {
+            return HealthCheckResponse.named("cluster")
+                    .down()
+                    .withData("detail", state.detail())
+                    .build();
+        }
+        ClusterView view = ringAdmin.view();
+        QuorumAvailability quorums = QuorumAvailability.of(view, 1, 1);
+        RingStatus ring = ringAdmin.cluster().ring();
+        int incomplete = antiEntropy.partitionsIncomplete();
+        long hints = node.hints().values().stream().mapToLong(Long::longValue).sum();
+        return HealthCheckResponse.named("cluster")
+                .withData("seenBy", node.id().name())
+                .withData("ring", view.topology().settled().version())
+                .withData("changing", ring.change() != null)
+                .withData("waitingFor", String.join("; ", ring.waitingFor()))
+                .withData("members", view.topology().requiredMembers().size())
+                .withData("suspects", QuorumAvailability.names(quorums.suspects()))
+                .withData("down", QuorumAvailability.names(quorums.down()))
+                .withData("restarting", restarting(quorums, state.draining()))
+                .withData("readOnly", QuorumAvailability.names(quorums.readOnly()))
+                .withData("partitions", quorums.partitions())
+                .withData("partitionsBelowN", quorums.belowN())
+                .withData("partitionsLacking", incomplete)
+                .withData("hints", hints)
+                .status(!state.draining()
+                        && !view.topology().requiredMembers().isEmpty()
+                        && quorums.down().isEmpty()
+                        && quorums.readOnly().isEmpty()
+                        && quorums.belowN() == 0
+                        && incomplete == 0)
+                .build();
+    }
+
+    /**
+     * The nodes that are down for a restart. This node is one of them while it stops, because the others already treat
+     * it as down.
+     */
+    private String restarting(QuorumAvailability quorums, boolean draining) {
+        return QuorumAvailability.names(ringAdmin.cluster().members().stream()
+                .filter(member -> member.standing() == MemberRecord.Standing.LEAVING_FOR_RESTART)
+                .map(MemberState::id)
+                .filter(id -> quorums.down().contains(id) || (draining && id.equals(node.id())))
+                .toList());
+    }
+}

@@ -1,0 +1,62 @@
+package dev.gramme.http.health;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.PreferenceList;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Counts the partitions for which a view offers enough nodes, and lists the members that are not healthy.
+ *
+ * @param partitions Q
+ * @param unreadable partitions with fewer than R nodes to read from, fallbacks included
+ * @param unwritable partitions with fewer than W nodes to write to, fallbacks included
+ * @param belowN partitions with fewer than N live owners
+ * @param suspects members of the settled or the next ring that are suspected, in order of id
+ * @param down members that are down, in order of id
+ * @param readOnly members that are up but whose disk takes no writes, in order of id
+ */
+record QuorumAvailability(
+        int partitions,
+        int unreadable,
+        int unwritable,
+        int belowN,
+        List<NodeId> suspects,
+        List<NodeId> down,
+        List<NodeId> readOnly) {
+
+    static QuorumAvailability of(ClusterView view, int r, int w) {
+        int unreadable = 0;
+        int unwritable = 0;
+        int belowN = 0;
+        int partitions = view.ring().partitions();
+        for (int partition = 0; partition < partitions; partition++) {
+            PreferenceList reads = view.forReads(partition);
+            unreadable += reads.entries().size() < r ? 1 : 0;
+            unwritable += view.forWrites(partition).entries().size() < w ? 1 : 0;
+            belowN += reads.primaryCount() < view.ring().replicas() ? 1 : 0;
+        }
+        List<NodeId> suspects = new ArrayList<>();
+        List<NodeId> down = new ArrayList<>();
+        List<NodeId> readOnly = new ArrayList<>();
+        for (NodeId id : view.topology().requiredMembers()) {
+            Liveness known = view.liveness().getOrDefault(id, Liveness.DOWN);
+            switch (known.state()) {
+                case UP -> {
+                    if (!known.writable()) {
+                        readOnly.add(id);
+                    }
+                }
+                case SUSPECT -> suspects.add(id);
+                case DOWN -> down.add(id);
+            }
+        }
+        return new QuorumAvailability(partitions, unreadable, unwritable, belowN, suspects, down, readOnly);
+    }
+
+    static String names(List<NodeId> nodes) {
+        return String.join(",", nodes.stream().map(NodeId::name).toList());
+    }
+}

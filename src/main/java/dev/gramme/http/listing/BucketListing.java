@@ -1,0 +1,103 @@
+package dev.gramme.http.listing;
+
+import dev.gramme.http.ProblemReply;
+import dev.gramme.model.request.BucketPage.BucketSize;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.protocol.index.Entries;
+import dev.gramme.runtime.beans.RequestCoordinator;
+import io.smallrye.mutiny.Uni;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Adds up what all partitions hold of each bucket, for the first buckets behind a name. */
+public final class BucketListing {
+    private static final int MAX_BUCKETS = 1_000;
+    /** Few, because clients' requests wait behind these on their loops. */
+    private static final int MAX_PARTITIONS_AT_ONCE = 4;
+
+    private final RequestCoordinator coordinator;
+    private final TreeMap<String, BucketSize> sizes = new TreeMap<>();
+    private final ArrayDeque<ListCommand.Buckets> toAsk = new ArrayDeque<>();
+    private boolean isCut;
+
+    /**
+     * @param partitions Q
+     * @param withProperties buckets that are listed even while they are empty
+     * @param after a bucket's name, or empty
+     */
+    public BucketListing(RequestCoordinator coordinator, int partitions, Set<String> withProperties, String after) {
+        this.coordinator = coordinator;
+        for (int partition = 0; partition < partitions; partition++) {
+            toAsk.add(new ListCommand.Buckets(
+                    partition, after.isEmpty() ? Entries.AFTER_HIDDEN : after, RequestOptions.DEFAULT));
+        }
+        withProperties.stream()
+                .filter(bucket -> bucket.compareTo(after) > 0)
+                .forEach(bucket -> add(new BucketSize(bucket, 0, 0)));
+    }
+
+    public TreeMap<String, BucketSize> sizes() {
+        return sizes;
+    }
+
+    /** Whether other buckets follow. */
+    public boolean isCut() {
+        return isCut;
+    }
+
+    public Uni<BucketListing> read() {
+        if (toAsk.isEmpty()) {
+            return Uni.createFrom().item(this);
+        }
+        List<ListCommand.Buckets> commands = new ArrayList<>();
+        List<Uni<ListOutcome>> asked = new ArrayList<>();
+        while (!toAsk.isEmpty() && asked.size() < MAX_PARTITIONS_AT_ONCE) {
+            ListCommand.Buckets command = toAsk.remove();
+            commands.add(command);
+            asked.add(coordinator.list(command));
+        }
+        return Uni.join().all(asked).andFailFast().chain(outcomes -> {
+            for (int i = 0; i < outcomes.size(); i++) {
+                take(commands.get(i), outcomes.get(i));
+            }
+            return read();
+        });
+    }
+
+    private void take(ListCommand.Buckets command, ListOutcome outcome) {
+        switch (outcome) {
+            case ListOutcome.Buckets found -> {
+                List<BucketSize> buckets = found.page().buckets();
+                // Also with 0 keys: that is an estimate, which may have met only the deleted ones.
+                buckets.forEach(this::add);
+                boolean isMoreWanted = !found.page().complete()
+                        && (!isCut || buckets.getLast().bucket().compareTo(sizes.lastKey()) < 0);
+                if (isMoreWanted) {
+                    toAsk.add(new ListCommand.Buckets(
+                            command.partition(), buckets.getLast().bucket(), command.options()));
+                }
+            }
+            case ListOutcome.Failed failed ->
+                throw ProblemReply.of(failed.failure(), failed.detail()).toException();
+            case ListOutcome.Keys other -> throw new IllegalStateException("not a page of buckets: " + other);
+            case ListOutcome.Dots other -> throw new IllegalStateException("not a page of buckets: " + other);
+        }
+    }
+
+    private void add(BucketSize size) {
+        if (isCut && size.bucket().compareTo(sizes.lastKey()) > 0) {
+            return;
+        }
+        sizes.merge(
+                size.bucket(), size, (a, b) -> new BucketSize(a.bucket(), a.keys() + b.keys(), a.bytes() + b.bytes()));
+        if (sizes.size() > MAX_BUCKETS) {
+            sizes.pollLastEntry();
+            isCut = true;
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package dev.gramme.http.listing;
+
+import dev.gramme.http.ProblemReply;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.runtime.beans.RequestCoordinator;
+import io.smallrye.mutiny.Uni;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Collects one page of a bucket's keys, partition by partition. Where few keys lie in each, it asks for several
+ * partitions at once.
+ */
+public final class KeyListing {
+    private static final int MAX_PARTITIONS_AT_ONCE = 32;
+    /** A page ends early when its values have this size. */
+    private static final int MAX_VALUE_BYTES = 1 << 20;
+
+    private final RequestCoordinator coordinator;
+    /** The page ends early after this time, so that the client has it before its deadline. */
+    private final long untilNanos;
+
+    private final long deadlineNanos;
+    private final List<ListOutcome.Entry> entries = new ArrayList<>();
+    private ListPosition position;
+    private long valueBytes;
+    private int partitionsRead;
+    private int atOnce = 1;
+    private boolean hasFailed;
+
+    /** @param position where to begin */
+    public KeyListing(RequestCoordinator coordinator, ListPosition position) {
+        this.coordinator = coordinator;
+        this.position = position;
+        long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(position.options().timeoutMillis());
+        this.deadlineNanos = System.nanoTime() + timeoutNanos;
+        this.untilNanos = deadlineNanos - timeoutNanos / 2;
+    }
+
+    public List<ListOutcome.Entry> entries() {
+        return entries;
+    }
+
+    /** Where the next page begins. */
+    public ListPosition position() {
+        return position;
+    }
+
+    /** Reads until the page is full, or ends for another reason. */
+    public Uni<KeyListing> read() {
+        if (isOver()) {
+            return Uni.createFrom().item(this);
+        }
+        int first = position.partition();
+        int count = Math.min(atOnce, position.end() - first);
+        long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+        List<Uni<ListOutcome>> asked = new ArrayList<>(count);
+        for (int partition = first; partition < first + count; partition++) {
+            asked.add(coordinator.list(new ListCommand.Keys(
+                    partition,
+                    position.rangeIn(partition),
+                    position.limit() - entries.size(),
+                    position.values(),
+                    position.options().withTimeoutMillis((int) Math.max(1, leftMillis)))));
+        }
+        return Uni.join().all(asked).andFailFast().chain(outcomes -> {
+            take(first, outcomes);
+            return read();
+        });
+    }
+
+    private boolean isOver() {
+        return hasFailed
+                || position.isAtEnd()
+                || entries.size() >= position.limit()
+                || valueBytes >= MAX_VALUE_BYTES
+                || (partitionsRead > 0 && System.nanoTime() - untilNanos > 0);
+    }
+
+    /** Takes the partitions' pages in order, up to the first one that was cut. */
+    private void take(int first, List<ListOutcome> outcomes) {
+        for (int i = 0; i < outcomes.size() && !isOver(); i++) {
+            int partition = first + i;
+            switch (outcomes.get(i)) {
+                case ListOutcome.Keys page -> {
+                    partitionsRead++;
+                    if (!takeAll(partition, page)) {
+                        atOnce = 1;
+                        return;
+                    }
+                }
+                case ListOutcome.Failed failed -> {
+                    if (partitionsRead == 0) {
+                        throw ProblemReply.of(failed.failure(), failed.detail()).toException();
+                    }
+                    // The client gets what there is. If the failure lasts, the next request shows it.
+                    hasFailed = true;
+                    return;
+                }
+                case ListOutcome.Buckets other -> throw new IllegalStateException("not a page of keys: " + other);
+                case ListOutcome.Dots other -> throw new IllegalStateException("not a page of keys: " + other);
+            }
+        }
+        long wanted = Math.min(
+                partitionsFor(position.limit() - entries.size(), entries.size()),
+                partitionsFor(MAX_VALUE_BYTES - valueBytes, valueBytes));
+        atOnce = (int) Math.max(1, Math.min(MAX_PARTITIONS_AT_ONCE, wanted));
+    }
+
+    /** In how many partitions so much is left to find, if the next ones are like those before. */
+    private long partitionsFor(long left, long found) {
+        return found < partitionsRead ? 4L * atOnce : left * partitionsRead / found;
+    }
+
+    /** Returns whether nothing of the partition is left to list. */
+    private boolean takeAll(int partition, ListOutcome.Keys page) {
+        for (ListOutcome.Entry entry : page.entries()) {
+            if (entries.size() >= position.limit()) {
+                position = position.behind(partition, entries.getLast().name());
+                return false;
+            }
+            entries.add(entry);
+            valueBytes += entry.value() == null
+                    ? 0
+                    : StateCodec.sizeHint(entry.value().versions());
+        }
+        FullName last = page.last();
+        position = last == null ? position.at(partition + 1) : position.behind(partition, last);
+        return last == null;
+    }
+}

@@ -1,0 +1,170 @@
+package dev.gramme.http.listing;
+
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.ListCodec;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.zip.CRC32C;
+
+/**
+ * How far a listing has got, and what it lists. Links contain it as a cursor, so that any node can go on.
+ *
+ * @param range the keys to list
+ * @param partition the partition to go on with
+ * @param end the partition before which the listing ends
+ * @param next the part of {@code range} to go on with, in {@code partition}
+ */
+public record ListPosition(
+        KeyRange range, int limit, boolean values, RequestOptions options, int partition, int end, KeyRange next) {
+    /** The most keys in one page. */
+    public static final int MAX_LIMIT = 1_000;
+
+    /** Another encoding gets another number. */
+    private static final int FORMAT = 1;
+
+    private static final int FORMAT_OF_RECORDS = 2;
+
+    private static final int CHECKSUM_BYTES = 4;
+
+    /** @param partitions Q */
+    public static ListPosition first(
+            KeyRange range, int limit, boolean values, RequestOptions options, int partitions) {
+        return new ListPosition(
+                range, limit, values, options, range.firstPartition(partitions), range.endPartition(partitions), range);
+    }
+
+    /** The keys to list in a partition that is not before this position. */
+    KeyRange rangeIn(int other) {
+        return other == partition ? next : range;
+    }
+
+    public ListPosition behind(int listed, FullName last) {
+        return at(listed, end, range.behind(last));
+    }
+
+    ListPosition at(int first) {
+        return at(first, end, range);
+    }
+
+    private ListPosition at(int first, int last, KeyRange rest) {
+        return new ListPosition(range, limit, values, options, first, last, rest);
+    }
+
+    public boolean isAtEnd() {
+        return partition >= end;
+    }
+
+    /** One of {@code parts} listings that together make up this one. */
+    public ListPosition part(int number, int parts) {
+        long partitions = (long) end - partition;
+        return at(
+                partition + (int) (number * partitions / parts),
+                partition + (int) ((number + 1) * partitions / parts),
+                range);
+    }
+
+    /** Whether the listing will still come to this name. */
+    public boolean isYetToList(int itsPartition, FullName name) {
+        return itsPartition >= partition
+                && itsPartition < end
+                && rangeIn(itsPartition).contains(name);
+    }
+
+    public ListPosition withPages(int otherLimit, boolean withValues) {
+        return new ListPosition(range, otherLimit, withValues, options, partition, end, next);
+    }
+
+    public ListPosition with(RequestOptions other) {
+        return new ListPosition(range, limit, values, other, partition, end, next);
+    }
+
+    public String encode() {
+        ByteWriter out = new ByteWriter(128);
+        if (!range.hasRecords()) {
+            out.u8(FORMAT).bytes(range.prefix()).bytes(range.from().key());
+        } else {
+            // The records of one key lie in one partition, so what is left of them is all that counts.
+            ListCodec.writeRange(out.u8(FORMAT_OF_RECORDS), range.isOfOneKey() ? next : range);
+        }
+        out.count(limit).flag(values);
+        out.count(options.r()).flag(options.strict()).count(options.timeoutMillis());
+        out.count(partition).count(end);
+        if (!range.isOfOneKey()) {
+            out.bytes(next.from().key());
+            if (range.hasRecords()) {
+                out.bytes(next.from().sort());
+            }
+        }
+        byte[] body = out.toBytes().array();
+        out.int32(checksum(range.bucket(), body, body.length));
+        return Base64.getUrlEncoder()
+                .withoutPadding()
+                .encodeToString(out.toBytes().array());
+    }
+
+    /**
+     * @param partitions Q
+     * @throws dev.gramme.http.ProblemException if this is no cursor of the bucket
+     */
+    public static ListPosition decode(String cursor, String bucket, int partitions) {
+        try {
+            byte[] bytes = Base64.getUrlDecoder().decode(cursor);
+            int size = bytes.length - CHECKSUM_BYTES;
+            if (size > 0
+                    && new ByteReader(bytes, size, CHECKSUM_BYTES).int32("checksum") == checksum(bucket, bytes, size)) {
+                ByteReader in = new ByteReader(bytes, 0, size);
+                ListPosition position = read(in, bucket, partitions);
+                in.end("a cursor");
+                return position;
+            }
+        } catch (IllegalArgumentException | MalformedException e) {
+            throw invalid(bucket);
+        }
+        throw invalid(bucket);
+    }
+
+    private static ListPosition read(ByteReader in, String bucket, int partitions) {
+        KeyRange range = switch (in.u8("format")) {
+            case FORMAT -> new KeyRange(bucket, in.bytes("prefix"), in.bytes("key"));
+            case FORMAT_OF_RECORDS -> ListCodec.readRange(in, true);
+            default -> throw in.malformed("another format");
+        };
+        if (!range.bucket().equals(bucket)) {
+            throw in.malformed("another bucket");
+        }
+        int limit = Math.max(1, in.count("limit", MAX_LIMIT));
+        boolean values = in.flag("values");
+        int r = in.count("r", Integer.MAX_VALUE);
+        boolean strict = in.flag("strict");
+        int timeoutMillis = in.count("timeout", RequestOptions.MAX_TIMEOUT_MILLIS);
+        RequestOptions options = new RequestOptions(r, 0, strict, timeoutMillis, null);
+        int partition = in.count("partition", partitions);
+        int end = in.count("partition", partitions);
+        KeyRange next = range.isOfOneKey()
+                ? range
+                : range.from(new FullName(in.bytes("key"), range.hasRecords() ? in.bytes("sort key") : Bytes.EMPTY));
+        return new ListPosition(range, limit, values, options, partition, end, next);
+    }
+
+    private static int checksum(String bucket, byte[] bytes, int size) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(bucket.getBytes(StandardCharsets.UTF_8));
+        checksum.update(bytes, 0, size);
+        return (int) checksum.getValue();
+    }
+
+    private static RuntimeException invalid(String bucket) {
+        String detail = "this cursor does not belong to the bucket " + bucket + ", or a part of it is missing";
+        return Problem.of(ProblemKind.BAD_PARAMETER, detail)
+                .withHint("Follow the next link of a listing unchanged, or begin again without a cursor.")
+                .toException();
+    }
+}

@@ -1,0 +1,85 @@
+package dev.gramme.http.rest.access;
+
+import dev.gramme.api.access.AccessKeyList;
+import dev.gramme.api.access.AccessKeyRequest;
+import dev.gramme.http.ProblemException;
+import dev.gramme.http.rest.JsonBody;
+import dev.gramme.model.access.AccessKey;
+import dev.gramme.model.access.Grant;
+import dev.gramme.model.access.Right;
+import dev.gramme.model.access.Scope;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Translates access keys to and from the records that stand for their JSON. */
+final class AccessKeyJson {
+    private static final long DEFAULT_KEEP_SECONDS = 86_400;
+
+    private AccessKeyJson() {}
+
+    static AccessKeyList.Key of(AccessKey key) {
+        Grant grant = key.grant();
+        return new AccessKeyList.Key(
+                grant.name(),
+                grant.rights().stream().map(Right::text).toList(),
+                grant.buckets(),
+                key.createdMillis() == 0 ? null : date(key.createdMillis()),
+                date(grant.endsMillis()),
+                grant.requestsPerSecond(),
+                grant.bytesPerSecond(),
+                grant.certificate().isEmpty() ? null : grant.certificate(),
+                grant.signs(),
+                key.secrets().values().stream()
+                        .map(secret -> new AccessKeyList.Secret(date(secret.endsMillis())))
+                        .toList());
+    }
+
+    private static @Nullable String date(long millis) {
+        return millis == Grant.NEVER ? null : Instant.ofEpochMilli(millis).toString();
+    }
+
+    /** @throws ProblemException if a field is missing or has an impossible value */
+    static Grant grant(AccessKeyRequest.Add wanted) {
+        if (wanted.name() == null || wanted.rights().isEmpty()) {
+            throw JsonBody.invalid("a key needs a name and rights; the rights are " + Right.names());
+        }
+        if (wanted.requestsPerSecond() < 0 || wanted.bytesPerSecond() < 0) {
+            throw JsonBody.invalid("a limit must be a whole number from 0 on");
+        }
+        return new Grant(
+                wanted.name(),
+                wanted.rights().stream().map(AccessKeyJson::right).collect(Collectors.toCollection(TreeSet::new)),
+                wanted.buckets().stream().map(Scope::escaped).toList(),
+                ends(wanted.ends()),
+                wanted.requestsPerSecond(),
+                wanted.bytesPerSecond(),
+                wanted.certificate() == null ? "" : wanted.certificate(),
+                wanted.dynamodb());
+    }
+
+    /** How long the former secrets of a key stay valid. */
+    static long keepSeconds(AccessKeyRequest.Rotate wanted) {
+        long seconds = wanted.keepSeconds() == null ? DEFAULT_KEEP_SECONDS : wanted.keepSeconds();
+        if (seconds < 0 || seconds > Long.MAX_VALUE / 1_000) {
+            throw JsonBody.invalid("keepSeconds must be a whole number from 0 on, not " + seconds);
+        }
+        return seconds;
+    }
+
+    private static Right right(String name) {
+        return Right.named(name)
+                .orElseThrow(
+                        () -> JsonBody.invalid("there is no right '" + name + "'; the rights are " + Right.names()));
+    }
+
+    private static long ends(@Nullable String text) {
+        try {
+            return text == null ? Grant.NEVER : Instant.parse(text).toEpochMilli();
+        } catch (DateTimeException | ArithmeticException e) {
+            throw JsonBody.invalid("ends must be a time such as 2030-12-31T00:00:00Z, not '" + text + "'");
+        }
+    }
+}

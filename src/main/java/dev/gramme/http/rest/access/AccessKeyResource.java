@@ -1,0 +1,150 @@
+package dev.gramme.http.rest.access;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.gramme.api.access.AccessKeyList;
+import dev.gramme.api.access.AccessKeyRequest;
+import dev.gramme.api.access.ChangedAccessKey;
+import dev.gramme.api.access.RemovedKey;
+import dev.gramme.http.AdminBody;
+import dev.gramme.http.AuditLog;
+import dev.gramme.http.MeasuredOperation;
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.http.Reply;
+import dev.gramme.http.RequestRunner;
+import dev.gramme.http.RestLimits;
+import dev.gramme.http.rest.JsonBody;
+import dev.gramme.model.access.AccessKeyChange;
+import dev.gramme.model.access.Grant;
+import dev.gramme.model.access.SecretText;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.node.admin.KeyComparison;
+import dev.gramme.runtime.beans.AccessKeys;
+import io.smallrye.mutiny.Uni;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Shows and changes the access keys. An answer contains a secret only once, when the secret was made. */
+@Path(AccessKeyResource.PATH)
+@Produces(MediaType.WILDCARD)
+public class AccessKeyResource {
+    public static final String PATH = "/v1/keys";
+
+    private static final int MAX_BODY_BYTES = 16 * 1024;
+
+    private final AccessKeys keys;
+    private final RequestRunner requestRunner;
+    private final RestLimits limits;
+
+    public AccessKeyResource(AccessKeys keys, RequestRunner requestRunner, RestLimits limits) {
+        this.keys = keys;
+        this.requestRunner = requestRunner;
+        this.limits = limits;
+    }
+
+    @GET
+    public Uni<Reply> list(@Context RoutingContext http) {
+        return requestRunner.run(MeasuredOperation.CLUSTER, http, () -> {
+            List<AccessKeyList.Key> all =
+                    keys.table().keys().values().stream().map(AccessKeyJson::of).toList();
+            return Uni.createFrom().item(Reply.json(200, new AccessKeyList(all)));
+        });
+    }
+
+    @POST
+    public Uni<Reply> add(@Context RoutingContext http) {
+        return change(http, AccessKeyRequest.Add.class, wanted -> {
+            Grant grant = AccessKeyJson.grant(wanted);
+            String secret = grant.certificate().isEmpty() ? newSecret() : null;
+            String forSigning = newSecret();
+            return keys.change(
+                            new AccessKeyChange.Add(grant, secret == null ? null : SecretText.hash(secret), forSigning))
+                    .invoke(AccessKeyResource::checkDone)
+                    .chain(() -> keys.compare(true))
+                    .map(compared -> shown(201, grant.name(), secret, forSigning, compared));
+        });
+    }
+
+    @DELETE
+    @Path("{name}")
+    public Uni<Reply> remove(@PathParam("name") String name, @Context RoutingContext http) {
+        return requestRunner.run(
+                MeasuredOperation.CLUSTER_CHANGE,
+                http,
+                () -> keys.change(new AccessKeyChange.Remove(name))
+                        .invoke(AccessKeyResource::checkDone)
+                        .chain(() -> keys.compare(true))
+                        .map(compared -> Reply.json(200, new RemovedKey(name, unaware(compared)))));
+    }
+
+    @POST
+    @Path("{name}/rotate")
+    public Uni<Reply> rotate(@PathParam("name") String name, @Context RoutingContext http) {
+        return change(http, AccessKeyRequest.Rotate.class, wanted -> {
+            String secret = newSecret();
+            String forSigning = newSecret();
+            long keepMillis = TimeUnit.SECONDS.toMillis(AccessKeyJson.keepSeconds(wanted));
+            return keys.change(new AccessKeyChange.Rotate(name, SecretText.hash(secret), keepMillis, forSigning))
+                    .invoke(AccessKeyResource::checkDone)
+                    .chain(() -> keys.compare(true))
+                    .map(compared -> shown(200, name, secret, forSigning, compared));
+        });
+    }
+
+    private static String newSecret() {
+        byte[] random = new byte[SecretText.RANDOM_BYTES];
+        new SecureRandom().nextBytes(random);
+        return SecretText.of(random);
+    }
+
+    /** The members that have not heard of the change; null if all have. */
+    private static @Nullable List<String> unaware(KeyComparison compared) {
+        return compared.others().isEmpty()
+                ? null
+                : compared.others().stream().map(NodeId::name).toList();
+    }
+
+    /** @param secret null if the key has none */
+    private Reply shown(int status, String name, @Nullable String secret, String forSigning, KeyComparison compared) {
+        AccessKeyList.Key key = keys.table().named(name).stream()
+                .reduce((first, last) -> last)
+                .map(AccessKeyJson::of)
+                .orElse(null);
+        return Reply.json(
+                        status,
+                        new ChangedAccessKey(
+                                key, secret, key != null && key.dynamodb() ? forSigning : null, unaware(compared)))
+                .header("Pragma", "no-cache");
+    }
+
+    private static void checkDone(ClusterCommandOutcome outcome) {
+        if (!outcome.refusal().isEmpty()) {
+            throw Problem.of(ProblemKind.ACCESS_KEY_REFUSED, outcome.refusal())
+                    .withOutcome(Problem.FAILED)
+                    .toException();
+        }
+    }
+
+    private <T> Uni<Reply> change(RoutingContext http, Class<T> type, Function<T, Uni<Reply>> work) {
+        return requestRunner.run(
+                MeasuredOperation.CLUSTER_CHANGE,
+                http,
+                () -> AdminBody.read(http, MAX_BODY_BYTES, limits.bodyMillis(), ProblemKind.BODY_TOO_LARGE)
+                        .invoke(body -> AuditLog.describe(http, body))
+                        .chain(body -> work.apply(JsonBody.read(
+                                body.isEmpty() ? JsonNodeFactory.instance.objectNode() : JsonBody.parse(body), type))));
+    }
+}

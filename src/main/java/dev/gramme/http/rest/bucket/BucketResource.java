@@ -1,0 +1,227 @@
+package dev.gramme.http.rest.bucket;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.api.Bucket;
+import dev.gramme.api.Json;
+import dev.gramme.http.AdminBody;
+import dev.gramme.http.AuditLog;
+import dev.gramme.http.KeyPath;
+import dev.gramme.http.MeasuredOperation;
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.http.Reply;
+import dev.gramme.http.RequestRunner;
+import dev.gramme.http.RestLimits;
+import dev.gramme.http.rest.JsonBody;
+import dev.gramme.http.rest.ReadParameters;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.bucket.Indexes;
+import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.deletion.BackgroundDeletes;
+import dev.gramme.runtime.beans.Buckets;
+import io.smallrye.mutiny.Uni;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists the buckets, and reads and sets the properties of each. Buckets are not created: a bucket without properties of
+ * its own has the defaults.
+ */
+@Path("/v1/buckets")
+@Produces(MediaType.WILDCARD)
+public class BucketResource {
+    private static final int MAX_BODY_BYTES = 64 * 1024;
+    /** Fields that an answer has and a request may repeat. Their values are ignored. */
+    private static final Set<String> IGNORED = Set.of("bucket", "n");
+
+    private final Buckets buckets;
+    private final StrongBuckets strongBuckets;
+    private final BucketListings listings;
+    private final RequestRunner requestRunner;
+    private final RestLimits limits;
+
+    public BucketResource(
+            Buckets buckets,
+            StrongBuckets strongBuckets,
+            BucketListings listings,
+            RequestRunner requestRunner,
+            RestLimits limits) {
+        this.buckets = buckets;
+        this.strongBuckets = strongBuckets;
+        this.listings = listings;
+        this.requestRunner = requestRunner;
+        this.limits = limits;
+    }
+
+    @GET
+    public Uni<Reply> list(@Context RoutingContext http) {
+        return requestRunner.run(MeasuredOperation.LIST_BUCKETS, http, () -> listings.list(http));
+    }
+
+    @GET
+    @Path("{bucket}")
+    public Uni<Reply> get(@PathParam("bucket") String bucket, @Context RoutingContext http) {
+        return requestRunner.run(
+                MeasuredOperation.BUCKET_GET,
+                http,
+                () -> Uni.createFrom()
+                        .item(Reply.json(200, json(buckets.properties(KeyPath.checkBucketName(bucket))))));
+    }
+
+    @PUT
+    @Path("{bucket}")
+    public Uni<Reply> put(@PathParam("bucket") String bucket, @Context RoutingContext http) {
+        return requestRunner.run(MeasuredOperation.BUCKET_PUT, http, () -> {
+            BucketProperties current = buckets.properties(KeyPath.checkBucketName(bucket));
+            JsonBody.checkType(http.request().getHeader(HttpHeaders.CONTENT_TYPE));
+            return AdminBody.read(http, MAX_BODY_BYTES, limits.bodyMillis(), ProblemKind.BODY_TOO_LARGE)
+                    .invoke(body -> AuditLog.describe(http, body))
+                    .map(body -> changed(current, JsonBody.parse(body)))
+                    .chain(wanted -> wanted.policy() == ConflictPolicy.STRONG && current.policy() != wanted.policy()
+                            ? strongBuckets.begin(wanted)
+                            : buckets.set(wanted))
+                    // The client's next request, with a sort key or an index, may go to another member.
+                    .call(set -> set.hasRecords() != current.hasRecords()
+                                    || !set.indexes().equals(current.indexes())
+                            ? strongBuckets.uninformedMembers()
+                            : Uni.createFrom().voidItem())
+                    .map(set -> Reply.json(200, json(set)))
+                    .onFailure(IllegalArgumentException.class)
+                    .transform(failure -> JsonBody.invalid(String.valueOf(failure.getMessage())));
+        });
+    }
+
+    /** The current properties with the changes from the body. */
+    private BucketProperties changed(BucketProperties current, ObjectNode change) {
+        ObjectNode all = (ObjectNode) Json.tree(json(current));
+        change.remove(IGNORED);
+        all.setAll(change);
+        Bucket wanted = JsonBody.read(all, Bucket.class);
+        ConflictPolicy policy = policy(wanted, change, current);
+        if (policy != ConflictPolicy.SIBLINGS && current.bucket().equals(BackgroundDeletes.RECORDS.bucket())) {
+            throw JsonBody.invalid(current.bucket() + " must keep siblings: each is a background delete");
+        }
+        if (current.hasRecords() && !wanted.records()) {
+            throw Problem.of(
+                            ProblemKind.BUCKET_REFUSED,
+                            "the bucket " + current.bucket() + " has records, and keeps that property")
+                    .withHint("To remove the records, delete them.")
+                    .withOutcome(Problem.FAILED)
+                    .toException();
+        }
+        int r = quorum("r", wanted.r());
+        int w = quorum("w", wanted.w());
+        // Only listings use these in a strong bucket, and they must meet every write.
+        int majority = buckets.replicas() / 2 + 1;
+        return new BucketProperties(
+                current.bucket(),
+                policy,
+                policy == ConflictPolicy.STRONG ? majority : r,
+                policy == ConflictPolicy.STRONG ? majority : w,
+                ttl(wanted.ttlSeconds()),
+                latest(wanted.resolve()),
+                wanted.records(),
+                indexes(wanted.indexes()),
+                wanted.table() == null ? current.table() : new TableDefinition(wanted.table(), false),
+                current.time());
+    }
+
+    private static Indexes indexes(Map<String, List<String>> fields) {
+        List<Index> indexes = new ArrayList<>();
+        fields.forEach((name, pointers) -> {
+            if (pointers == null || pointers.stream().anyMatch(Objects::isNull)) {
+                throw JsonBody.invalid("the index " + name
+                        + " must name its fields. To drop it, send indexes with all others, and without this one");
+            }
+            indexes.add(Index.of(name, pointers));
+        });
+        return Indexes.of(indexes);
+    }
+
+    private static int ttl(int seconds) {
+        if (seconds == 0 || TimeToLive.isValidForBucket(seconds)) {
+            return seconds;
+        }
+        throw JsonBody.invalid("ttlSeconds must be a whole number of seconds from 1 to " + TimeToLive.MAX_SECONDS
+                + ", or 0 for values that never expire, not " + seconds);
+    }
+
+    private static boolean latest(@Nullable String value) {
+        ReadParameters.Resolve resolve = ReadParameters.Resolve.named(value);
+        if (resolve == null) {
+            throw JsonBody.invalid("resolve must be siblings or latest, not " + value);
+        }
+        return resolve == ReadParameters.Resolve.LATEST;
+    }
+
+    private int quorum(String name, int number) {
+        if (number >= 1 && number <= buckets.replicas()) {
+            return number;
+        }
+        throw JsonBody.invalid(name + " must be a number from 1 to " + buckets.replicas() + ", not " + number);
+    }
+
+    /** Either of the fields {@code consistency} and {@code conflictPolicy} makes a bucket strong. */
+    private static ConflictPolicy policy(Bucket wanted, ObjectNode change, BucketProperties current) {
+        ConflictPolicy policy = policy(wanted.conflictPolicy());
+        boolean isStrong = wanted.consistency().equals(Bucket.STRONG);
+        if (!isStrong && !wanted.consistency().equals(Bucket.EVENTUAL)) {
+            throw JsonBody.invalid("consistency must be eventual or strong, not " + wanted.consistency());
+        }
+        if (current.policy() == ConflictPolicy.STRONG && (!isStrong || policy != ConflictPolicy.STRONG)) {
+            throw Problem.of(ProblemKind.BUCKET_REFUSED, "the bucket " + current.bucket() + " is strong, and stays so")
+                    .withHint("Copy its values into another bucket with gramme export and gramme import.")
+                    .withOutcome(Problem.FAILED)
+                    .toException();
+        }
+        if (isStrong && change.has("conflictPolicy") && policy != current.policy() && policy != ConflictPolicy.STRONG) {
+            throw JsonBody.invalid("a strong bucket has no concurrent writes, so leave conflictPolicy out");
+        }
+        return isStrong ? ConflictPolicy.STRONG : policy;
+    }
+
+    private static ConflictPolicy policy(@Nullable String value) {
+        return ConflictPolicy.named(String.valueOf(value))
+                .orElseThrow(() -> JsonBody.invalid(
+                        "conflictPolicy must be siblings, last-write-wins, merge or strong, not " + value));
+    }
+
+    private Bucket json(BucketProperties properties) {
+        return json(properties, buckets.replicas());
+    }
+
+    public static Bucket json(BucketProperties properties, int replicas) {
+        TableDefinition table = properties.table();
+        Map<String, List<String>> fields = new TreeMap<>();
+        properties.indexes().all().forEach(index -> fields.put(index.name(), index.fields()));
+        return new Bucket(
+                properties.bucket(),
+                properties.policy().text(),
+                ReadParameters.Resolve.of(properties.resolvesToLatest()).text,
+                replicas,
+                properties.r(),
+                properties.w(),
+                properties.ttlSeconds(),
+                properties.policy() == ConflictPolicy.STRONG ? Bucket.STRONG : Bucket.EVENTUAL,
+                properties.hasRecords(),
+                fields,
+                table == null || table.isDeleted() ? null : table.text());
+    }
+}

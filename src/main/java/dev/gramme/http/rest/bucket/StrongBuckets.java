@@ -1,0 +1,94 @@
+package dev.gramme.http.rest.bucket;
+
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.http.listing.KeyListing;
+import dev.gramme.http.listing.ListPosition;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.node.admin.KeyComparison;
+import dev.gramme.runtime.beans.AccessKeys;
+import dev.gramme.runtime.beans.Buckets;
+import dev.gramme.runtime.beans.RequestCoordinator;
+import io.smallrye.mutiny.Uni;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.List;
+
+/** Makes buckets strong. That needs all members: one that has not heard of it would still take plain writes. */
+@ApplicationScoped
+public class StrongBuckets {
+    private final Buckets buckets;
+    private final RequestCoordinator coordinator;
+
+    private final AccessKeys accessKeys;
+
+    public StrongBuckets(Buckets buckets, RequestCoordinator coordinator, AccessKeys accessKeys) {
+        this.buckets = buckets;
+        this.coordinator = coordinator;
+
+        this.accessKeys = accessKeys;
+    }
+
+    /** Sets the properties if all members are up and the bucket is empty, and waits until all members have them. */
+    Uni<BucketProperties> begin(BucketProperties strong) {
+        String bucket = strong.bucket();
+        return uninformedMembers()
+                .invoke(away -> {
+                    if (!away.isEmpty()) {
+                        throw Problem.of(
+                                        ProblemKind.UNAVAILABLE,
+                                        "a bucket can become strong only while all members are up, and " + away
+                                                + " did not answer")
+                                .withHint("Start these members, or remove them from the ring, and try again.")
+                                .withOutcome(Problem.FAILED)
+                                .toException();
+                    }
+                })
+                .chain(() -> refuseUnlessEmpty(everyKeyOf(bucket)))
+                .chain(() -> buckets.set(strong))
+                .call(() -> uninformedMembers().invoke(away -> {
+                    if (!away.isEmpty()) {
+                        throw Problem.of(
+                                        ProblemKind.INDETERMINATE,
+                                        "the bucket " + bucket + " is strong now, but " + away
+                                                + " did not confirm that")
+                                .withHint("Use the bucket when GET /v1/buckets/" + bucket
+                                        + " says strong at every member.")
+                                .withOutcome(Problem.INDETERMINATE)
+                                .toException();
+                    }
+                }));
+    }
+
+    /**
+     * Tells all members that are up of the buckets, and returns the others. They compare them with their access keys.
+     */
+    Uni<List<NodeId>> uninformedMembers() {
+        return accessKeys.compare(true).map(KeyComparison::others);
+    }
+
+    private ListPosition everyKeyOf(String bucket) {
+        RequestOptions allOwners =
+                new RequestOptions(buckets.replicas(), 0, true, RequestOptions.DEFAULT_TIMEOUT_MILLIS, null);
+        return ListPosition.first(
+                KeyRange.all(bucket).in(buckets.properties(bucket)), 1, false, allOwners, buckets.partitions());
+    }
+
+    private Uni<Void> refuseUnlessEmpty(ListPosition from) {
+        return new KeyListing(coordinator, from).read().chain(page -> {
+            if (!page.entries().isEmpty()) {
+                String bucket = from.range().bucket();
+                throw Problem.of(
+                                ProblemKind.BUCKET_REFUSED,
+                                "only an empty bucket can become strong, and " + bucket + " has values")
+                        .withHint(
+                                "Make a new bucket strong, and copy the values into it with gramme export and gramme import.")
+                        .withOutcome(Problem.FAILED)
+                        .toException();
+            }
+            return page.position().isAtEnd() ? Uni.createFrom().voidItem() : refuseUnlessEmpty(page.position());
+        });
+    }
+}

@@ -1,0 +1,223 @@
+package dev.gramme.http.rest.cluster;
+
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemException;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.http.ProblemReply;
+import dev.gramme.http.Reply;
+import dev.gramme.http.rest.RequestOptionsParser;
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.codec.FieldCodec;
+import dev.gramme.protocol.message.BundledAnswer;
+import dev.gramme.protocol.message.LeafRanges;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.admin.BackupReply;
+import dev.gramme.protocol.node.admin.BackupRequest;
+import dev.gramme.protocol.node.admin.BackupSection;
+import dev.gramme.runtime.beans.Backups;
+import dev.gramme.runtime.beans.LocalNode;
+import dev.gramme.runtime.beans.RingAdmin;
+import io.smallrye.mutiny.Uni;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the requests of a backup for pages, alone or several together. */
+final class BackupPages {
+    /** The most pages that one request may ask for. */
+    static final int MOST_TOGETHER = 64;
+    /** An answer with several pages gets no further ones when it has this size, or after this time. */
+    static final int ENOUGH_BYTES = 1 << 20;
+
+    private static final long ENOUGH_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final int MAX_PARTITION_DIGITS = 6;
+
+    private final LocalNode node;
+    private final RingAdmin ring;
+    private final Backups backups;
+
+    BackupPages(LocalNode node, RingAdmin ring, Backups backups) {
+        this.node = node;
+        this.ring = ring;
+        this.backups = backups;
+    }
+
+    /**
+     * @param part null for the states
+     * @param leaves null for all
+     * @param after null for the first page
+     */
+    BackupRequest parse(String partition, @Nullable String part, @Nullable String leaves, @Nullable String after) {
+        return new BackupRequest(partition(partition), part(part), leaves(leaves), after(after));
+    }
+
+    /** Parses a request that comes with others, such as {@code 3/leaves} or {@code 3/states/17-20/AWIBaw}. */
+    private BackupRequest parse(String page) {
+        String[] fields = page.split("/", -1);
+        if (fields.length > 4) {
+            throw invalid("page must be PARTITION/PART/LEAVES/AFTER, not '" + page + "'");
+        }
+        return parse(fields[0], field(fields, 1), field(fields, 2), field(fields, 3));
+    }
+
+    private static @Nullable String field(String[] fields, int index) {
+        return index < fields.length && !fields[index].isEmpty() ? fields[index] : null;
+    }
+
+    Uni<Reply> read(BackupRequest asked) {
+        return backups.read(asked).map(answer -> reply(answer, asked));
+    }
+
+    /**
+     * Reads one page after the other, in the order given, and puts their answers into one. Those at the end are missing
+     * if the answer gets too large or takes too long.
+     *
+     * @param uri the request's target, for problems
+     */
+    Uni<Reply> readTogether(List<String> pages, String uri) {
+        if (pages.isEmpty() || pages.size() > MOST_TOGETHER) {
+            throw invalid("page must be given 1 to " + MOST_TOGETHER + " times, not " + pages.size());
+        }
+        Queue<BackupRequest> waiting = new ArrayDeque<>();
+        pages.forEach(page -> waiting.add(parse(page)));
+        long endNanos = System.nanoTime() + ENOUGH_NANOS;
+        int[] bytes = {0};
+        return Uni.createFrom()
+                .deferred(() -> read(waiting.remove()))
+                .onFailure()
+                .recoverWithItem(failure -> ProblemReply.of(failure, uri))
+                .map(BackupPages::bundled)
+                .invoke(answer -> bytes[0] += answer.body().size())
+                .repeat()
+                .whilst(answer -> !waiting.isEmpty() && bytes[0] < ENOUGH_BYTES && System.nanoTime() - endNanos < 0)
+                .collect()
+                .asList()
+                .map(answers ->
+                        Reply.of(200, Reply.Ending.OK).body(BackupResource.OCTETS, BundledAnswer.encode(answers)));
+    }
+
+    private static BundledAnswer bundled(Reply reply) {
+        Map<String, String> headers = new TreeMap<>();
+        reply.forEachHeader(headers::put);
+        byte[] body = reply.body();
+        return new BundledAnswer(reply.status(), headers, body == null ? Bytes.EMPTY : Bytes.of(body));
+    }
+
+    private Reply reply(BackupReply answer, BackupRequest asked) {
+        int partition = asked.partition();
+        switch (answer.status()) {
+            case OK -> {
+                return reply(answer, asked.section());
+            }
+            case STORAGE_BROKEN ->
+                throw Problem.of(
+                                ProblemKind.STORAGE_BROKEN,
+                                node.id() + " can't read its file of partition " + partition)
+                        .toException();
+            case LACKING ->
+                throw Problem.of(
+                                ProblemKind.PARTITION_LACKING,
+                                node.id() + " may have lost a part of partition " + partition)
+                        .toException();
+            default ->
+                throw Problem.of(
+                                ProblemKind.NOT_OWNER,
+                                node.id() + " does not own partition " + partition + " in ring "
+                                        + ring.view().topology().settled().version())
+                        .toException();
+        }
+    }
+
+    private static Reply reply(BackupReply answer, BackupSection part) {
+        Reply reply = Reply.of(200, Reply.Ending.OK)
+                .body(
+                        BackupResource.OCTETS,
+                        part == BackupSection.LEAVES
+                                ? encode(answer.leaves())
+                                : answer.page().encode())
+                .header(BackupResource.FENCE, Long.toString(answer.fence()))
+                .header(BackupResource.PURGED_FENCE, Long.toString(answer.purgedFence()))
+                .header(BackupResource.CLUSTER_FENCE, Long.toString(answer.dated()));
+        if (answer.root() != null) {
+            reply.header(BackupResource.ROOT, Long.toHexString(answer.root()));
+        }
+        if (!answer.page().complete() && part != BackupSection.HINTS) {
+            reply.header(
+                    BackupResource.NEXT,
+                    cursor(answer.page().records().getLast().key()));
+        }
+        return reply;
+    }
+
+    private int partition(String number) {
+        int partitions = ring.view().topology().settled().partitions();
+        return number.length() > MAX_PARTITION_DIGITS
+                ? RequestOptionsParser.number("the partition", "?", 0, partitions - 1)
+                : RequestOptionsParser.number("the partition", number, 0, partitions - 1);
+    }
+
+    private static BackupSection part(@Nullable String name) {
+        if (name == null) {
+            return BackupSection.STATES;
+        }
+        for (BackupSection part : BackupSection.values()) {
+            if (part.name().toLowerCase(Locale.ROOT).equals(name)) {
+                return part;
+            }
+        }
+        throw invalid("part must be leaves, states, digests, root or hints, not '" + name + "'");
+    }
+
+    /** Each leaf in eight bytes. */
+    private static byte[] encode(List<Long> leaves) {
+        ByteBuffer bytes = ByteBuffer.allocate(leaves.size() * Long.BYTES);
+        leaves.forEach(bytes::putLong);
+        return bytes.array();
+    }
+
+    private static List<Message.LeafRange> leaves(@Nullable String text) {
+        try {
+            return text == null ? List.of() : LeafRanges.parse(text, MerkleTree.LEAVES);
+        } catch (MalformedException e) {
+            throw invalid(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static @Nullable Key after(@Nullable String cursor) {
+        if (cursor == null) {
+            return null;
+        }
+        try {
+            ByteReader in = new ByteReader(Bytes.of(Base64.getUrlDecoder().decode(cursor)));
+            Key key = FieldCodec.readKey(in);
+            in.end("a page's position");
+            return key;
+        } catch (MalformedException | IllegalArgumentException e) {
+            throw invalid("after must be the " + BackupResource.NEXT + " of the previous page: " + e.getMessage());
+        }
+    }
+
+    private static String cursor(Key key) {
+        ByteWriter out = new ByteWriter(key.sizeBytes() + key.bucket().length() + 8);
+        FieldCodec.writeKey(out, key);
+        return Base64.getUrlEncoder()
+                .withoutPadding()
+                .encodeToString(out.toBytes().array());
+    }
+
+    static ProblemException invalid(String detail) {
+        return Problem.of(ProblemKind.BAD_PARAMETER, detail).toException();
+    }
+}

@@ -1,0 +1,169 @@
+package dev.gramme.http.rest.cluster;
+
+import dev.gramme.api.backup.BackupOverview;
+import dev.gramme.api.backup.PartitionRoot;
+import dev.gramme.http.KeyPathFilter;
+import dev.gramme.http.MeasuredOperation;
+import dev.gramme.http.Reply;
+import dev.gramme.http.RequestRunner;
+import dev.gramme.http.rest.bucket.BucketResource;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.node.admin.BackupReply;
+import dev.gramme.protocol.node.admin.BackupRequest;
+import dev.gramme.protocol.node.admin.BackupSection;
+import dev.gramme.runtime.beans.Backups;
+import dev.gramme.runtime.beans.Buckets;
+import dev.gramme.runtime.beans.LocalNode;
+import dev.gramme.runtime.beans.RingAdmin;
+import io.smallrye.mutiny.Uni;
+import io.vertx.core.MultiMap;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads this node's data page by page, for {@code gramme backup}. */
+@Path("/v1/backup")
+@Produces(MediaType.WILDCARD)
+public class BackupResource {
+    /** The value of {@code after} that asks for the next page. The last page has no such header. */
+    static final String NEXT = "Gramme-Next";
+
+    // The names of the next three headers are released and older than the glossary's words.
+
+    /** The page's fence: nothing on the page is older. {@code gramme restore} sends it back with the page. */
+    static final String FENCE = "Gramme-Stamp";
+
+    /** The node's purged fence for the partition. */
+    static final String PURGED_FENCE = "Gramme-Epoch";
+
+    /** The fence of a backup that all members contribute to now; 0 if there is none. See {@link BackupReply}. */
+    static final String CLUSTER_FENCE = "Gramme-Dated";
+
+    /** The root of the Merkle tree over what the node holds of the partition, in hexadecimal digits. */
+    static final String ROOT = "Gramme-Root";
+
+    static final String OCTETS = "application/octet-stream";
+    private static final List<String> PARAMETERS = List.of("part", "leaves", "after");
+    /** As many trees as the storage keeps. */
+    private static final int MOST_ROOTS = 512;
+    /** The most roots that are read at the same time, so that clients' requests need not wait for all of them. */
+    private static final int ROOTS_AT_ONCE = 4;
+
+    private final LocalNode node;
+    private final RingAdmin ring;
+    private final Buckets buckets;
+    private final Backups backups;
+    private final BackupPages pages;
+    private final RequestRunner requestRunner;
+
+    public BackupResource(
+            LocalNode node, RingAdmin ring, Buckets buckets, Backups backups, RequestRunner requestRunner) {
+        this.node = node;
+        this.ring = ring;
+        this.buckets = buckets;
+        this.backups = backups;
+        this.pages = new BackupPages(node, ring, backups);
+        this.requestRunner = requestRunner;
+    }
+
+    @GET
+    public Uni<Reply> overview(@Context RoutingContext http) {
+        return requestRunner.run(MeasuredOperation.BACKUP, http, () -> {
+            Ring settled = ring.view().topology().settled();
+            List<Integer> owned = IntStream.range(0, settled.partitions())
+                    .filter(partition -> settled.owns(node.id(), partition))
+                    .boxed()
+                    .toList();
+            // A node with more partitions would build each tree again, and forget those that exchanges need.
+            boolean addsRoots =
+                    "true".equals(http.queryParams().get("roots")) && !owned.isEmpty() && owned.size() <= MOST_ROOTS;
+            return addsRoots
+                    ? roots(owned).map(roots -> Reply.json(200, overview(settled, owned, roots)))
+                    : Uni.createFrom().item(() -> Reply.json(200, overview(settled, owned, null)));
+        });
+    }
+
+    /** Leaves out the partitions whose trees are not known at the moment. */
+    private Uni<List<PartitionRoot>> roots(List<Integer> owned) {
+        List<Uni<BackupReply>> asked = owned.stream()
+                .map(partition -> backups.read(new BackupRequest(partition, BackupSection.ROOT, null)))
+                .toList();
+        return Uni.join()
+                .all(asked)
+                .usingConcurrencyOf(ROOTS_AT_ONCE)
+                .andFailFast()
+                .map(answers -> {
+                    List<PartitionRoot> roots = new ArrayList<>();
+                    for (int i = 0; i < answers.size(); i++) {
+                        BackupReply answer = answers.get(i);
+                        if (answer.root() != null) {
+                            String root = Long.toHexString(answer.root());
+                            roots.add(new PartitionRoot(
+                                    owned.get(i), root, answer.fence(), answer.purgedFence(), answer.dated()));
+                        }
+                    }
+                    return roots;
+                });
+    }
+
+    private BackupOverview overview(Ring settled, List<Integer> owned, @Nullable List<PartitionRoot> roots) {
+        return new BackupOverview(
+                node.clusterName(),
+                node.id().name(),
+                "MD5",
+                settled.partitions(),
+                buckets.replicas(),
+                settled.version(),
+                BackupPage.FORMAT,
+                true,
+                true,
+                true,
+                node.hints().values().stream().mapToLong(Long::longValue).sum(),
+                backups.promisedFences(),
+                owned,
+                buckets.all().values().stream()
+                        .filter(each -> !each.isRetired())
+                        .map(each -> BucketResource.json(each, buckets.replicas()))
+                        .toList(),
+                roots);
+    }
+
+    @GET
+    @Path("{partition}")
+    public Uni<Reply> page(@PathParam("partition") String number, @Context RoutingContext http) {
+        return requestRunner.run(MeasuredOperation.BACKUP, http, () -> {
+            MultiMap parameters = http.queryParams();
+            refuseUnknown(parameters, PARAMETERS);
+            return pages.read(
+                    pages.parse(number, parameters.get("part"), parameters.get("leaves"), parameters.get("after")));
+        });
+    }
+
+    /** Answers several requests for pages at once. */
+    @GET
+    @Path("pages")
+    public Uni<Reply> pages(@Context RoutingContext http) {
+        return requestRunner.run(MeasuredOperation.BACKUP, http, () -> {
+            refuseUnknown(http.queryParams(), List.of("page"));
+            return pages.readTogether(http.queryParams().getAll("page"), KeyPathFilter.uri(http));
+        });
+    }
+
+    private static void refuseUnknown(MultiMap given, List<String> known) {
+        for (String name : given.names()) {
+            if (!known.contains(name)) {
+                throw BackupPages.invalid(
+                        "unknown parameter '" + name + "'; this path takes " + String.join(", ", known));
+            }
+        }
+    }
+}

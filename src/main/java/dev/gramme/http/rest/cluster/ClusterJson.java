@@ -1,0 +1,139 @@
+package dev.gramme.http.rest.cluster;
+
+import dev.gramme.api.cluster.ClusterStatus;
+import dev.gramme.api.cluster.Member;
+import dev.gramme.api.cluster.Members;
+import dev.gramme.api.cluster.RingChange;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.node.admin.ClusterSnapshot;
+import dev.gramme.protocol.node.admin.ClusterSnapshot.MemberState;
+import dev.gramme.protocol.node.transition.RingStatus;
+import dev.gramme.runtime.beans.AntiEntropy;
+import dev.gramme.runtime.beans.LocalNode;
+import dev.gramme.runtime.beans.RingAdmin;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+
+/** Shows the members and the ring to clients, as this node knows them. */
+final class ClusterJson {
+    private static final int MIN_PARTITIONS_FOR_ESTIMATE = 8;
+
+    private final LocalNode node;
+    private final AntiEntropy antiEntropy;
+    private final ClusterSnapshot cluster;
+    private final Topology topology;
+
+    ClusterJson(LocalNode node, RingAdmin ring, AntiEntropy antiEntropy) {
+        this.node = node;
+        this.antiEntropy = antiEntropy;
+        this.cluster = ring.cluster();
+        this.topology = cluster.ring().topology();
+    }
+
+    Members members() {
+        return new Members(node.clusterName(), node.id().name(), list());
+    }
+
+    ClusterStatus status() {
+        RingStatus ring = cluster.ring();
+        return new ClusterStatus(
+                node.clusterName(),
+                node.id().name(),
+                StatusSentence.of(node.id(), cluster, topology, node.hints()),
+                RingJson.head(topology.settled()),
+                ring.change() == null ? null : change(ring, ring.change()),
+                ring.waitingFor(),
+                RingJson.staged(ring.staged()),
+                antiEntropy.partitionsIncomplete(),
+                PurgeJson.sum(antiEntropy.purges()),
+                node.problems(),
+                list());
+    }
+
+    private List<Member> list() {
+        SortedMap<NodeId, Long> hints = node.hints();
+        return cluster.members().stream()
+                .map(member -> member(member, hints.getOrDefault(member.id(), 0L)))
+                .toList();
+    }
+
+    private Member member(MemberState member, long hints) {
+        return new Member(
+                member.id().name(),
+                member.zone(),
+                member.weight(),
+                member.bridge(),
+                member.http(),
+                member.liveness().name().toLowerCase(Locale.ROOT),
+                member.standing().name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                member.writable(),
+                member.lastHeardMillis(),
+                topology.members().contains(member.id()),
+                member.partitions(),
+                member.after(),
+                member.storedBytes(),
+                member.progress().settled(),
+                member.program(),
+                member.problem(),
+                hints);
+    }
+
+    private RingChange change(RingStatus ring, Proposal.Id id) {
+        long perPartition = bytesPerPartition();
+        List<RingChange.Progress> members = cluster.members().stream()
+                .filter(member -> topology.requiredMembers().contains(member.id()))
+                .map(member -> progress(
+                        member, ring.progress().getOrDefault(member.id(), TransitionProgress.NONE), id, perPartition))
+                .toList();
+        Ring target = topology.target();
+        return new RingChange(members, RingJson.name(id), target == null ? null : RingJson.head(target));
+    }
+
+    private static RingChange.Progress progress(
+            MemberState member, TransitionProgress progress, Proposal.Id change, long perPartition) {
+        boolean takesPart = change.equals(progress.proposal());
+        int gained = takesPart ? progress.gained() : Math.max(0, member.after() - member.partitions());
+        int received = takesPart ? progress.received() : 0;
+        long bytes = takesPart ? progress.receivedBytes() : 0;
+        long bytesPerSecond = takesPart ? progress.bytesPerSecond() : 0;
+        long expected =
+                received == gained ? bytes : Math.max(bytes, gained * perPartition(bytes, received, perPartition));
+        return new RingChange.Progress(
+                member.id().name(),
+                takesPart && progress.phase() != null ? progress.phase().name().toLowerCase(Locale.ROOT) : "none",
+                gained,
+                received,
+                bytes,
+                expected,
+                bytesPerSecond,
+                received < gained && bytesPerSecond > 0 ? Math.ceilDiv(expected - bytes, bytesPerSecond) : null);
+    }
+
+    /**
+     * Estimates the bytes of one partition. The partitions received so far give the better estimate once there are
+     * some: members may report several times the bytes that a transfer moves.
+     *
+     * @param stored the estimate from what the members report
+     */
+    private static long perPartition(long bytes, int received, long stored) {
+        return received < MIN_PARTITIONS_FOR_ESTIMATE ? stored : bytes / received;
+    }
+
+    /** Estimates the bytes that an owner stores for one partition, from the reports of the settled ring's members. */
+    private long bytesPerPartition() {
+        long bytes = 0;
+        long held = 0;
+        for (MemberState member : cluster.members()) {
+            if (member.partitions() > 0 && member.storedBytes() > 0) {
+                bytes += member.storedBytes();
+                held += member.partitions();
+            }
+        }
+        return held == 0 ? 0 : bytes / held;
+    }
+}

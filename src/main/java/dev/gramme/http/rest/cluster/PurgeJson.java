@@ -1,0 +1,40 @@
+package dev.gramme.http.rest.cluster;
+
+import dev.gramme.api.cluster.PurgeSums;
+import dev.gramme.api.cluster.Purges;
+import dev.gramme.protocol.core.PurgeReport;
+import dev.gramme.runtime.metrics.PurgeStatistics;
+import java.time.Instant;
+
+/** Shows the tombstone purges that this node leads to clients. */
+final class PurgeJson {
+    private PurgeJson() {}
+
+    /** The sums, and the last round of each partition. */
+    static Purges all(PurgeStatistics figures) {
+        return new Purges(
+                sum(figures), figures.last().stream().map(PurgeJson::round).toList());
+    }
+
+    static PurgeSums sum(PurgeStatistics figures) {
+        long since = figures.heldUpSinceMillis();
+        return new PurgeSums(
+                figures.keys(),
+                figures.heldUp(),
+                since == 0 ? null : Instant.ofEpochMilli(since).toString(),
+                figures.last().stream()
+                        .flatMap(round -> round.waitedFor().stream())
+                        .map(member -> member.name())
+                        .distinct()
+                        .toList());
+    }
+
+    private static Purges.Round round(PurgeReport round) {
+        return new Purges.Round(
+                round.partition(),
+                Instant.ofEpochMilli(round.atMillis()).toString(),
+                round.committed(),
+                round.keys(),
+                RingJson.names(round.waitedFor()));
+    }
+}

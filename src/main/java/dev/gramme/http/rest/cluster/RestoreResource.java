@@ -1,0 +1,165 @@
+package dev.gramme.http.rest.cluster;
+
+import dev.gramme.api.backup.RestoredPage;
+import dev.gramme.http.AdminBody;
+import dev.gramme.http.KeyPath;
+import dev.gramme.http.MeasuredOperation;
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemException;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.http.ProblemReply;
+import dev.gramme.http.Reply;
+import dev.gramme.http.RequestRunner;
+import dev.gramme.http.RestLimits;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.index.Entries;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.admin.RestoreOutcome;
+import dev.gramme.runtime.beans.Backups;
+import dev.gramme.runtime.beans.Buckets;
+import io.smallrye.mutiny.Uni;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+import java.util.regex.Pattern;
+
+/**
+ * Takes the pages of a backup back, from {@code gramme restore}. If anything on a page is wrong, nothing of it is
+ * restored.
+ */
+@Path(RestoreResource.PATH)
+@Produces(MediaType.WILDCARD)
+public class RestoreResource {
+    public static final String PATH = "/v1/restore";
+
+    /** The largest page: as much as a backup reads at once, plus one state of the largest size that nodes copy. */
+    static final int MAX_PAGE_BYTES = 16 << 20;
+    /** With N = 1, values may be larger. Then this is for the rest of a page. */
+    private static final int REST_BYTES = 4 << 20;
+    /** 18 digits fit into a long, and no fence gets that high. */
+    private static final Pattern FENCE = Pattern.compile("[0-9]{1,18}");
+    /**
+     * The value of {@code stamp} that restores a page of any age. Values that were deleted since the backup come back.
+     */
+    private static final String ANY = "any";
+
+    private final Backups backups;
+    private final Buckets buckets;
+    private final RequestRunner requestRunner;
+    private final RestLimits limits;
+
+    public RestoreResource(Backups backups, Buckets buckets, RequestRunner requestRunner, RestLimits limits) {
+        this.backups = backups;
+        this.buckets = buckets;
+        this.requestRunner = requestRunner;
+        this.limits = limits;
+    }
+
+    private int maxBytes() {
+        return (int) Math.clamp((long) limits.valueBytes() + REST_BYTES, MAX_PAGE_BYTES, Integer.MAX_VALUE - 8);
+    }
+
+    @POST
+    public Uni<Reply> restore(@Context RoutingContext http) {
+        return requestRunner.run(MeasuredOperation.RESTORE, http, () -> {
+            long fence = fence(http);
+            return AdminBody.read(http, maxBytes(), limits.bodyMillis(), ProblemKind.BODY_TOO_LARGE)
+                    .map(this::checked)
+                    .chain(page -> backups.restore(fence, page.records()).map(outcome -> reply(outcome, page)));
+        });
+    }
+
+    /**
+     * The page's fence: the lowest that the backup's pages of the partition had. The parameter's name, {@code stamp},
+     * is released. Without it the page may be older than any purge, so its fence is 0.
+     */
+    private static long fence(RoutingContext http) {
+        for (String name : http.queryParams().names()) {
+            if (!name.equals("stamp")) {
+                throw invalidParameter("unknown parameter '" + name + "'; the only parameter is stamp");
+            }
+        }
+        String text = http.queryParams().get("stamp");
+        if (text == null) {
+            return 0;
+        }
+        if (text.equals(ANY)) {
+            return PurgeFences.HIGHEST;
+        }
+        if (!FENCE.matcher(text).matches()) {
+            throw invalidParameter("stamp must be the number from " + BackupResource.FENCE + ", or " + ANY);
+        }
+        return Long.parseLong(text);
+    }
+
+    private static ProblemException invalidParameter(String detail) {
+        return Problem.of(ProblemKind.BAD_PARAMETER, detail)
+                .withOutcome(Problem.FAILED)
+                .toException();
+    }
+
+    private BackupPage checked(Bytes body) {
+        BackupPage page;
+        try {
+            page = BackupPage.decode(body.array());
+        } catch (MalformedException e) {
+            throw invalid("the body is not a page of a backup: " + e.getMessage());
+        }
+        if (!page.states()) {
+            throw invalid("the page holds digests only, and no values to restore");
+        }
+        int number = 0;
+        for (Message.KeyState each : page.records()) {
+            number++;
+            // Entries of indexes are not restored.
+            if (!Entries.isHidden(each.key().bucket())) {
+                check(each.key(), "record " + number + " of " + page.records().size() + ": ");
+            }
+        }
+        return page;
+    }
+
+    /** Refuses keys that clients could neither write nor read. */
+    private void check(Key key, String which) {
+        if (key.name().size() < 1 || key.name().size() > limits.keyBytes()) {
+            throw invalid(
+                    which + "the key has " + key.name().size() + " bytes; 1 to " + limits.keyBytes() + " are allowed");
+        }
+        if (key.sort().size() > limits.keyBytes()) {
+            throw invalid(which + "the sort key has " + key.sort().size() + " bytes; at most " + limits.keyBytes()
+                    + " are allowed");
+        }
+        if (key.isRecord() && !buckets.properties(key.bucket()).hasRecords()) {
+            throw KeyPath.noRecords(ProblemKind.BUCKET_REFUSED, key.bucket(), which + "the key has a sort key");
+        }
+        try {
+            KeyPath.checkBucketName(key.bucket());
+        } catch (ProblemException e) {
+            throw invalid(which + e.problem().detail());
+        }
+    }
+
+    private static Reply reply(RestoreOutcome outcome, BackupPage page) {
+        if (outcome.outdated()) {
+            throw Problem.of(ProblemKind.DELETES_FORGOTTEN, outcome.detail()).toException();
+        }
+        if (outcome.failure() != null) {
+            throw ProblemReply.of(outcome.failure(), outcome.detail()).toException();
+        }
+        return Reply.json(200, new RestoredPage(page.records().size()));
+    }
+
+    private static ProblemException invalid(String detail) {
+        return Problem.of(ProblemKind.BAD_BODY, detail)
+                .withHint("Send a page exactly as GET /v1/backup/{partition} returned it, or use gramme restore.")
+                .withOutcome(Problem.FAILED)
+                .toException();
+    }
+}

@@ -1,0 +1,115 @@
+package dev.gramme.http.rest.cluster;
+
+import dev.gramme.api.cluster.NodeChange;
+import dev.gramme.api.cluster.Plan;
+import dev.gramme.api.cluster.RingHead;
+import dev.gramme.api.cluster.RingOwners;
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.http.Reply;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.node.admin.RingPlan;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Shows rings, staged changes and plans to clients. */
+final class RingJson {
+    private RingJson() {}
+
+    /** The owners of each partition, and during a transition also those in the next ring. */
+    static RingOwners of(Topology topology) {
+        Ring target = topology.target();
+        return owners(topology.settled(), target == null ? null : owners(target, null));
+    }
+
+    private static RingOwners owners(Ring ring, @Nullable RingOwners next) {
+        return new RingOwners(
+                head(ring), ring.owners().stream().map(RingJson::names).toList(), next);
+    }
+
+    /** A ring without the owners of its partitions. */
+    static RingHead head(Ring ring) {
+        return new RingHead(
+                ring.version(),
+                HexFormat.of().toHexDigits(ring.hash()),
+                ring.replicas(),
+                ring.partitions(),
+                names(ring.memberIds()));
+    }
+
+    static List<String> names(Collection<NodeId> nodes) {
+        return nodes.stream().map(NodeId::name).toList();
+    }
+
+    /** The name of a change for people and logs, such as {@code 7@n1}. */
+    static String name(Proposal.Id id) {
+        return id.number() + "@" + id.proposer();
+    }
+
+    static List<NodeChange> staged(List<StagedChange> changes) {
+        return changes.stream().map(RingJson::staged).toList();
+    }
+
+    private static NodeChange staged(StagedChange change) {
+        return new NodeChange(
+                change.node().name(),
+                change.kind().name().toLowerCase(Locale.ROOT),
+                change.kind() == StagedChange.Kind.WEIGHT ? change.weight() : null,
+                change.successor() == null ? null : change.successor().name());
+    }
+
+    /** Answers with the plan, or with the reason why there is none. */
+    static Reply reply(ClusterCommandOutcome outcome) {
+        return reply(outcome, false);
+    }
+
+    /** @param hasOwners whether to name the owners of each partition after the change */
+    static Reply reply(ClusterCommandOutcome outcome, boolean hasOwners) {
+        refuse(outcome);
+        return Reply.json(200, of(Objects.requireNonNull(outcome.plan()), hasOwners));
+    }
+
+    /** @throws dev.gramme.http.ProblemException with the reason, if the command was refused */
+    static void refuse(ClusterCommandOutcome outcome) {
+        if (!outcome.refusal().isEmpty()) {
+            throw Problem.of(ProblemKind.RING_REFUSED, outcome.refusal())
+                    .withOutcome(Problem.FAILED)
+                    .toException();
+        }
+    }
+
+    private static Plan of(RingPlan plan, boolean hasOwners) {
+        return new Plan(
+                plan.id(),
+                head(plan.before()),
+                head(plan.after()),
+                staged(plan.changes()),
+                names(plan.excluded()),
+                plan.shares().stream().map(RingJson::share).toList(),
+                plan.moves(),
+                plan.leastMoves(),
+                plan.bytesToMove(),
+                plan.warnings(),
+                hasOwners ? plan.after().owners().stream().map(RingJson::names).toList() : null);
+    }
+
+    private static Plan.Share share(RingPlan.Share share) {
+        return new Plan.Share(
+                share.id().name(),
+                share.zone(),
+                share.weight(),
+                share.before(),
+                share.after(),
+                share.gains(),
+                share.bytesToReceive());
+    }
+}

@@ -1,0 +1,53 @@
+package dev.gramme.http.rest.cluster;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.protocol.node.admin.ClusterSnapshot;
+import dev.gramme.protocol.node.admin.ClusterSnapshot.MemberState;
+import java.util.SortedMap;
+
+/** Describes a node's part in its cluster in one sentence, for operators. */
+final class StatusSentence {
+    private StatusSentence() {}
+
+    /** @param hints the number of hints that this node keeps, by owner */
+    static String of(NodeId self, ClusterSnapshot cluster, Topology topology, SortedMap<NodeId, Long> hints) {
+        if (topology.settled().version() == 0) {
+            return self + " is looking for its cluster and knows no ring yet";
+        }
+        boolean isMember = topology.settled().members().containsKey(self);
+        boolean willBeMember = topology.latest().members().containsKey(self);
+        if (isMember && willBeMember) {
+            return self + " is a member of ring " + topology.settled().version();
+        }
+        if (isMember) {
+            return self + " is leaving: it hands its partitions over to their new owners";
+        }
+        if (willBeMember) {
+            return self + " is joining: it is receiving its partitions";
+        }
+        if (isStagedToJoin(self, cluster)) {
+            return self + " waits to join: commit the plan to let it in";
+        }
+        if (storedBytes(self, cluster) == 0 && !hints.isEmpty()) {
+            return self + " is not a member, but keeps writes for " + hints.keySet()
+                    + ": do not stop it before they have received them";
+        }
+        return storedBytes(self, cluster) == 0
+                ? self + " is not a member and stores nothing: it can be stopped"
+                : self + " has left the cluster and is deleting its partitions";
+    }
+
+    private static boolean isStagedToJoin(NodeId self, ClusterSnapshot cluster) {
+        return cluster.ring().staged().stream()
+                .anyMatch(change -> change.node().equals(self) && change.kind() == StagedChange.Kind.JOIN);
+    }
+
+    private static long storedBytes(NodeId self, ClusterSnapshot cluster) {
+        return cluster.members().stream()
+                .filter(member -> member.id().equals(self))
+                .mapToLong(MemberState::storedBytes)
+                .sum();
+    }
+}

@@ -1,0 +1,72 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.api.KeyName;
+import dev.gramme.http.Reply;
+import dev.gramme.model.ring.Key;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.Map;
+
+/** Turns the answer to one operation of a batch into JSON. */
+final class BatchAnswer {
+    /** Headers that become fields; those of the connection and of caches do not. */
+    private static final Map<String, String> FIELDS = Map.of(
+            "gramme-context", "context",
+            "etag", "etag",
+            "last-modified", "lastModified",
+            "gramme-expires", "expires",
+            "gramme-siblings", "siblingCount",
+            "content-encoding", "contentEncoding",
+            "idempotency-key", "idempotencyKey",
+            "retry-after", "retryAfter");
+
+    private BatchAnswer() {}
+
+    static JsonObject of(Key key, Reply reply) {
+        KeyName name = SiblingsBody.named(key);
+        JsonObject json = of(reply).put("bucket", name.bucket());
+        if (name.key() != null) {
+            json.put("key", name.key());
+        }
+        json.put("keyBase64", name.keyBase64());
+        if (name.sort() != null) {
+            json.put("sort", name.sort());
+        }
+        return name.sortBase64() == null ? json : json.put("sortBase64", name.sortBase64());
+    }
+
+    static JsonObject of(Reply reply) {
+        JsonObject json = new JsonObject().put("status", reply.status());
+        JsonObject metadata = new JsonObject();
+        reply.forEachHeader((name, value) -> {
+            String lower = name.toLowerCase(Locale.ROOT);
+            String field = FIELDS.get(lower);
+            if (field != null) {
+                json.put(field, value);
+            } else if (name.startsWith(ContentHeaders.META)) {
+                metadata.put(name.substring(ContentHeaders.META.length()), value);
+            } else if (lower.equals("content-type") && reply.status() == 200) {
+                json.put("contentType", value);
+            }
+        });
+        if (!metadata.isEmpty()) {
+            json.put("metadata", metadata);
+        }
+        byte[] body = reply.body();
+        if (body != null && reply.status() == 200) {
+            String text = KeyName.textOf(body);
+            if (text == null) {
+                json.put("base64", Base64.getEncoder().encodeToString(body));
+            } else {
+                json.put("text", text);
+            }
+        } else if (body != null && reply.status() == 300) {
+            json.put("siblings", new JsonObject(Buffer.buffer(body)).getJsonArray("siblings"));
+        } else if (body != null) {
+            json.put("problem", new JsonObject(Buffer.buffer(body)));
+        }
+        return json;
+    }
+}

@@ -1,0 +1,275 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.http.Client;
+import dev.gramme.http.IdempotencyKeys;
+import dev.gramme.http.KeyPath;
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemException;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.runtime.beans.Buckets;
+import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.core.json.Json;
+import io.vertx.core.json.JsonObject;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One operation of a batch. Its fields mean the same as the headers of a request of its own, so both are carried out by
+ * the same code.
+ *
+ * @param value of a put, or the change of a patch; empty for other operations
+ */
+record BatchOperation(Kind kind, KvRequest request, Bytes value) {
+    enum Kind {
+        GET,
+        PUT,
+        PATCH,
+        DELETE
+    }
+
+    /** Fields that stand for a header. */
+    private static final Map<String, String> HEADERS = Map.of(
+            "contentType",
+            "Content-Type",
+            "context",
+            ContextHeader.NAME,
+            "contentEncoding",
+            "Content-Encoding",
+            "ttl",
+            ContentHeaders.TTL,
+            "ifMatch",
+            "If-Match",
+            "ifNoneMatch",
+            "If-None-Match",
+            "idempotencyKey",
+            IdempotencyKeys.HEADER);
+
+    private static final String FIELDS =
+            "op, bucket, key or keyBase64, sort or sortBase64, text, json or base64, contentType, contentEncoding, metadata, ttl or"
+                    + " expires, context, ifMatch, ifNoneMatch, idempotencyKey and resolve";
+
+    /**
+     * @param query of the batch's request: it holds for all operations
+     * @param maxKeyBytes the longest key
+     * @param client null if the cluster asks for no keys
+     * @throws ProblemException if a field is missing, unknown or not valid
+     */
+    static BatchOperation parse(
+            JsonObject json,
+            @Nullable String query,
+            String uri,
+            Buckets buckets,
+            int maxKeyBytes,
+            @Nullable Client client) {
+        MultiMap headers = MultiMap.caseInsensitiveMultiMap();
+        Bytes value = null;
+        for (Map.Entry<String, Object> field : json) {
+            String name = field.getKey();
+            Object content = field.getValue();
+            switch (name) {
+                case "op", "bucket", "key", "keyBase64", "sort", "sortBase64", "expires", "resolve" ->
+                    text(name, content);
+                case "metadata" -> metadata(content, headers);
+                case "text", "json", "base64" -> {
+                    if (value != null) {
+                        throw invalid("an operation has one of text, json and base64, not several");
+                    }
+                    value = value(name, content);
+                }
+                default -> header(name, content, headers);
+            }
+        }
+        Kind kind = kind(json.getString("op"));
+        if (kind == Kind.PUT && value == null) {
+            throw invalid("a put needs a value: text, json or base64");
+        }
+        if (kind == Kind.PATCH && value == null) {
+            throw invalid("a patch needs the change as json, such as {\"increment\":{\"/visits\":1}}");
+        }
+        if (kind != Kind.PUT && kind != Kind.PATCH && value != null) {
+            throw invalid("only a put or patch has a value");
+        }
+        if (value != null && !headers.contains(HttpHeaders.CONTENT_TYPE)) {
+            headers.set(HttpHeaders.CONTENT_TYPE, defaultType(json));
+        }
+        Key key = key(json, buckets, maxKeyBytes);
+        KvRequest request = new KvRequest(
+                key,
+                headers,
+                query(json, kind, query),
+                null,
+                uri,
+                KvRequest.mayRead(client, key),
+                expires(json, kind, headers));
+        return new BatchOperation(kind, request, value == null ? Bytes.EMPTY : value);
+    }
+
+    /** Whether the answer tells something about the present value. */
+    boolean isConditional() {
+        return request.headers().contains(HttpHeaders.IF_MATCH)
+                || request.headers().contains(HttpHeaders.IF_NONE_MATCH);
+    }
+
+    /** Names the write, unless the client has done so. */
+    void setIdempotencyKey(String key) {
+        if (!request.headers().contains(IdempotencyKeys.HEADER)) {
+            request.headers().set(IdempotencyKeys.HEADER, key);
+        }
+    }
+
+    private static Kind kind(@Nullable String op) {
+        for (Kind kind : Kind.values()) {
+            if (kind.name().equalsIgnoreCase(op)) {
+                return kind;
+            }
+        }
+        throw invalid(
+                op == null
+                        ? "the operation has no op: get, put, patch or delete"
+                        : "op must be get, put, patch or delete, not '" + op + "'");
+    }
+
+    /** The query of the batch, and how to answer siblings. */
+    private static @Nullable String query(JsonObject json, Kind kind, @Nullable String ofBatch) {
+        String resolve = json.getString("resolve");
+        if (resolve == null) {
+            return ofBatch;
+        }
+        if (kind != Kind.GET) {
+            throw invalid("only a get has resolve");
+        }
+        return (ofBatch == null ? "" : ofBatch + '&') + "resolve=" + resolve;
+    }
+
+    /** When the value expires, in milliseconds since the epoch; 0 if the operation does not say so. */
+    private static long expires(JsonObject json, Kind kind, MultiMap headers) {
+        String text = json.getString("expires");
+        if (text == null) {
+            return 0;
+        }
+        if (kind != Kind.PUT || headers.contains(ContentHeaders.TTL)) {
+            throw invalid("only a put has expires, and then no ttl");
+        }
+        try {
+            long left = Instant.parse(text).toEpochMilli() - System.currentTimeMillis();
+            if (left > 0 && left <= TimeUnit.SECONDS.toMillis(TimeToLive.MAX_SECONDS)) {
+                return Instant.parse(text).toEpochMilli();
+            }
+        } catch (DateTimeException | ArithmeticException e) {
+            throw invalid("expires must be a time such as 2030-01-31T12:00:00Z, not '" + text + "'");
+        }
+        throw invalid("expires must be in the next ten years, not " + text);
+    }
+
+    private static Key key(JsonObject json, Buckets buckets, int maxKeyBytes) {
+        String bucket = json.getString("bucket");
+        Bytes name = bucket == null ? null : part(json, "key", "key", maxKeyBytes);
+        if (bucket == null || name == null) {
+            throw invalid("an operation needs a bucket, and a key or keyBase64");
+        }
+        KeyPath.checkBucketName(bucket);
+        Bytes sort = part(json, "sort", "sort key", maxKeyBytes);
+        if (sort != null && !buckets.properties(bucket).hasRecords()) {
+            throw KeyPath.noRecords(ProblemKind.BAD_KEY, bucket, "the operation has a sort key");
+        }
+        return sort == null ? new Key(bucket, name) : Key.of(bucket, new FullName(name, sort), buckets.partitions());
+    }
+
+    /** Returns a part of the name, which is given as text or in Base64; null if it is not. */
+    private static @Nullable Bytes part(JsonObject json, String field, String what, int maxBytes) {
+        String text = json.getString(field);
+        String base64 = json.getString(field + "Base64");
+        if (text == null && base64 == null) {
+            return null;
+        }
+        // Answers name a key both ways, and may be sent back as they are.
+        Bytes part = base64 == null ? Bytes.utf8(String.valueOf(text)) : bytes(field + "Base64", base64);
+        if (text != null && !part.equals(Bytes.utf8(text))) {
+            throw invalid(field + " and " + field + "Base64 name different keys");
+        }
+        if (part.isEmpty()) {
+            throw Problem.of(ProblemKind.BAD_KEY, "the " + what + " is empty").toException();
+        }
+        if (part.size() > maxBytes) {
+            String detail = "the " + what + " has " + part.size() + " bytes; at most " + maxBytes + " are allowed";
+            throw Problem.of(ProblemKind.KEY_TOO_LONG, detail).toException();
+        }
+        return part;
+    }
+
+    private static Bytes value(String field, @Nullable Object content) {
+        return switch (field) {
+            case "json" -> Bytes.utf8(Json.encode(content));
+            case "text" -> Bytes.utf8(text(field, content));
+            default -> bytes(field, text(field, content));
+        };
+    }
+
+    private static String defaultType(JsonObject json) {
+        return json.containsKey("json")
+                ? "application/json"
+                : json.containsKey("text") ? "text/plain; charset=utf-8" : ContentHeaders.DEFAULT_TYPE;
+    }
+
+    private static Bytes bytes(String field, String base64) {
+        try {
+            return Bytes.of(Base64.getDecoder().decode(base64));
+        } catch (IllegalArgumentException e) {
+            throw invalid(field + " is not Base64: " + e.getMessage());
+        }
+    }
+
+    private static void metadata(@Nullable Object content, MultiMap headers) {
+        if (!(content instanceof JsonObject metadata)) {
+            throw invalid("metadata must be an object with texts");
+        }
+        for (Map.Entry<String, Object> entry : metadata) {
+            if (!entry.getKey().matches("[A-Za-z0-9!#$%&'*+.^_`|~-]+")) {
+                throw invalid("'" + entry.getKey() + "' can't be a name of metadata: use letters, digits and dashes");
+            }
+            headers.add(ContentHeaders.META + entry.getKey(), headerText(entry.getKey(), entry.getValue()));
+        }
+    }
+
+    private static void header(String field, @Nullable Object content, MultiMap headers) {
+        String name = HEADERS.get(field);
+        if (name == null) {
+            throw invalid("unknown field '" + field + "'; the fields are " + FIELDS);
+        }
+        headers.set(name, headerText(field, content instanceof Number number ? number.toString() : content));
+    }
+
+    /** A text that HTTP can carry in a header, because the next reader gets it in one. */
+    private static String headerText(String field, @Nullable Object content) {
+        String text = text(field, content);
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if ((c < ' ' && c != '\t') || c == 0x7F || c > 0xFF) {
+                throw invalid(field + " has a character that no HTTP header can carry, at " + i);
+            }
+        }
+        return text;
+    }
+
+    private static String text(String field, @Nullable Object content) {
+        if (content instanceof String text) {
+            return text;
+        }
+        throw invalid(field + " must be a text");
+    }
+
+    private static ProblemException invalid(String detail) {
+        return Problem.of(ProblemKind.BAD_BODY, detail)
+                .withOutcome(Problem.FAILED)
+                .toException();
+    }
+}

@@ -1,0 +1,362 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.http.AuditLog;
+import dev.gramme.http.Client;
+import dev.gramme.http.IdempotencyKeys;
+import dev.gramme.http.KeyPathFilter;
+import dev.gramme.http.MeasuredOperation;
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemException;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.http.ProblemReply;
+import dev.gramme.http.Reply;
+import dev.gramme.http.RequestBody;
+import dev.gramme.http.RequestRunner;
+import dev.gramme.http.RestLimits;
+import dev.gramme.http.rest.RequestOptionsParser;
+import dev.gramme.model.access.Right;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.deletion.BackgroundDeletes;
+import dev.gramme.runtime.beans.Buckets;
+import dev.gramme.runtime.beans.RequestCoordinator;
+import io.smallrye.mutiny.Multi;
+import io.smallrye.mutiny.Uni;
+import io.smallrye.mutiny.subscription.UniEmitter;
+import io.vertx.core.json.JsonObject;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out many operations in one request. Each has an answer of its own, as if it had come alone; nothing isolates
+ * them from each other or from other clients. But each owner stores the writes of one key's records together.
+ */
+@Path("/v1/batch")
+@Produces(MediaType.WILDCARD)
+public class BatchResource {
+    static final int MAX_OPERATIONS = 1_000;
+    private static final int MAX_BYTES = 16 << 20;
+    /** An operation may take this much besides its value. */
+    private static final int OVERHEAD_BYTES = 64 << 10;
+    /**
+     * An event loop reads a body of this size, or writes an answer with so much in it, by itself. Larger ones would
+     * hold up the requests of others.
+     */
+    private static final int QUICK_BYTES = 256 << 10;
+    /** The values of one key's records. They travel between nodes in one message. */
+    private static final int MAX_TOGETHER_BYTES = 8 << 20;
+
+    /** The values in an answer, before they become JSON. */
+    private static final int MAX_ANSWER_BYTES = 32 << 20;
+    /**
+     * Keys of one batch with operations under way. With several batches at busy nodes, more of them would take longer
+     * than a put waits for a replica, and each such put costs a hint.
+     */
+    static final int AT_ONCE = 128;
+    /** The same for a batch with gets. All values that these find stay in memory until the end. */
+    private static final int AT_ONCE_WITH_GETS = 64;
+
+    private final RequestRunner requestRunner;
+    private final KvReads reads;
+    private final KvWrites writes;
+    private final RequestCoordinator coordinator;
+    private final IdempotencyKeys idempotencyKeys;
+    private final RestLimits limits;
+    private final Buckets buckets;
+    private final AuditLog auditLog;
+
+    public BatchResource(
+            RequestRunner requestRunner,
+            KvReads reads,
+            KvWrites writes,
+            RequestCoordinator coordinator,
+            IdempotencyKeys idempotencyKeys,
+            RestLimits limits,
+            Buckets buckets,
+            AuditLog auditLog) {
+        this.requestRunner = requestRunner;
+        this.reads = reads;
+        this.writes = writes;
+        this.coordinator = coordinator;
+        this.idempotencyKeys = idempotencyKeys;
+        this.limits = limits;
+        this.buckets = buckets;
+        this.auditLog = auditLog;
+    }
+
+    @POST
+    public Uni<Reply> run(@Context RoutingContext http) {
+        return requestRunner.run(MeasuredOperation.BATCH, http, () -> {
+            RequestOptionsParser.parse(http.request().query(), buckets.replicas(), null);
+            String idempotencyKey = http.request().getHeader(IdempotencyKeys.HEADER);
+            idempotencyKeys.of(idempotencyKey);
+            return RequestBody.read(http.request(), maxBytes(), limits.bodyMillis(), ProblemKind.BATCH_TOO_LARGE)
+                    .chain(body ->
+                            convert(() -> new Batch(BatchBody.parse(body), idempotencyKey, http), body.size(), http))
+                    .chain(Batch::run)
+                    .chain(batch -> convert(batch::answer, batch.answerBytes.get(), http));
+        });
+    }
+
+    /** @param bytes the size of what is converted */
+    private static <T> Uni<T> convert(Supplier<T> conversion, long bytes, RoutingContext http) {
+        return bytes <= QUICK_BYTES
+                ? Uni.createFrom().item(conversion)
+                : Uni.createFrom()
+                        .completionStage(() -> http.vertx()
+                                .executeBlocking(conversion::get, false)
+                                .toCompletionStage());
+    }
+
+    /** So many that their values, should they all be of the largest size, fit into one answer. */
+    private int getsAtOnce() {
+        return Math.clamp(MAX_ANSWER_BYTES / Math.max(1, limits.valueBytes()), 1, AT_ONCE_WITH_GETS);
+    }
+
+    /** A batch may always hold one value of the largest size, in Base64. */
+    private int maxBytes() {
+        return (int) Math.clamp(limits.valueBytes() / 3L * 4 + OVERHEAD_BYTES, MAX_BYTES, Integer.MAX_VALUE - 8);
+    }
+
+    /** @param index of the operation in the batch */
+    private record Step(int index, BatchOperation operation) {}
+
+    private final class Batch {
+        private final BatchBody body;
+        private final String uri;
+        private final @Nullable Client client;
+        private final JsonObject[] answers;
+        private final Map<Key, List<Step>> steps = new LinkedHashMap<>();
+        private final AtomicLong answerBytes = new AtomicLong();
+        private int atOnce = AT_ONCE;
+        private int underWay;
+        private boolean isBeginning;
+
+        /** @param idempotencyKey of the batch; its operations get keys made from it, unless they have their own */
+        Batch(BatchBody body, @Nullable String idempotencyKey, RoutingContext http) {
+            this.body = body;
+            this.uri = KeyPathFilter.uri(http);
+            this.client = Client.of(http);
+            this.answers = new JsonObject[body.operations().size()];
+            if (idempotencyKey != null) {
+                // Refuses the whole batch if the longest of its keys would be too long.
+                idempotencyKeys.of(idempotencyKey + '/' + Math.max(0, answers.length - 1));
+            }
+            Set<String> missingRights = new LinkedHashSet<>();
+            for (int i = 0; i < answers.length; i++) {
+                try {
+                    BatchOperation operation = BatchOperation.parse(
+                            body.operations().get(i), http.request().query(), uri, buckets, limits.keyBytes(), client);
+                    checkRights(operation);
+                    if (idempotencyKey != null) {
+                        operation.setIdempotencyKey(idempotencyKey + '/' + i);
+                    }
+                    atOnce = operation.kind() == BatchOperation.Kind.GET ? getsAtOnce() : atOnce;
+                    steps.computeIfAbsent(operation.request().key(), key -> new ArrayList<>(1))
+                            .add(new Step(i, operation));
+                } catch (ProblemException e) {
+                    answers[i] = BatchAnswer.of(ProblemReply.of(e.problem(), uri));
+                    if (e.problem().kind() == ProblemKind.RIGHT_MISSING) {
+                        missingRights.add(e.problem().detail());
+                    }
+                }
+            }
+            // One line for each right and bucket, however many operations lack it.
+            missingRights.forEach(why -> auditLog.logRefusal(http, ProblemKind.RIGHT_MISSING.status(), why));
+        }
+
+        private void checkRights(BatchOperation operation) {
+            if (client != null) {
+                Key key = operation.request().key();
+                if (operation.kind() != BatchOperation.Kind.GET
+                        && key.bucket().equals(BackgroundDeletes.RECORDS.bucket())) {
+                    // Alone it would wait until most members have confirmed the client's key.
+                    throw Problem.of(
+                                    ProblemKind.RIGHT_MISSING,
+                                    "records of background deletes can't be written in a batch")
+                            .toException();
+                }
+                client.require(
+                        operation.kind() == BatchOperation.Kind.GET ? Right.READ : Right.WRITE,
+                        key.bucket(),
+                        key.name());
+                if (operation.isConditional()) {
+                    client.require(Right.READ, key.bucket(), key.name());
+                }
+            }
+        }
+
+        /** Operations on one key run in the order given, others at the same time. */
+        Uni<Batch> run() {
+            Iterator<List<List<Step>>> groups = groups().iterator();
+            if (client != null) {
+                client.addOperations(answers.length);
+            }
+            return Uni.createFrom().emitter(emitter -> beginMore(groups, emitter));
+        }
+
+        /** Returns the steps of each key. Those of records that are stored together are in the same group. */
+        private List<List<List<Step>>> groups() {
+            List<List<List<Step>>> groups = new ArrayList<>(steps.size());
+            Map<Key, List<List<Step>>> beneath = new LinkedHashMap<>();
+            steps.forEach((key, ofKey) -> {
+                boolean isWritten =
+                        ofKey.stream().anyMatch(step -> step.operation().kind() != BatchOperation.Kind.GET);
+                // The owners agree on each record of a strong bucket alone.
+                if (key.isRecord() && isWritten && !buckets.isStrong(key.bucket())) {
+                    beneath.computeIfAbsent(new Key(key.bucket(), key.name()), first -> new ArrayList<>())
+                            .add(ofKey);
+                } else {
+                    groups.add(List.of(ofKey));
+                }
+            });
+            beneath.values().forEach(this::checkSize);
+            groups.addAll(beneath.values());
+            return groups;
+        }
+
+        private void checkSize(List<List<Step>> records) {
+            long bytes = records.stream()
+                    .flatMap(List::stream)
+                    .mapToLong(step -> step.operation().value().size())
+                    .sum();
+            if (records.size() > 1 && bytes > MAX_TOGETHER_BYTES) {
+                String detail = "the records of one key have " + bytes + " bytes; at most " + MAX_TOGETHER_BYTES
+                        + " can be stored together";
+                throw Problem.of(ProblemKind.BATCH_TOO_LARGE, detail)
+                        .withOutcome(Problem.FAILED)
+                        .toException();
+            }
+        }
+
+        Reply answer() {
+            return body.answer(List.of(answers));
+        }
+
+        /** Begins operations until enough are under way. Each that ends calls this again. */
+        private synchronized void beginMore(Iterator<List<List<Step>>> groups, UniEmitter<? super Batch> emitter) {
+            if (isBeginning) {
+                return; // An operation that ended at once. The loop below goes on.
+            }
+            isBeginning = true;
+            while (underWay < atOnce && groups.hasNext()) {
+                List<List<Step>> group = groups.next();
+                underWay += group.size();
+                runTogether(group).subscribe().with(ended -> {
+                    ended(group.size());
+                    beginMore(groups, emitter);
+                });
+            }
+            isBeginning = false;
+            if (underWay == 0) {
+                emitter.complete(this);
+            }
+        }
+
+        private synchronized void ended(int keys) {
+            underWay -= keys;
+        }
+
+        private Uni<Void> runTogether(List<List<Step>> group) {
+            if (group.size() == 1) {
+                return run(group.getFirst(), writes);
+            }
+            GatheredPuts gathered = new GatheredPuts(coordinator, group.size());
+            KvWrites together = writes.through(gathered);
+            return Uni.combine()
+                    .all()
+                    .unis(group.stream()
+                            .map(ofRecord -> run(ofRecord, together).invoke(gathered::recordDone))
+                            .toList())
+                    .discardItems();
+        }
+
+        private Uni<Void> run(List<Step> ofOneKey, KvWrites writes) {
+            return ofOneKey.size() == 1
+                    ? run(ofOneKey.getFirst(), writes)
+                    : Multi.createFrom()
+                            .iterable(ofOneKey)
+                            .onItem()
+                            .transformToUniAndConcatenate(step -> run(step, writes))
+                            .onItem()
+                            .ignoreAsUni();
+        }
+
+        private Uni<Void> run(Step step, KvWrites writes) {
+            BatchOperation operation = step.operation();
+            return Uni.createFrom()
+                    .deferred(() -> start(operation, writes))
+                    .onFailure()
+                    .recoverWithItem(failure -> ProblemReply.of(failure, uri))
+                    .invoke(reply -> answers[step.index()] =
+                            BatchAnswer.of(operation.request().key(), reply))
+                    .replaceWithVoid();
+        }
+
+        private Uni<Reply> start(BatchOperation operation, KvWrites writes) {
+            return switch (operation.kind()) {
+                case GET -> get(operation.request());
+                case PUT -> put(operation, writes);
+                case PATCH -> patch(operation, writes.documents());
+                case DELETE -> writes.delete(operation.request());
+            };
+        }
+
+        private Uni<Reply> get(KvRequest request) {
+            if (answerBytes.get() > MAX_ANSWER_BYTES) {
+                String detail = "the values before this one have " + answerBytes + " bytes, too many for one answer";
+                throw Problem.of(ProblemKind.BATCH_TOO_LARGE, detail).toException();
+            }
+            return reads.get(request).invoke(reply -> {
+                byte[] value = reply.body();
+                answerBytes.addAndGet(value == null ? 0 : value.length);
+            });
+        }
+
+        private Uni<Reply> put(BatchOperation operation, KvWrites writes) {
+            Bytes value = value(operation);
+            Bytes key = idempotencyKeys.of(operation.request().headers().get(IdempotencyKeys.HEADER));
+            return writes.put(operation.request(), key, () -> Uni.createFrom().item(value), KvWrites.noContent());
+        }
+
+        private Uni<Reply> patch(BatchOperation operation, DocumentWrites documents) {
+            String bucket = operation.request().key().bucket();
+            if (!documents.canPatch(operation.request().key())) {
+                throw Problem.of(
+                                ProblemKind.BAD_REQUEST,
+                                "the bucket " + bucket + " merges no documents, so no part of a value can be changed")
+                        .withHint("Use put, or set the bucket's conflictPolicy to merge, or use a strong bucket.")
+                        .withOutcome(Problem.FAILED)
+                        .toException();
+            }
+            Bytes change = value(operation);
+            return documents.patch(operation.request(), () -> Uni.createFrom().item(change));
+        }
+
+        private Bytes value(BatchOperation operation) {
+            Bytes value = operation.value();
+            if (value.size() > limits.valueBytes()) {
+                String detail =
+                        "the value has " + value.size() + " bytes; at most " + limits.valueBytes() + " are allowed";
+                throw Problem.of(ProblemKind.VALUE_TOO_LARGE, detail)
+                        .withOutcome(Problem.FAILED)
+                        .toException();
+            }
+            return value;
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.http.ProblemReply;
+import dev.gramme.http.Reply;
+import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.Terms;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.runtime.beans.Buckets;
+import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.RequestCoordinator;
+import io.smallrye.mutiny.Uni;
+import java.util.function.Function;
+
+/**
+ * A write that may depend on what the key holds. The node then reads the key first and checks the conditions. This is
+ * best effort, because other clients can write between the read and the write. In a strong bucket the owners check them
+ * instead.
+ *
+ * @param uri the request target as the client sent it
+ * @param done the answer for a successful write, to which the outcome adds its headers
+ */
+record ConditionalWrite(
+        RequestCoordinator coordinator,
+        Buckets buckets,
+        CausalContexts contexts,
+        Conditions conditions,
+        String uri,
+        Reply done) {
+    /** Writes without a read. */
+    Uni<Reply> put(PutCommand command) {
+        return coordinator.put(command).map(outcome -> KvReplies.of(outcome, command, uri, contexts, done));
+    }
+
+    /** Writes to a strong bucket, if the conditions hold at that moment. */
+    Uni<Reply> putIfHolds(PutCommand command) {
+        return put(command.withTerms(conditions.asTerms(Terms.Kind.WRITE)));
+    }
+
+    /**
+     * Reads the key, checks the conditions, and then writes.
+     *
+     * @param write writes a command whose context covers everything that was read
+     */
+    Uni<Reply> check(PutCommand command, Function<PutCommand, Uni<Reply>> write) {
+        long beganNanos = coordinator.nanoTime();
+        return coordinator.get(new GetCommand(command.key(), command.options())).chain(outcome -> switch (outcome) {
+            case GetOutcome.Failed failed ->
+                Uni.createFrom().item(ProblemReply.of(ProblemReply.of(failed.failure(), failed.detail()), uri));
+            case GetOutcome.Read read -> check(command.after(coordinator.nanoTime() - beganNanos), read, write);
+        });
+    }
+
+    /** Checks the conditions on an earlier read, and then writes. */
+    Uni<Reply> check(PutCommand command, GetOutcome.Read read, Function<PutCommand, Uni<Reply>> write) {
+        if (buckets.properties(command.key().bucket()).policy() == ConflictPolicy.MERGE) {
+            return checkDocument(command, read, write);
+        }
+        RetriedWrite retried = RetriedWrite.find(command, read.versions());
+        if (retried != null) {
+            return retried.keep(coordinator, buckets, read)
+                    .map(outcome -> KvReplies.of(outcome, command, uri, contexts, done));
+        }
+        conditions.check(read.visible().values());
+        return write.apply(withSeen(command, read.versions()));
+    }
+
+    /**
+     * Its coordinator finds an earlier attempt by itself. The conditions held at that time, so they are not checked
+     * again.
+     */
+    private Uni<Reply> checkDocument(PutCommand command, GetOutcome.Read read, Function<PutCommand, Uni<Reply>> write) {
+        if (!conditions.isEmpty() && !DocumentState.remembers(read.replicaState(), command.content())) {
+            conditions.check(EntityTag.named(read, ConflictPolicy.MERGE));
+        }
+        return write.apply(withSeen(command, read.versions()).withFound(read));
+    }
+
+    /**
+     * Adds everything that was read to the command's context. This includes expired values: they do not count for
+     * conditions, but the write replaces them. Without an ETag in {@code If-Match}, only the client's context says
+     * which values it has seen, if it sent one.
+     */
+    private PutCommand withSeen(PutCommand command, VersionSet versions) {
+        boolean isContextExact = conditions.namesNoValue() && !command.seen().isEmpty();
+        CausalContext seen = isContextExact ? command.seen() : command.seen().join(versions.context());
+        long time = Math.max(command.seenTime(), versions.latestTime());
+        return new PutCommand(command.key(), seen, time, command.content(), command.options());
+    }
+}

@@ -1,0 +1,91 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemException;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.model.request.Terms;
+import dev.gramme.model.version.Version;
+import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpHeaders;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The preconditions of a request (RFC 9110, section 13): {@code If-Match} and {@code If-None-Match}.
+ *
+ * <p>{@code If-Unmodified-Since} is not supported, because a date has whole seconds and a key can be written many times
+ * within one. Beside {@code If-Match} it is ignored, as section 13.1.4 demands. On its own it is refused: a client that
+ * relies on it would overwrite values that it has not seen.
+ */
+record Conditions(@Nullable EntityTagList match, @Nullable EntityTagList noneMatch) {
+    static final Conditions NONE = new Conditions(null, null);
+
+    /** @throws ProblemException if the request depends on a date */
+    static Conditions of(MultiMap headers) {
+        EntityTagList match = EntityTagList.of(headers, HttpHeaders.IF_MATCH);
+        if (match == null && headers.contains("If-Unmodified-Since")) {
+            throw Problem.of(
+                            ProblemKind.BAD_HEADER,
+                            "If-Unmodified-Since is not supported: it can't distinguish writes within one second")
+                    .withHint("Send If-Match with the ETag of your last read, or send its Gramme-Context.")
+                    .withOutcome(Problem.FAILED)
+                    .toException();
+        }
+        return new Conditions(match, EntityTagList.of(headers, HttpHeaders.IF_NONE_MATCH));
+    }
+
+    boolean isEmpty() {
+        return match == null && noneMatch == null;
+    }
+
+    /** Returns the conditions for a strong bucket, whose owners check them. */
+    Terms asTerms(Terms.Kind kind) {
+        return new Terms(
+                kind, match == null ? null : match.asTags(false), noneMatch == null ? null : noneMatch.asTags(true));
+    }
+
+    /** Whether {@code If-Match} names no value, and so does not say which ones the client has seen. */
+    boolean namesNoValue() {
+        return match == null || match.names(List.of(), false);
+    }
+
+    /**
+     * Checks the conditions of a write.
+     *
+     * @param named the versions that {@linkplain EntityTag#named name} what a client would see; none if it is nothing
+     * @throws ProblemException (412) if a condition does not hold
+     */
+    void check(List<Version> named) {
+        boolean exists = !named.isEmpty();
+        List<String> tags = exists ? EntityTag.allOf(named) : List.of();
+        checkMatch(tags);
+        if (noneMatch != null && exists && noneMatch.names(tags, true)) {
+            throw failed("If-None-Match", noneMatch, tags);
+        }
+    }
+
+    /**
+     * Checks {@code If-Match}.
+     *
+     * @param tags the key's ETags in every form; none if it has no value
+     * @throws ProblemException (412) if the condition does not hold
+     */
+    void checkMatch(List<String> tags) {
+        if (match != null && (tags.isEmpty() || !match.names(tags, false))) {
+            throw failed("If-Match", match, tags);
+        }
+    }
+
+    /** Whether the client of a read already has the version with this ETag. */
+    boolean isKnown(String tag) {
+        return noneMatch != null && noneMatch.names(List.of(tag), true);
+    }
+
+    private static ProblemException failed(String name, EntityTagList condition, List<String> tags) {
+        String current = tags.isEmpty() ? "the key has no value" : "the key's ETag is " + tags.getFirst();
+        return Problem.of(
+                        ProblemKind.PRECONDITION_FAILED, name + ": " + condition.text() + " does not hold; " + current)
+                .withOutcome(Problem.FAILED)
+                .toException();
+    }
+}

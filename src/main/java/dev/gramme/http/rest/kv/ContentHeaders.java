@@ -1,0 +1,196 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.http.Reply;
+import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.version.Content;
+import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpHeaders;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Reads and writes the headers that belong to a value: its content type and coding, the user's metadata in
+ * {@code Gramme-Meta-*} headers, and its expiry.
+ */
+final class ContentHeaders {
+    static final String META = "Gramme-Meta-";
+    /** Request header: the seconds that the value lives from now on. */
+    static final String TTL = "Gramme-Ttl";
+    /** Response header: the instant at which the value expires, in ISO 8601. */
+    static final String EXPIRES = "Gramme-Expires";
+
+    static final String DEFAULT_TYPE = "application/octet-stream";
+    static final int MAX_TYPE_CHARACTERS = 255;
+    private static final String NEVER = "never";
+
+    private static final SortedMap<String, String> NO_METADATA = Collections.emptySortedMap();
+
+    private ContentHeaders() {}
+
+    /** The content type, exactly as the client sent it; {@link #DEFAULT_TYPE} if it sent none. */
+    static String type(MultiMap headers) {
+        String type = headers.get(HttpHeaders.CONTENT_TYPE);
+        if (type == null || type.isEmpty()) {
+            return DEFAULT_TYPE;
+        }
+        if (type.length() > MAX_TYPE_CHARACTERS) {
+            String detail = "Content-Type has " + type.length() + " characters; at most " + MAX_TYPE_CHARACTERS
+                    + " are allowed";
+            throw Problem.of(ProblemKind.BAD_HEADER, detail).toException();
+        }
+        if (Content.isReserved(type)) {
+            throw Problem.of(ProblemKind.BAD_HEADER, type + " is a type that only the nodes themselves write")
+                    .withHint("Send a document as application/json, to a bucket with the conflictPolicy merge.")
+                    .withOutcome(Problem.FAILED)
+                    .toException();
+        }
+        return type;
+    }
+
+    /** Refuses a compressed document, because no node could merge it. */
+    static void refuseEncoding(MultiMap headers) {
+        if (headers.contains(HttpHeaders.CONTENT_ENCODING)) {
+            throw Problem.of(
+                            ProblemKind.UNSUPPORTED_TYPE,
+                            "the bucket merges JSON documents, and can't merge one with the Content-Encoding "
+                                    + String.join(", ", headers.getAll(HttpHeaders.CONTENT_ENCODING)))
+                    .withHint("Send the JSON as it is, without Content-Encoding.")
+                    .withOutcome(Problem.FAILED)
+                    .toException();
+        }
+    }
+
+    /**
+     * The user's metadata and the content coding. Names are in lower case and without the prefix. The values of a
+     * repeated header are joined with commas, as in HTTP.
+     */
+    static SortedMap<String, String> metadata(MultiMap headers, int maxBytes) {
+        SortedMap<String, String> metadata = NO_METADATA;
+        int bytes = 0;
+        for (Map.Entry<String, String> header : headers) {
+            String name = header.getKey();
+            if (name.regionMatches(true, 0, META, 0, META.length())) {
+                if (name.length() == META.length()) {
+                    throw Problem.of(ProblemKind.BAD_HEADER, "a " + META + " header has no name after the prefix")
+                            .toException();
+                }
+                metadata = metadata.isEmpty() ? new TreeMap<>() : metadata;
+                metadata.merge(
+                        name.substring(META.length()).toLowerCase(Locale.ROOT),
+                        header.getValue(),
+                        (first, second) -> first + ", " + second);
+                bytes += name.length() - META.length() + header.getValue().length();
+            }
+        }
+        String encoding = String.join(", ", headers.getAll(HttpHeaders.CONTENT_ENCODING));
+        if (encoding.length() > MAX_TYPE_CHARACTERS) {
+            String detail = "Content-Encoding has " + encoding.length() + " characters; at most " + MAX_TYPE_CHARACTERS
+                    + " are allowed";
+            throw Problem.of(ProblemKind.BAD_HEADER, detail).toException();
+        }
+        if (!encoding.isEmpty()) {
+            metadata = metadata.isEmpty() ? new TreeMap<>() : metadata;
+            metadata.put(Content.ENCODING, encoding);
+        }
+        if (bytes > maxBytes) {
+            String detail = "the " + META + "* headers have " + bytes + " bytes of names and values; at most "
+                    + maxBytes + " are allowed";
+            throw Problem.of(ProblemKind.METADATA_TOO_LARGE, detail).toException();
+        }
+        return metadata;
+    }
+
+    /**
+     * The time to live that the request asks for, in seconds or as a constant of {@link TimeToLive}. The value
+     * {@code never} overrides the bucket's time to live.
+     */
+    static int ttl(MultiMap headers) {
+        List<String> lines = headers.getAll(TTL);
+        if (lines.isEmpty()) {
+            return TimeToLive.BUCKET_DEFAULT;
+        }
+        String text = lines.getFirst().strip();
+        if (lines.size() == 1 && text.equalsIgnoreCase(NEVER)) {
+            return TimeToLive.UNLIMITED;
+        }
+        int seconds = lines.size() == 1 && text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
+        if (seconds < 1 || seconds > TimeToLive.MAX_SECONDS) {
+            String detail = TTL + " must be a whole number of seconds from 1 to " + TimeToLive.MAX_SECONDS + ", or "
+                    + NEVER + ", not '" + String.join(", ", lines) + "'";
+            throw Problem.of(ProblemKind.BAD_HEADER, detail)
+                    .withOutcome(Problem.FAILED)
+                    .toException();
+        }
+        return seconds;
+    }
+
+    /**
+     * The seconds for which a request renews a value. A renewal can't remove the expiry: for that the client must write
+     * the value again.
+     *
+     * @param bucketTtl the bucket's time to live in seconds; 0 if its values never expire
+     */
+    static int renewedTtl(MultiMap headers, int bucketTtl) {
+        int seconds = ttl(headers);
+        if (seconds == TimeToLive.UNLIMITED) {
+            throw Problem.of(ProblemKind.BAD_HEADER, "a renewal needs a number of seconds, not '" + NEVER + "'")
+                    .withHint("To keep the value forever, write it again with " + TTL + ": " + NEVER + '.')
+                    .withOutcome(Problem.FAILED)
+                    .toException();
+        }
+        if (seconds == TimeToLive.BUCKET_DEFAULT && bucketTtl == 0) {
+            throw Problem.of(
+                            ProblemKind.BAD_HEADER,
+                            "the renewal has no duration: the request has no " + TTL + ", and the bucket no ttlSeconds")
+                    .withHint("Send " + TTL + " with a number of seconds, or set the bucket's ttlSeconds.")
+                    .withOutcome(Problem.FAILED)
+                    .toException();
+        }
+        return seconds;
+    }
+
+    /** Refuses a part of a value (RFC 9110, section 14.5), because it would replace the whole value. */
+    static void refuseRange(MultiMap headers) {
+        if (headers.contains(HttpHeaders.CONTENT_RANGE)) {
+            throw Problem.of(ProblemKind.BAD_HEADER, "a value can't be written in parts, as Content-Range says")
+                    .withHint("Send the whole value, without Content-Range.")
+                    .withOutcome(Problem.FAILED)
+                    .toException();
+        }
+    }
+
+    /** Refuses a delete with a time to live, because the client must have meant something else. */
+    static void refuseTtl(MultiMap headers) {
+        if (headers.contains(TTL)) {
+            throw Problem.of(ProblemKind.BAD_HEADER, "a delete takes no " + TTL + ", because it does not expire")
+                    .withOutcome(Problem.FAILED)
+                    .toException();
+        }
+    }
+
+    static void write(Reply reply, Content content) {
+        content.userMetadata().forEach((name, value) -> reply.header(META + name, value));
+        if (!content.encoding().isEmpty()) {
+            reply.header("Content-Encoding", content.encoding());
+        }
+        expires(reply, content.expiresMillis());
+    }
+
+    /** @param expiresMillis 0 if the value never expires */
+    static void expires(Reply reply, long expiresMillis) {
+        if (expiresMillis != 0) {
+            reply.header(EXPIRES, instant(expiresMillis));
+        }
+    }
+
+    static String instant(long millis) {
+        return Instant.ofEpochMilli(millis).toString();
+    }
+}

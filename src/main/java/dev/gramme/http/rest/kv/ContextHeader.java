@@ -1,0 +1,62 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemException;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.request.ClientContext;
+import dev.gramme.model.ring.Key;
+import dev.gramme.runtime.beans.CausalContexts;
+import io.vertx.core.MultiMap;
+import java.util.List;
+
+/**
+ * Reads {@code Gramme-Context}, the opaque causal context. A client that merges several reads sends all their contexts,
+ * with commas or in repeated headers.
+ */
+final class ContextHeader {
+    static final String NAME = "Gramme-Context";
+
+    /**
+     * Limits the processor time that one request can cost, because each context needs an HMAC. No honest merge has so
+     * many.
+     */
+    static final int MAX_CONTEXTS = 64;
+
+    private ContextHeader() {}
+
+    /**
+     * Joins all contexts of the request.
+     *
+     * @throws ProblemException if this cluster did not make one of them for this key
+     */
+    static ClientContext of(MultiMap headers, Key key, CausalContexts contexts) {
+        List<String> lines = headers.getAll(NAME);
+        ClientContext joined = ClientContext.NONE;
+        int count = 0;
+        for (String line : lines) {
+            for (String token : line.split(",", -1)) {
+                if (++count > MAX_CONTEXTS) {
+                    throw invalid("the request has more than " + MAX_CONTEXTS + " contexts");
+                }
+                joined = joined.join(decode(token.strip(), key, contexts));
+            }
+        }
+        return joined;
+    }
+
+    private static ClientContext decode(String token, Key key, CausalContexts contexts) {
+        if (token.isEmpty()) {
+            throw invalid("the context is empty; to write without a context, leave the header out");
+        }
+        try {
+            return contexts.decode(key, token);
+        } catch (MalformedException e) {
+            throw invalid(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static ProblemException invalid(String detail) {
+        return Problem.of(ProblemKind.BAD_CONTEXT, detail).toException();
+    }
+}

@@ -1,0 +1,83 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemReply;
+import dev.gramme.http.Reply;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.runtime.beans.Buckets;
+import dev.gramme.runtime.beans.RequestCoordinator;
+import io.smallrye.mutiny.Uni;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * Deletes a key without a context after a read that found nothing.
+ *
+ * <p>Fallbacks may have answered that read, and a network split may hide a value on the key's owners. So this class
+ * asks R owners themselves. If they have no value either, the node writes a tombstone all the same. It remembers two
+ * things about the delete:
+ *
+ * <ul>
+ *   <li>Its idempotency key. A client that repeats the delete would otherwise remove what was written in between.
+ *   <li>Its time. If the last write wins, an earlier value may still arrive as a hint, and must lose.
+ * </ul>
+ *
+ * <p>If the owners can't be reached, the bucket's conflict policy decides. If the last write wins, the tombstone beats
+ * the owners' values when it reaches them. Otherwise it would delete nothing and only become a sibling of the value, so
+ * the client learns that nothing was deleted.
+ */
+final class DeleteOfMissingKey {
+    private static final String HINT =
+            "Try again when the owners can be reached. Or send the Gramme-Context of an earlier read: then this node"
+                    + " accepts the delete at once and passes it on to the owners later.";
+
+    private DeleteOfMissingKey() {}
+
+    /**
+     * @param command the delete, whose context is empty
+     * @param found deletes the values that the owners have after all
+     * @param write writes the tombstone without another read
+     */
+    static Uni<Reply> run(
+            RequestCoordinator coordinator,
+            Buckets buckets,
+            PutCommand command,
+            String uri,
+            BiFunction<PutCommand, GetOutcome.Read, Uni<Reply>> found,
+            Function<PutCommand, Uni<Reply>> write) {
+        RequestOptions options = command.options();
+        if (options.strict()) {
+            return write.apply(command);
+        }
+        // Silent owners may use up the time of this read. The write after it needs some too.
+        int readMillis = Math.max(1, options.timeoutMillis() / 2);
+        RequestOptions strict = new RequestOptions(options.r(), options.w(), true, readMillis, null);
+        long beganNanos = coordinator.nanoTime();
+        return coordinator.get(new GetCommand(command.key(), strict)).chain(outcome -> {
+            PutCommand left = command.after(coordinator.nanoTime() - beganNanos);
+            return switch (outcome) {
+                case GetOutcome.Read read -> read.versions().isEmpty() ? write.apply(left) : found.apply(left, read);
+                case GetOutcome.Failed failed ->
+                    buckets.properties(command.key().bucket()).policy() == ConflictPolicy.LAST_WRITE_WINS
+                            ? write.apply(left)
+                            : Uni.createFrom().item(ProblemReply.of(unknown(failed), uri));
+            };
+        });
+    }
+
+    private static Problem unknown(GetOutcome.Failed failed) {
+        if (failed.failure() != Failure.UNAVAILABLE && failed.failure() != Failure.TIMEOUT) {
+            return ProblemReply.of(failed.failure(), failed.detail());
+        }
+        return ProblemReply.of(
+                        Failure.UNAVAILABLE,
+                        "nothing was deleted: the nodes in reach have no value, but too few of the key's owners are"
+                                + " among them to know that there is none")
+                .withHint(HINT);
+    }
+}

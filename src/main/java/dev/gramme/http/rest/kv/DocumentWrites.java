@@ -1,0 +1,267 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.http.IdempotencyKeys;
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemException;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.http.Reply;
+import dev.gramme.http.RestLimits;
+import dev.gramme.http.rest.RequestOptionsParser;
+import dev.gramme.model.document.Change;
+import dev.gramme.model.document.RefusedChangeException;
+import dev.gramme.model.request.ClientContext;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Terms;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
+import dev.gramme.runtime.beans.Buckets;
+import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.RequestCoordinator;
+import io.smallrye.mutiny.Uni;
+import io.vertx.core.MultiMap;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.Collections;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Changes documents in buckets that merge them, and in strong ones. The JSON of a request becomes a {@link Change}
+ * here, and no other node parses it again.
+ *
+ * <p>A change that removes or replaces something needs a read first: it concerns what the read finds. Increments and
+ * added elements cost no more than a put, and so do all changes in a strong bucket.
+ */
+@ApplicationScoped
+public class DocumentWrites {
+    private static final String OPERATIONS = "application/json";
+    private static final String MERGE_PATCH = "application/merge-patch+json";
+    private static final String HOW_TO_PATCH = "Send operations as " + OPERATIONS
+            + ", such as {\"set\":{\"/name\":\"Ann\"},\"increment\":{\"/visits\":1}}, or a JSON merge patch (RFC 7396) as "
+            + MERGE_PATCH + '.';
+
+    private final RequestCoordinator coordinator;
+    private final Buckets buckets;
+    private final CausalContexts contexts;
+    private final RestLimits limits;
+    private final IdempotencyKeys idempotencyKeys;
+
+    public DocumentWrites(
+            RequestCoordinator coordinator,
+            Buckets buckets,
+            CausalContexts contexts,
+            RestLimits limits,
+            IdempotencyKeys idempotencyKeys) {
+        this.coordinator = coordinator;
+        this.buckets = buckets;
+        this.contexts = contexts;
+        this.limits = limits;
+        this.idempotencyKeys = idempotencyKeys;
+    }
+
+    /** The same writes through another coordinator. */
+    DocumentWrites through(RequestCoordinator other) {
+        return new DocumentWrites(other, buckets, contexts, limits, idempotencyKeys);
+    }
+
+    /** Whether the key's bucket merges documents. */
+    boolean isFor(Key key) {
+        return buckets.properties(key.bucket()).policy() == ConflictPolicy.MERGE;
+    }
+
+    /** Whether parts of the key's value can be changed. */
+    boolean canPatch(Key key) {
+        return isFor(key) || buckets.isStrong(key.bucket());
+    }
+
+    /**
+     * Returns the change that replaces a document.
+     *
+     * @param asked with the new JSON as its value
+     * @throws ProblemException if that is not JSON
+     */
+    static Content replacement(Content asked) {
+        return parse(
+                        Change::put,
+                        asked.value(),
+                        "This bucket merges JSON documents: send one, or write other values to another bucket.")
+                .in(asked);
+    }
+
+    private static Change parse(Function<Bytes, Change> reading, Bytes json, String hint) {
+        try {
+            return reading.apply(json);
+        } catch (RefusedChangeException e) {
+            String detail = String.valueOf(e.getMessage());
+            Problem problem = e.isTooLarge()
+                    ? Problem.of(ProblemKind.VALUE_TOO_LARGE, detail).withHint("Spread the document over several keys.")
+                    : Problem.of(ProblemKind.BAD_BODY, detail).withHint(hint);
+            throw problem.withOutcome(Problem.FAILED).toException();
+        }
+    }
+
+    /** Changes parts of a document, and creates it if there is none. */
+    Uni<Reply> patch(KvRequest request, Supplier<Uni<Bytes>> body) {
+        Key key = request.key();
+        MultiMap headers = request.headers();
+        Conditions conditions = Conditions.of(headers);
+        ContentHeaders.refuseRange(headers);
+        ContentHeaders.refuseEncoding(headers);
+        Function<Bytes, Change> reading = reading(headers);
+        ClientContext seen = ContextHeader.of(headers, key, contexts);
+        RequestOptions options = RequestOptionsParser.parse(request.query(), buckets.replicas(), seen.fastest())
+                .withTtlSeconds(ContentHeaders.ttl(headers));
+        Content content = new Content(
+                false,
+                Bytes.EMPTY,
+                OPERATIONS,
+                ContentHeaders.metadata(headers, limits.metadataBytes()),
+                idempotencyKeys.of(headers.get(IdempotencyKeys.HEADER)));
+        boolean isShown = request.mayRead() && Preferences.wantRepresentation(headers);
+        long beganNanos = coordinator.nanoTime();
+        return body.get().chain(json -> {
+            Change change = parse(reading, json, HOW_TO_PATCH);
+            PutCommand command = new PutCommand(key, seen.seen(), seen.time(), change.in(content), options);
+            if (change.hasConditions()) {
+                checkConditionsAllowed(request);
+            }
+            if (buckets.isStrong(key.bucket())) {
+                Terms.Kind kind = isShown ? Terms.Kind.WRITE_AND_SHOW : Terms.Kind.WRITE;
+                return changeIfHolds(command.withTerms(conditions.asTerms(kind)), request);
+            }
+            Function<PutCommand, Uni<Reply>> write = isShown
+                    ? found -> changeAndRead(found, request, beganNanos)
+                    : found -> change(found, request, KvWrites.noContent());
+            return conditions.isEmpty() && !change.needsRead()
+                    ? write.apply(command)
+                    : new ConditionalWrite(
+                                    coordinator, buckets, contexts, conditions, request.uri(), KvWrites.noContent())
+                            .check(command, write);
+        });
+    }
+
+    private void checkConditionsAllowed(KvRequest request) {
+        String bucket = request.key().bucket();
+        if (!buckets.isStrong(bucket)) {
+            throw Problem.of(ProblemKind.BAD_BODY, "'if' needs a strong bucket, and " + bucket + " takes every write")
+                    .withHint("Leave the conditions out, or use a bucket with the consistency strong.")
+                    .withOutcome(Problem.FAILED)
+                    .toException();
+        }
+        if (!request.mayRead()) {
+            throw Problem.of(
+                            ProblemKind.RIGHT_MISSING,
+                            "'if' tells what the document holds, so it needs the right read in " + bucket)
+                    .withOutcome(Problem.FAILED)
+                    .toException();
+        }
+    }
+
+    /**
+     * Changes a document in a strong bucket. The answer shows exactly the result of this change, if it was asked for.
+     */
+    private Uni<Reply> changeIfHolds(PutCommand command, KvRequest request) {
+        return coordinator.put(command).map(outcome -> {
+            GetOutcome.Read result = outcome instanceof PutOutcome.Written written ? written.asRead() : null;
+            if (result != null && !result.visible().values().isEmpty()) {
+                return KvReplies.of(result, read(request), contexts)
+                        .header("Preference-Applied", Preferences.REPRESENTATION);
+            }
+            return request.mayRead()
+                    ? KvReplies.of(outcome, command, request.uri(), contexts, KvWrites.noContent())
+                    : KvReplies.unseen(outcome, command, request.uri(), false, KvWrites.noContent());
+        });
+    }
+
+    private static Function<Bytes, Change> reading(MultiMap headers) {
+        String type = ContentHeaders.type(headers);
+        return switch (type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT)) {
+            case OPERATIONS -> Change::patch;
+            case MERGE_PATCH -> Change::mergePatch;
+            default ->
+                throw Problem.of(
+                                ProblemKind.UNSUPPORTED_TYPE,
+                                "a document can't be changed by a body of the type " + type)
+                        .withHint(HOW_TO_PATCH)
+                        .withHeader("Accept-Patch", OPERATIONS + ", " + MERGE_PATCH)
+                        .withOutcome(Problem.FAILED)
+                        .toException();
+        };
+    }
+
+    /**
+     * Carries out a change of which the client does not see the result.
+     *
+     * @param done the answer for a successful write
+     */
+    Uni<Reply> change(PutCommand command, KvRequest request, Reply done) {
+        return coordinator
+                .put(command)
+                .map(outcome -> KvReplies.unseen(outcome, command, request.uri(), request.mayRead(), done));
+    }
+
+    /**
+     * Carries out a change, and answers the new document. If that can't be read, the client learns only of its success.
+     */
+    private Uni<Reply> changeAndRead(PutCommand command, KvRequest request, long beganNanos) {
+        return coordinator.put(command).chain(outcome -> {
+            Reply done = KvReplies.unseen(outcome, command, request.uri(), true, KvWrites.noContent());
+            if (!(outcome instanceof PutOutcome.Written written)) {
+                return Uni.createFrom().item(done);
+            }
+            RequestOptions asked = command.options();
+            // So many replicas that one of them has the change.
+            int r = Math.max(asked.r(), Math.max(1, buckets.replicas() + 1 - written.acks()));
+            RequestOptions options =
+                    new RequestOptions(r, 0, asked.strict(), asked.timeoutMillis(), written.coordinator());
+            return coordinator
+                    .get(new GetCommand(request.key(), options.after(coordinator.nanoTime() - beganNanos)))
+                    .map(read -> read instanceof GetOutcome.Read found && shows(found, written)
+                            ? KvReplies.of(found, read(request), contexts)
+                                    .header("Preference-Applied", Preferences.REPRESENTATION)
+                            : done);
+        });
+    }
+
+    private static boolean shows(GetOutcome.Read read, PutOutcome.Written written) {
+        return read.versions().context().covers(written.dot())
+                && !read.visible().values().isEmpty();
+    }
+
+    private static KvReplies.ReadRequest read(KvRequest request) {
+        return new KvReplies.ReadRequest(
+                request.key(), request.uri(), Conditions.NONE, null, ConflictPolicy.MERGE, false, false, false);
+    }
+
+    /**
+     * Extends the expiry of a document, or of a value in a strong bucket. This is a write, because concurrent versions
+     * of a document have only one expiry together.
+     *
+     * @param options with the new time to live
+     */
+    Uni<PutOutcome> renew(
+            Key key, GetOutcome.Read read, Conditions conditions, RequestOptions options, MultiMap headers) {
+        Content content = new Content(
+                false,
+                Bytes.EMPTY,
+                OPERATIONS,
+                Collections.emptySortedMap(),
+                idempotencyKeys.of(headers.get(IdempotencyKeys.HEADER)));
+        PutCommand command = new PutCommand(
+                key, CausalContext.EMPTY, read.versions().latestTime(), Change.RENEWAL.in(content), options);
+        if (!buckets.isStrong(key.bucket())) {
+            return coordinator.put(command.withFound(read));
+        }
+        Terms asked = conditions.asTerms(Terms.Kind.WRITE);
+        Terms.Tags match = Objects.requireNonNullElse(asked.match(), Terms.Tags.ANY);
+        return coordinator.put(command.withTerms(new Terms(asked.kind(), match, asked.noneMatch())));
+    }
+}

@@ -1,0 +1,88 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Version;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes ETags. The ETag of a single version is its dot, and the ETag of several siblings is a hash of their dots.
+ * Dots name versions uniquely, so the values need no hashing.
+ *
+ * <p>An answer with siblings comes in several forms, and each form has its own ETag (RFC 9110, section 8.8.3.3). A
+ * condition on a write is about the key and not about a form, so it holds if any of the ETags matches.
+ */
+final class EntityTag {
+    /** The form of an answer with siblings. */
+    enum Form {
+        JSON(""),
+        MULTIPART("-m"),
+        LATEST("-l"),
+        /** A document with the values that later ones hide. */
+        CONFLICTS("-c");
+
+        private final String suffix;
+
+        Form(String suffix) {
+            this.suffix = suffix;
+        }
+    }
+
+    private static final Pattern OF_DOT = Pattern.compile("\"([0-9a-f]{1,16})-([1-9a-f][0-9a-f]{0,14})\"");
+
+    private EntityTag() {}
+
+    static String of(Dot dot) {
+        return '"' + Long.toHexString(dot.actor()) + '-' + Long.toHexString(dot.counter()) + '"';
+    }
+
+    /** Returns the dot of a single version's ETag; null for any other text. */
+    static @Nullable Dot dotOf(String tag) {
+        Matcher parts = OF_DOT.matcher(tag);
+        return parts.matches()
+                ? new Dot(Long.parseUnsignedLong(parts.group(1), 16), Long.parseLong(parts.group(2), 16))
+                : null;
+    }
+
+    /**
+     * Returns the versions whose dots name what a reader sees. A document is merged from all siblings, and a tombstone
+     * among them removes parts of it.
+     */
+    static List<Version> named(GetOutcome.Read read, ConflictPolicy policy) {
+        List<Version> values = read.visible().values();
+        return values.isEmpty() || policy != ConflictPolicy.MERGE
+                ? values
+                : read.replicaState().siblings();
+    }
+
+    /** @param form of a single version, only {@link Form#CONFLICTS} makes a difference */
+    static String of(List<Version> siblings, Form form) {
+        if (siblings.size() == 1) {
+            String tag = of(siblings.get(0).dot());
+            return form == Form.CONFLICTS ? tag.substring(0, tag.length() - 1) + form.suffix + '"' : tag;
+        }
+        long hash = siblings.size();
+        for (Version sibling : siblings) {
+            hash = mix(hash ^ sibling.dot().actor());
+            hash = mix(hash ^ sibling.dot().counter());
+        }
+        return "\"s" + siblings.size() + '-' + Long.toHexString(hash) + form.suffix + '"';
+    }
+
+    /** The ETags of all forms. */
+    static List<String> allOf(List<Version> siblings) {
+        return Stream.of(Form.values()).map(form -> of(siblings, form)).toList();
+    }
+
+    /** The finaliser of SplitMix64 (Steele et al. 2014). */
+    private static long mix(long z) {
+        long a = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
+        long b = (a ^ (a >>> 27)) * 0x94D049BB133111EBL;
+        return b ^ (b >>> 31);
+    }
+}

@@ -1,0 +1,107 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Renewal;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.node.admin.Explanation;
+import dev.gramme.runtime.beans.RequestCoordinator;
+import io.smallrye.mutiny.Uni;
+import io.smallrye.mutiny.subscription.UniEmitter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * The coordinator for those operations of a batch that are about the records of one key. It holds their puts back until
+ * each record has come to a put or is done, and then sends them together. So a condition or a read before one of the
+ * puts does not part it from the others.
+ */
+final class GatheredPuts implements RequestCoordinator {
+    private record Held(PutCommand command, UniEmitter<? super PutOutcome> answer) {}
+
+    private final RequestCoordinator coordinator;
+    private List<Held> held = new ArrayList<>();
+    private int unfinished;
+
+    /** @param records each has one operation under way at a time, and calls {@link #recordDone} after its last */
+    GatheredPuts(RequestCoordinator coordinator, int records) {
+        this.coordinator = coordinator;
+        this.unfinished = records;
+    }
+
+    @Override
+    public Uni<PutOutcome> put(PutCommand command) {
+        // One node must coordinate all of them, whichever their contexts prefer.
+        PutCommand anywhere = command.withOptions(command.options().withoutPreferred());
+        return Uni.createFrom().emitter(answer -> send(hold(new Held(anywhere, answer))));
+    }
+
+    void recordDone() {
+        send(finishOne());
+    }
+
+    private synchronized List<Held> hold(Held put) {
+        held.add(put);
+        return takeIfAll();
+    }
+
+    private synchronized List<Held> finishOne() {
+        unfinished--;
+        return takeIfAll();
+    }
+
+    private List<Held> takeIfAll() {
+        if (held.size() < unfinished) {
+            return List.of();
+        }
+        List<Held> all = held;
+        held = new ArrayList<>();
+        return all;
+    }
+
+    private void send(List<Held> puts) {
+        if (!puts.isEmpty()) {
+            putTogether(puts.stream().map(Held::command).toList())
+                    .subscribe()
+                    .with(
+                            outcomes -> IntStream.range(0, puts.size())
+                                    .forEach(i -> puts.get(i).answer.complete(outcomes.get(i))),
+                            failure -> puts.forEach(put -> put.answer.fail(failure)));
+        }
+    }
+
+    @Override
+    public Uni<List<PutOutcome>> putTogether(List<PutCommand> commands) {
+        return Uni.createFrom().deferred(() -> coordinator.putTogether(commands));
+    }
+
+    @Override
+    public Uni<GetOutcome> get(GetCommand command) {
+        return coordinator.get(command);
+    }
+
+    @Override
+    public Uni<PutOutcome> renew(Renewal renewal) {
+        return coordinator.renew(renewal);
+    }
+
+    @Override
+    public Uni<ListOutcome> list(ListCommand command) {
+        return coordinator.list(command);
+    }
+
+    @Override
+    public Uni<Explanation> explain(Key key) {
+        return coordinator.explain(key);
+    }
+
+    @Override
+    public long nanoTime() {
+        return coordinator.nanoTime();
+    }
+}

@@ -1,0 +1,157 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.http.ProblemException;
+import dev.gramme.http.ProblemReply;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.index.IndexQuery;
+import dev.gramme.runtime.beans.RequestCoordinator;
+import io.smallrye.mutiny.Uni;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Collects one page of the values that an index finds. */
+final class IndexListing {
+    private static final int READS_AT_ONCE = 16;
+
+    /** A page ends early when its values have this size. */
+    private static final int MAX_VALUE_BYTES = 1 << 20;
+
+    private final RequestCoordinator coordinator;
+    private final int partitions;
+    private final IndexQuery query;
+    private final int limit;
+    private final boolean withValues;
+    private final RequestOptions options;
+    private final long beganNanos = System.nanoTime();
+    private final List<ListOutcome.Entry> found = new ArrayList<>();
+
+    /** Entries that are listed, and have not been looked at. */
+    private final ArrayDeque<FullName> listed = new ArrayDeque<>();
+
+    /** The sort key of the last entry that was looked at; null at the beginning. */
+    private @Nullable Bytes last;
+
+    private List<KeyRange> unlisted;
+    private long valueBytes;
+    private boolean hasAdvanced;
+
+    /**
+     * @param partitions Q
+     * @param after the {@link #position} of the page before; null for the first page
+     * @param withValues whether to read each value, and to leave it out if it no longer has its entry
+     */
+    IndexListing(
+            RequestCoordinator coordinator,
+            int partitions,
+            IndexQuery query,
+            @Nullable Bytes after,
+            int limit,
+            boolean withValues,
+            RequestOptions options) {
+        this.coordinator = coordinator;
+        this.partitions = partitions;
+        this.query = query;
+        this.last = after;
+        this.limit = limit;
+        this.withValues = withValues;
+        this.options = options;
+        this.unlisted = query.ranges(after);
+    }
+
+    List<ListOutcome.Entry> entries() {
+        return found;
+    }
+
+    /** Behind this the next page begins; null on the last page. */
+    @Nullable
+    Bytes position() {
+        return listed.isEmpty() && unlisted.isEmpty() ? null : last;
+    }
+
+    /** Reads until the page is full, or half of its time is over. Fails with a {@link ProblemException}. */
+    Uni<IndexListing> read() {
+        long nanos = System.nanoTime() - beganNanos;
+        boolean isLate = hasAdvanced && nanos > TimeUnit.MILLISECONDS.toNanos(options.timeoutMillis()) / 2;
+        if (found.size() >= limit
+                || valueBytes >= MAX_VALUE_BYTES
+                || isLate
+                || (listed.isEmpty() && unlisted.isEmpty())) {
+            return Uni.createFrom().item(this);
+        }
+        return (listed.isEmpty() ? list(options.after(nanos)) : lookAtListed(options.after(nanos))).chain(this::read);
+    }
+
+    private Uni<?> list(RequestOptions left) {
+        KeyRange range = unlisted.getFirst();
+        return coordinator
+                .list(new ListCommand.Keys(range.firstPartition(partitions), range, limit - found.size(), false, left))
+                .invoke(outcome -> {
+                    if (outcome instanceof ListOutcome.Failed failed) {
+                        throw ProblemReply.of(failed.failure(), failed.detail()).toException();
+                    }
+                    ListOutcome.Keys page = (ListOutcome.Keys) outcome;
+                    page.entries().forEach(entry -> listed.add(entry.name()));
+                    FullName end = page.last();
+                    unlisted = end == null ? unlisted.subList(1, unlisted.size()) : query.ranges(end.sort());
+                    if (end != null && listed.isEmpty()) {
+                        advanceTo(end);
+                    }
+                });
+    }
+
+    private Uni<?> lookAtListed(RequestOptions left) {
+        List<Uni<Optional<ListOutcome.Entry>>> reads = new ArrayList<>();
+        while (!listed.isEmpty() && reads.size() < READS_AT_ONCE) {
+            FullName entry = listed.remove();
+            advanceTo(entry);
+            FullName name = query.valueOf(entry);
+            if (name != null && withValues) {
+                Key key = Key.of(query.bucket(), name, partitions);
+                reads.add(coordinator.get(new GetCommand(key, left)).map(outcome -> checked(entry, key, outcome)));
+            } else if (name != null) {
+                found.add(new ListOutcome.Entry(name, null));
+            }
+        }
+        return reads.isEmpty()
+                ? Uni.createFrom().voidItem()
+                : Uni.join()
+                        .all(reads)
+                        .andFailFast()
+                        .invoke(values -> values.forEach(value -> value.ifPresent(this::add)));
+    }
+
+    private void advanceTo(FullName entry) {
+        last = entry.sort();
+        hasAdvanced = true;
+    }
+
+    private Optional<ListOutcome.Entry> checked(FullName entry, Key key, GetOutcome outcome) {
+        return switch (outcome) {
+            case GetOutcome.Failed failed ->
+                throw ProblemReply.of(failed.failure(), failed.detail()).toException();
+            case GetOutcome.Read read ->
+                query.isStillTrue(entry, key, read, partitions)
+                        ? Optional.of(new ListOutcome.Entry(key.fullName(), read))
+                        : Optional.empty();
+        };
+    }
+
+    private void add(ListOutcome.Entry value) {
+        found.add(value);
+        valueBytes += StateCodec.sizeHint(Objects.requireNonNull(value.value()).versions());
+    }
+}

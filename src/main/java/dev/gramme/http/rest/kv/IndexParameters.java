@@ -1,0 +1,111 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.http.listing.ListPosition;
+import dev.gramme.http.rest.RequestOptionsParser;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.index.IndexQuery;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses the query parameters of a listing by an index: those of a read, {@code index} and {@code equals}, {@code
+ * limit}, {@code values} and {@code reverse}, for an index of two fields {@code from}, {@code to} and {@code prefix},
+ * and from the second page on {@code after}.
+ *
+ * @param after the {@linkplain IndexListing#position position} of the page before; null for the first one
+ * @param text the query without {@code after}
+ */
+record IndexParameters(
+        IndexQuery query, @Nullable Bytes after, int limit, boolean values, RequestOptions options, String text) {
+    private static final String AFTER = "after";
+    private static final Set<String> NAMES =
+            Set.of("index", "equals", "from", "to", "prefix", "reverse", "limit", "values", AFTER);
+
+    /** Whether the query of a bucket's listing names an index. */
+    static boolean areIn(@Nullable String query) {
+        RangeParameters given = new RangeParameters(query, Set.of("index", "equals"), Integer.MAX_VALUE);
+        return given.text("index") != null || given.text("equals") != null;
+    }
+
+    /** @param text as in the request line, not decoded */
+    static IndexParameters parse(String text, BucketProperties bucket, int replicas) {
+        RangeParameters given = new RangeParameters(text, NAMES, Integer.MAX_VALUE);
+        Index index = index(given, bucket);
+        if (given.text("equals") == null) {
+            throw RangeParameters.invalid("equals must say which "
+                    + index.fields().getFirst() + " to find, as in ?index=" + index.name() + "&equals=Rome");
+        }
+        IndexQuery query = new IndexQuery(
+                bucket.bucket(),
+                index,
+                given.bytes("equals"),
+                bound(given, "from", index),
+                bound(given, "to", index),
+                bound(given, "prefix", index),
+                given.flag("reverse"));
+        String limit = given.text("limit");
+        return new IndexParameters(
+                query,
+                after(given.text(AFTER)),
+                limit == null
+                        ? ListPosition.MAX_LIMIT
+                        : RequestOptionsParser.number("limit", limit, 1, ListPosition.MAX_LIMIT),
+                given.flag("values"),
+                RequestOptionsParser.parse(given.others(), replicas, null),
+                new RangeParameters(text, Set.of(AFTER), Integer.MAX_VALUE).others());
+    }
+
+    private static Index index(RangeParameters given, BucketProperties bucket) {
+        String name = given.bytes("index").text();
+        Index index = bucket.indexes().named(name);
+        if (index != null) {
+            return index;
+        }
+        List<String> names = bucket.indexes().all().stream().map(Index::name).toList();
+        String detail = name.isEmpty()
+                ? "equals needs the name of an index, as in ?index=city&equals=Rome"
+                : "the bucket " + bucket.bucket() + " has no index " + name;
+        throw Problem.of(ProblemKind.BAD_PARAMETER, detail)
+                .withHint(
+                        names.isEmpty()
+                                ? "Add one with PUT /v1/buckets/" + bucket.bucket()
+                                        + " {\"indexes\":{\"city\":[\"/address/city\"]}}."
+                                : "Its indexes are " + String.join(", ", names) + ".")
+                .toException();
+    }
+
+    private static @Nullable Bytes bound(RangeParameters given, String name, Index index) {
+        Bytes bound = given.bytes(name);
+        if (!bound.isEmpty() && !index.isOrdered()) {
+            throw RangeParameters.invalid(
+                    name + " is about the second field of an index, and " + index.name() + " has only one");
+        }
+        return bound.isEmpty() ? null : bound;
+    }
+
+    private static @Nullable Bytes after(@Nullable String text) {
+        try {
+            return text == null || text.isEmpty()
+                    ? null
+                    : Bytes.of(Base64.getUrlDecoder().decode(text));
+        } catch (IllegalArgumentException e) {
+            throw RangeParameters.invalid("after is not from a listing: follow its next link unchanged");
+        }
+    }
+
+    /** Returns the query of the page that begins behind this position. */
+    String next(Bytes position) {
+        return text
+                + '&'
+                + AFTER
+                + '='
+                + Base64.getUrlEncoder().withoutPadding().encodeToString(position.array());
+    }
+}

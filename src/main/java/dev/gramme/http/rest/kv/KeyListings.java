@@ -1,0 +1,170 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.api.Json;
+import dev.gramme.api.KeyList;
+import dev.gramme.api.KeyName;
+import dev.gramme.http.AcceptHeader;
+import dev.gramme.http.Client;
+import dev.gramme.http.ForwardedPrefix;
+import dev.gramme.http.KeyPath;
+import dev.gramme.http.KeyPathFilter;
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.http.Reply;
+import dev.gramme.http.RestLimits;
+import dev.gramme.http.listing.IndexBuilds;
+import dev.gramme.http.listing.KeyListing;
+import dev.gramme.http.listing.ListPosition;
+import dev.gramme.model.access.Right;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.runtime.beans.Buckets;
+import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.RequestCoordinator;
+import io.smallrye.mutiny.Uni;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.io.ByteArrayOutputStream;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers listings of a bucket's keys, of a key's records, and by an index. No node keeps anything between two pages.
+ */
+@ApplicationScoped
+public class KeyListings {
+    private static final String LINES = "application/x-ndjson";
+
+    private final RequestCoordinator coordinator;
+
+    private final Buckets buckets;
+    private final IndexBuilds builds;
+    private final CausalContexts contexts;
+    private final RestLimits limits;
+
+    public KeyListings(
+            RequestCoordinator coordinator,
+            Buckets buckets,
+            IndexBuilds builds,
+            CausalContexts contexts,
+            RestLimits limits) {
+        this.builds = builds;
+
+        this.coordinator = coordinator;
+
+        this.buckets = buckets;
+        this.contexts = contexts;
+        this.limits = limits;
+    }
+
+    Uni<Reply> list(RoutingContext http) {
+        KeyPath path = KeyPathFilter.of(http);
+        String bucket = path.bucket();
+        int partitions = buckets.partitions();
+        if (!path.isRange() && IndexParameters.areIn(http.request().query())) {
+            return listByIndex(http, bucket);
+        }
+        Bytes key = path.isRange() ? path.keyOfRecords(buckets) : null;
+        ListQuery query = ListQuery.parse(http.request().query(), bucket, key, buckets, limits.keyBytes());
+        Client.check(http, bucket, query.position().range().prefix(), Right.READ);
+        return query.parts() > 0
+                ? Uni.createFrom().item(parts(http, query.position(), Math.min(query.parts(), partitions)))
+                : new KeyListing(coordinator, query.position()).read().map(listing -> page(http, listing));
+    }
+
+    private Uni<Reply> listByIndex(RoutingContext http, String bucket) {
+        // An index finds any key, and a link tells of the last one that was looked at.
+        Client.check(http, bucket, Bytes.EMPTY, Right.READ);
+        IndexParameters asked = IndexParameters.parse(
+                String.valueOf(http.request().query()), buckets.properties(bucket), buckets.replicas());
+        return builds.partitionsDone(bucket, asked.query().index())
+                .invoke(done -> refuseUnlessBuilt(asked.query().index(), done))
+                .chain(() -> new IndexListing(
+                                coordinator,
+                                buckets.partitions(),
+                                asked.query(),
+                                asked.after(),
+                                asked.limit(),
+                                asked.values(),
+                                asked.options())
+                        .read())
+                .map(listing -> {
+                    Bytes position = listing.position();
+                    String link = position == null
+                            ? null
+                            : ForwardedPrefix.before(KeyPath.KV + bucket + '?' + asked.next(position), http);
+                    return page(http, bucket, listing.entries(), link);
+                });
+    }
+
+    private void refuseUnlessBuilt(Index index, int done) {
+        int partitions = buckets.partitions();
+        if (done < partitions) {
+            String detail = "the index " + index.name() + " is " + 100 * done / partitions + "% built: " + done + " of "
+                    + partitions + " partitions";
+            throw Problem.of(ProblemKind.INDEX_NOT_BUILT, detail)
+                    .withHeader("Retry-After", "1")
+                    .toException();
+        }
+    }
+
+    private static Reply parts(RoutingContext http, ListPosition whole, int parts) {
+        List<String> links = IntStream.range(0, parts)
+                .mapToObj(i -> link(http, whole.part(i, parts)))
+                .toList();
+        return Reply.json(200, new KeyList(whole.range().bucket(), null, null, links));
+    }
+
+    private Reply page(RoutingContext http, KeyListing listing) {
+        ListPosition next = listing.position();
+        return page(http, next.range().bucket(), listing.entries(), next.isAtEnd() ? null : link(http, next));
+    }
+
+    /** @param link to the next page; null on the last one */
+    private Reply page(RoutingContext http, String bucket, List<ListOutcome.Entry> entries, @Nullable String link) {
+        List<KeyList.ListedKey> keys =
+                entries.stream().map(entry -> listed(bucket, entry)).toList();
+        Reply reply = AcceptHeader.prefers(AcceptHeader.of(http), LINES)
+                ? lines(keys)
+                : Reply.json(200, new KeyList(bucket, keys, link, null));
+        reply.header("Vary", "Accept");
+        return link == null ? reply : reply.header("Link", "<" + link + ">; rel=\"next\"");
+    }
+
+    private static Reply lines(List<KeyList.ListedKey> keys) {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        for (KeyList.ListedKey key : keys) {
+            body.writeBytes(Json.write(key));
+            body.write('\n');
+        }
+        return Reply.of(200, Reply.Ending.OK).body(LINES, body.toByteArray()).header("Cache-Control", "no-cache");
+    }
+
+    private static String link(RoutingContext http, ListPosition position) {
+        return ForwardedPrefix.before(KeyPath.KV + position.range().bucket() + "?cursor=" + position.encode(), http);
+    }
+
+    /** Each part of a name as text, or in Base64 if it is not UTF-8. With the values, if the client wants them. */
+    private KeyList.ListedKey listed(String bucket, ListOutcome.Entry entry) {
+        KeyName name = KeyName.of(
+                bucket, entry.name().key().array(), entry.name().sort().array());
+        GetOutcome.Read read = entry.value();
+        return new KeyList.ListedKey(
+                name.key(),
+                name.key() == null ? name.keyBase64() : null,
+                name.sort(),
+                name.sort() == null ? name.sortBase64() : null,
+                read == null
+                        ? null
+                        : KvReplies.context(read, Key.of(bucket, entry.name(), buckets.partitions()), contexts),
+                read == null
+                        ? null
+                        : read.visible().values().stream()
+                                .map(SiblingsBody::json)
+                                .toList());
+    }
+}

@@ -1,0 +1,241 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.http.HttpDate;
+import dev.gramme.http.IdempotencyKeys;
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.http.ProblemReply;
+import dev.gramme.http.Reply;
+import dev.gramme.model.request.ClientContext;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.runtime.beans.CausalContexts;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the outcomes of reads and writes into answers. */
+final class KvReplies {
+    static final String SIBLINGS = "Gramme-Siblings";
+    static final String ETAG = "ETag";
+
+    private KvReplies() {}
+
+    /**
+     * The parts of a read request that shape its answer.
+     *
+     * @param policy the bucket's
+     * @param latest whether to answer siblings with the latest value only
+     * @param tombstones whether to show tombstones among the siblings
+     * @param conflicts whether to show the values of a document that later ones hide
+     */
+    record ReadRequest(
+            Key key,
+            String uri,
+            Conditions conditions,
+            @Nullable String accept,
+            ConflictPolicy policy,
+            boolean latest,
+            boolean tombstones,
+            boolean conflicts) {}
+
+    static Reply of(GetOutcome outcome, ReadRequest request, CausalContexts contexts) {
+        return switch (outcome) {
+            case GetOutcome.Failed failed ->
+                ProblemReply.of(ProblemReply.of(failed.failure(), failed.detail()), request.uri());
+            case GetOutcome.Read read -> found(read, request, contexts);
+        };
+    }
+
+    private static Reply found(GetOutcome.Read read, ReadRequest request, CausalContexts contexts) {
+        VersionSet shown = read.visible();
+        if (shown.values().isEmpty()) {
+            return absent(read, request.key(), request.uri(), contexts);
+        }
+        String context = context(read, request.key(), contexts);
+        return found(read, shown, context, request)
+                .header(ContextHeader.NAME, context)
+                .header("Cache-Control", "no-cache")
+                .header("Vary", "Accept");
+    }
+
+    private static Reply found(GetOutcome.Read read, VersionSet shown, String context, ReadRequest request) {
+        List<Version> values = shown.values();
+        List<Version> named = EntityTag.named(read, request.policy());
+        // A tombstone beside a value is not a second value. The context covers it, so the next write removes it.
+        List<Version> siblings = request.tombstones() ? shown.siblings() : values;
+        EntityTag.Form form = form(request);
+        String tag = EntityTag.of(named, form);
+        request.conditions().checkMatch(EntityTag.allOf(named));
+        Version only = siblings.size() == 1 ? siblings.getFirst() : request.latest() ? shown.latestValue() : null;
+        if (request.conditions().isKnown(tag)) {
+            Reply known = Reply.of(304, Reply.Ending.OK).header(ETAG, tag);
+            if (only != null) {
+                // A renewal keeps the ETag, so a cache learns of the new expiry only here.
+                ContentHeaders.expires(known, only.content().expiresMillis());
+            }
+            return known;
+        }
+        Reply reply = only == null
+                ? SiblingsBody.write(request.key(), siblings, context, form)
+                : request.conflicts() && ConflictsBody.isDocument(only)
+                        ? ConflictsBody.write(only, read.replicaState())
+                        : value(only);
+        if (siblings.size() > 1) {
+            reply.header(SIBLINGS, Integer.toString(siblings.size()));
+        }
+        return reply.header(ETAG, tag)
+                .header("Last-Modified", httpDate(only == null ? shown.latestTime() : only.time()))
+                .header("X-Content-Type-Options", "nosniff");
+    }
+
+    private static EntityTag.Form form(ReadRequest request) {
+        if (request.policy() == ConflictPolicy.MERGE) {
+            return request.conflicts() ? EntityTag.Form.CONFLICTS : EntityTag.Form.JSON;
+        }
+        if (request.latest()) {
+            return EntityTag.Form.LATEST;
+        }
+        return SiblingsBody.wantsMultipart(request.accept()) ? EntityTag.Form.MULTIPART : EntityTag.Form.JSON;
+    }
+
+    private static Reply value(Version version) {
+        Reply reply = Reply.of(200, Reply.Ending.OK)
+                .body(version.content().contentType(), version.content().value().array());
+        ContentHeaders.write(reply, version.content());
+        return reply;
+    }
+
+    private static Reply absent(GetOutcome.Read read, Key key, String uri, CausalContexts contexts) {
+        if (read.versions().isEmpty()) {
+            return ProblemReply.of(neverWritten(key), uri);
+        }
+        boolean expired =
+                read.visible().siblings().size() < read.versions().siblings().size();
+        Problem gone = Problem.of(ProblemKind.KEY_NOT_FOUND, (expired ? "expired: " : "deleted: ") + key);
+        return ProblemReply.of(gone, uri).header(ContextHeader.NAME, context(read, key, contexts));
+    }
+
+    static String context(GetOutcome.Read read, Key key, CausalContexts contexts) {
+        VersionSet versions = read.versions();
+        return contexts.encode(key, new ClientContext(versions.context(), versions.latestTime(), read.fastest()));
+    }
+
+    /** The head of the answer to a renewal if the read found a value, else the complete answer that says why not. */
+    static Reply renewable(GetOutcome outcome, Key key, String uri, CausalContexts contexts) {
+        return switch (outcome) {
+            case GetOutcome.Failed failed -> ProblemReply.of(ProblemReply.of(failed.failure(), failed.detail()), uri);
+            case GetOutcome.Read read ->
+                read.visible().values().isEmpty()
+                        ? absent(read, key, uri, contexts)
+                        : Reply.of(204, Reply.Ending.OK).header(ContextHeader.NAME, context(read, key, contexts));
+        };
+    }
+
+    /**
+     * @param isDocument whether the renewal has made a new version
+     * @param done the head of the answer, see {@link #renewable}
+     */
+    static Reply renewed(
+            PutOutcome outcome, GetOutcome.Read read, boolean isDocument, Reply done, Key key, String uri) {
+        return switch (outcome) {
+            case PutOutcome.Written written -> {
+                if (written.expiresMillis() != 0 && written.expiresMillis() <= read.atMillis()) {
+                    yield ProblemReply.of(Problem.of(ProblemKind.KEY_NOT_FOUND, "expired: " + key), uri);
+                }
+                ContentHeaders.expires(done, written.expiresMillis());
+                List<Version> siblings = read.visible().values();
+                if (siblings.size() > 1) {
+                    done.header(SIBLINGS, Integer.toString(siblings.size()));
+                }
+                yield done.header(
+                        ETAG, isDocument ? EntityTag.of(written.dot()) : EntityTag.of(siblings, EntityTag.Form.JSON));
+            }
+            case PutOutcome.Failed failed -> ProblemReply.of(ProblemReply.of(failed.failure(), failed.detail()), uri);
+            case PutOutcome.Indeterminate unknown ->
+                ProblemReply.of(
+                        Problem.of(ProblemKind.INDETERMINATE, unknown.detail())
+                                .withHint("Renew the value again: that does no harm.")
+                                .withOutcome(Problem.INDETERMINATE),
+                        uri);
+        };
+    }
+
+    private static Problem neverWritten(Key key) {
+        return Problem.of(ProblemKind.KEY_NOT_FOUND, "the replicas that answered have never seen " + key)
+                .withHint("Write the key with PUT. If it should be there, ask more replicas with a higher r.");
+    }
+
+    static Reply of(PutOutcome outcome, PutCommand command, String uri, CausalContexts contexts, Reply done) {
+        return switch (outcome) {
+            case PutOutcome.Written written -> written(written, command.key(), contexts, done);
+            case PutOutcome.Failed failed -> ProblemReply.of(ProblemReply.of(failed.failure(), failed.detail()), uri);
+            case PutOutcome.Indeterminate unknown -> ProblemReply.of(indeterminate(unknown, command), uri);
+        };
+    }
+
+    /**
+     * The answer to a change of a document by a client that has not seen the result. So there is no context, with which
+     * it could replace what others have written, and no ETag.
+     *
+     * @param mayRead whether the client may learn when the document expires
+     */
+    static Reply unseen(PutOutcome outcome, PutCommand command, String uri, boolean mayRead, Reply done) {
+        return switch (outcome) {
+            case PutOutcome.Written written -> {
+                ContentHeaders.expires(done, mayRead ? written.expiresMillis() : 0);
+                yield done;
+            }
+            case PutOutcome.Failed failed -> ProblemReply.of(ProblemReply.of(failed.failure(), failed.detail()), uri);
+            case PutOutcome.Indeterminate unknown -> ProblemReply.of(indeterminate(unknown, command), uri);
+        };
+    }
+
+    /**
+     * Leaves out what a write has met, for a client that may not read. Its context covers only what it has written
+     * itself.
+     */
+    static PutOutcome withoutOthers(PutOutcome outcome, PutCommand command) {
+        return outcome instanceof PutOutcome.Written w
+                ? new PutOutcome.Written(
+                        w.dot(),
+                        w.time(),
+                        command.seen().withDot(w.dot()),
+                        w.coordinator(),
+                        w.acks(),
+                        w.hints(),
+                        1,
+                        w.expiresMillis())
+                : outcome;
+    }
+
+    private static Reply written(PutOutcome.Written written, Key key, CausalContexts contexts, Reply done) {
+        ClientContext seen = new ClientContext(written.context(), written.time(), written.coordinator());
+        done.header(ContextHeader.NAME, contexts.encode(key, seen));
+        ContentHeaders.expires(done, written.expiresMillis());
+        if (written.siblings() > 1) {
+            // No ETag: that of the next read depends on the other siblings too, whose dots are not known here.
+            return done.header(SIBLINGS, Integer.toString(written.siblings()));
+        }
+        return done.header(ETAG, EntityTag.of(written.dot()));
+    }
+
+    private static Problem indeterminate(PutOutcome.Indeterminate unknown, PutCommand command) {
+        String detail =
+                unknown.detail() + " (" + unknown.acks() + " of " + unknown.needed() + " replicas acknowledged)";
+        return Problem.of(ProblemKind.INDETERMINATE, detail)
+                .withOutcome(Problem.INDETERMINATE)
+                .withHeader(
+                        IdempotencyKeys.HEADER,
+                        IdempotencyKeys.header(command.content().idempotencyKey()));
+    }
+
+    static String httpDate(long time) {
+        return HttpDate.of(HybridLogicalClock.millis(time));
+    }
+}

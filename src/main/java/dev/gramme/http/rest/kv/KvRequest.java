@@ -1,0 +1,45 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.http.AcceptHeader;
+import dev.gramme.http.Client;
+import dev.gramme.http.KeyPathFilter;
+import dev.gramme.model.access.Right;
+import dev.gramme.model.ring.Key;
+import io.vertx.core.MultiMap;
+import io.vertx.ext.web.RoutingContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A request for one key, without its body. It comes as an HTTP request of its own, or as an operation of a batch whose
+ * fields stand for headers.
+ *
+ * @param query as in the request line; null if there is none
+ * @param accept the {@code Accept} header, which the framework does not see
+ * @param uri the request target as the client sent it
+ * @param mayRead whether the client may learn what is stored
+ * @param expiresMillis when the value of a put expires, in milliseconds since the epoch; 0 if the headers decide
+ */
+record KvRequest(
+        Key key,
+        MultiMap headers,
+        @Nullable String query,
+        @Nullable String accept,
+        String uri,
+        boolean mayRead,
+        long expiresMillis) {
+    static KvRequest of(RoutingContext http, Key key) {
+        return new KvRequest(
+                key,
+                http.request().headers(),
+                http.request().query(),
+                AcceptHeader.of(http),
+                KeyPathFilter.uri(http),
+                mayRead(Client.of(http), key),
+                0);
+    }
+
+    /** @param client null if the cluster asks for no keys */
+    static boolean mayRead(@Nullable Client client, Key key) {
+        return client == null || client.may(Right.READ, key.bucket(), key.name());
+    }
+}

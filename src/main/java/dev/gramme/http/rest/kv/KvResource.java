@@ -1,0 +1,171 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.http.ForwardedPrefix;
+import dev.gramme.http.IdempotencyKeys;
+import dev.gramme.http.KeyPath;
+import dev.gramme.http.KeyPathFilter;
+import dev.gramme.http.MeasuredOperation;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.http.Reply;
+import dev.gramme.http.RequestBody;
+import dev.gramme.http.RequestRunner;
+import dev.gramme.http.RestLimits;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.runtime.beans.Buckets;
+import io.smallrye.mutiny.Uni;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.PATCH;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+
+/**
+ * Reads, writes, renews and deletes the values of keys and records. Lists or deletes the keys of a bucket, and the
+ * records of a key.
+ */
+@Path("/v1/kv/{bucket}")
+@Produces(MediaType.WILDCARD)
+public class KvResource {
+    private static final String RECORD = "{key}/{sort}";
+
+    private final RequestRunner requestRunner;
+    private final Buckets buckets;
+    private final KvReads reads;
+    private final KvWrites writes;
+    private final DocumentWrites documents;
+    private final KeyListings listings;
+    private final BulkDeleteRequests bulkDeletes;
+    private final IdempotencyKeys idempotencyKeys;
+    private final RestLimits limits;
+
+    public KvResource(
+            RequestRunner requestRunner,
+            Buckets buckets,
+            KvReads reads,
+            KvWrites writes,
+            DocumentWrites documents,
+            KeyListings listings,
+            BulkDeleteRequests bulkDeletes,
+            IdempotencyKeys idempotencyKeys,
+            RestLimits limits) {
+        this.requestRunner = requestRunner;
+        this.buckets = buckets;
+        this.reads = reads;
+        this.writes = writes;
+        this.documents = documents;
+        this.listings = listings;
+        this.bulkDeletes = bulkDeletes;
+        this.idempotencyKeys = idempotencyKeys;
+        this.limits = limits;
+    }
+
+    @GET
+    public Uni<Reply> list(@Context RoutingContext http) {
+        return requestRunner.run(MeasuredOperation.LIST, http, () -> listings.list(http));
+    }
+
+    /** Begins to delete many keys. */
+    @DELETE
+    public Uni<Reply> deleteMany(@Context RoutingContext http) {
+        return requestRunner.run(MeasuredOperation.BULK_DELETE, http, () -> bulkDeletes.begin(http));
+    }
+
+    /**
+     * Answers {@code HEAD} too; the framework leaves the body out. It also sends a path here that ends with a slash.
+     */
+    @GET
+    @Path("{key}")
+    public Uni<Reply> get(@Context RoutingContext http) {
+        KeyPath path = KeyPathFilter.find(http);
+        if (path != null && path.isRange()) {
+            return list(http);
+        }
+        boolean head = http.request().method() == HttpMethod.HEAD;
+        return requestRunner.run(
+                head ? MeasuredOperation.HEAD : MeasuredOperation.GET, http, () -> reads.get(request(http)));
+    }
+
+    /** Changes parts of a document, or renews the expiry of any value. */
+    @PATCH
+    @Path("{key}")
+    public Uni<Reply> patch(@Context RoutingContext http) {
+        boolean isChange = RequestBody.isSent(http.request());
+        return requestRunner.run(isChange ? MeasuredOperation.PATCH : MeasuredOperation.RENEW, http, () -> {
+            KvRequest request = request(http);
+            return isChange && documents.canPatch(request.key())
+                    ? documents.patch(request, () -> value(http))
+                    : writes.renew(http, request.key());
+        });
+    }
+
+    @PUT
+    @Path("{key}")
+    public Uni<Reply> put(@Context RoutingContext http) {
+        return requestRunner.run(MeasuredOperation.PUT, http, () -> {
+            KvRequest request = request(http);
+            Bytes idempotencyKey = idempotencyKeys.of(http.request().getHeader(IdempotencyKeys.HEADER));
+            return writes.put(request, idempotencyKey, () -> value(http), KvWrites.noContent());
+        });
+    }
+
+    @DELETE
+    @Path("{key}")
+    public Uni<Reply> delete(@Context RoutingContext http) {
+        KeyPath path = KeyPathFilter.find(http);
+        return path != null && path.isRange()
+                ? deleteMany(http)
+                : requestRunner.run(MeasuredOperation.DELETE, http, () -> writes.delete(request(http)));
+    }
+
+    @GET
+    @Path(RECORD)
+    public Uni<Reply> getRecord(@Context RoutingContext http) {
+        return get(http);
+    }
+
+    @PATCH
+    @Path(RECORD)
+    public Uni<Reply> patchRecord(@Context RoutingContext http) {
+        return patch(http);
+    }
+
+    @PUT
+    @Path(RECORD)
+    public Uni<Reply> putRecord(@Context RoutingContext http) {
+        return put(http);
+    }
+
+    @DELETE
+    @Path(RECORD)
+    public Uni<Reply> deleteRecord(@Context RoutingContext http) {
+        return delete(http);
+    }
+
+    @POST
+    public Uni<Reply> post(@Context RoutingContext http) {
+        return requestRunner.run(MeasuredOperation.POST, http, () -> {
+            String bucket = KeyPathFilter.of(http).bucket();
+            Bytes idempotencyKey = idempotencyKeys.of(http.request().getHeader(IdempotencyKeys.HEADER));
+            String name = IdempotencyKeys.nameFor(bucket, idempotencyKey);
+            Reply created = Reply.of(201, Reply.Ending.OK)
+                    .header("Location", ForwardedPrefix.before(KeyPath.KV + bucket + '/' + name, http));
+            return writes.put(KvRequest.of(http, Key.of(bucket, name)), idempotencyKey, () -> value(http), created);
+        });
+    }
+
+    private KvRequest request(RoutingContext http) {
+        return KvRequest.of(http, KeyPathFilter.of(http).key(buckets));
+    }
+
+    /** Reads the value to write. */
+    private Uni<Bytes> value(RoutingContext http) {
+        return RequestBody.read(http.request(), limits.valueBytes(), limits.bodyMillis(), ProblemKind.VALUE_TOO_LARGE);
+    }
+}

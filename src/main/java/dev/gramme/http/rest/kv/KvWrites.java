@@ -1,0 +1,194 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.http.IdempotencyKeys;
+import dev.gramme.http.KeyPathFilter;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.http.Reply;
+import dev.gramme.http.RequestBody;
+import dev.gramme.http.RestLimits;
+import dev.gramme.http.rest.RequestOptionsParser;
+import dev.gramme.model.request.ClientContext;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Renewal;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
+import dev.gramme.runtime.beans.Buckets;
+import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.RequestCoordinator;
+import io.smallrye.mutiny.Uni;
+import io.vertx.core.MultiMap;
+import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.Collections;
+import java.util.function.Supplier;
+
+/** Carries out puts, deletes and renewals, with their headers and conditions. */
+@ApplicationScoped
+public class KvWrites {
+    private final RequestCoordinator coordinator;
+    private final Buckets buckets;
+    private final CausalContexts contexts;
+    private final RestLimits limits;
+    private final IdempotencyKeys idempotencyKeys;
+    private final DocumentWrites documents;
+
+    public KvWrites(
+            RequestCoordinator coordinator,
+            Buckets buckets,
+            CausalContexts contexts,
+            RestLimits limits,
+            IdempotencyKeys idempotencyKeys,
+            DocumentWrites documents) {
+        this.coordinator = coordinator;
+        this.buckets = buckets;
+        this.contexts = contexts;
+        this.limits = limits;
+        this.idempotencyKeys = idempotencyKeys;
+        this.documents = documents;
+    }
+
+    /** The same writes through another coordinator. */
+    KvWrites through(RequestCoordinator other) {
+        return new KvWrites(other, buckets, contexts, limits, idempotencyKeys, documents.through(other));
+    }
+
+    DocumentWrites documents() {
+        return documents;
+    }
+
+    /**
+     * Writes a value. Everything else is checked before the value is read, so that a client whose request can't succeed
+     * need not send it.
+     *
+     * @param body reads the value
+     * @param done the answer for a successful write, to which the outcome adds its headers
+     */
+    Uni<Reply> put(KvRequest request, Bytes idempotencyKey, Supplier<Uni<Bytes>> body, Reply done) {
+        Key key = request.key();
+        MultiMap headers = request.headers();
+        Conditions conditions = Conditions.of(headers);
+        ContentHeaders.refuseRange(headers);
+        boolean isDocument = documents.isFor(key);
+        if (isDocument) {
+            ContentHeaders.refuseEncoding(headers);
+        }
+        ClientContext seen = ContextHeader.of(headers, key, contexts);
+        RequestOptions options = RequestOptionsParser.parse(request.query(), buckets.replicas(), seen.fastest())
+                .withTtlSeconds(
+                        request.expiresMillis() == 0
+                                ? ContentHeaders.ttl(headers)
+                                // For members that know no other way to say it.
+                                : TimeToLive.secondsUntil(request.expiresMillis(), System.currentTimeMillis()));
+        String type = ContentHeaders.type(headers);
+        var metadata = ContentHeaders.metadata(headers, limits.metadataBytes());
+        return body.get().chain(value -> {
+            Content content = new Content(false, value, type, metadata, idempotencyKey, request.expiresMillis());
+            if (isDocument) {
+                PutCommand command =
+                        new PutCommand(key, seen.seen(), seen.time(), DocumentWrites.replacement(content), options);
+                ConditionalWrite write = write(conditions, request, done);
+                return write.check(
+                        command,
+                        found -> request.mayRead() ? write.put(found) : documents.change(found, request, done));
+            }
+            PutCommand command = new PutCommand(key, seen.seen(), seen.time(), content, options);
+            if (buckets.isStrong(key.bucket())) {
+                return write(conditions, request, done).putIfHolds(command);
+            }
+            if (conditions.isEmpty()) {
+                return coordinator
+                        .put(command)
+                        .map(outcome -> request.mayRead() ? outcome : KvReplies.withoutOthers(outcome, command))
+                        .map(outcome -> KvReplies.of(outcome, command, request.uri(), contexts, done));
+            }
+            ConditionalWrite write = write(conditions, request, done);
+            return write.check(command, write::put);
+        });
+    }
+
+    /**
+     * Deletes what the request's context covers. Without a context the node first reads the key and deletes what it
+     * finds, as Riak does. A tombstone without a context would only become a sibling of the value.
+     */
+    Uni<Reply> delete(KvRequest request) {
+        Uni<Reply> reply = deleteFound(request);
+        // The headers would tell a client that may not read whether there was a value.
+        return request.mayRead()
+                ? reply
+                : reply.map(answer -> answer.ending() == Reply.Ending.OK ? noContent() : answer);
+    }
+
+    private Uni<Reply> deleteFound(KvRequest request) {
+        Key key = request.key();
+        MultiMap headers = request.headers();
+        Conditions conditions = Conditions.of(headers);
+        ContentHeaders.refuseTtl(headers);
+        ClientContext seen = ContextHeader.of(headers, key, contexts);
+        RequestOptions options = RequestOptionsParser.parse(request.query(), buckets.replicas(), seen.fastest());
+        Bytes idempotencyKey = idempotencyKeys.of(headers.get(IdempotencyKeys.HEADER));
+        Content tombstone = new Content(true, Bytes.EMPTY, "", Collections.emptySortedMap(), idempotencyKey);
+        PutCommand command = new PutCommand(key, seen.seen(), seen.time(), tombstone, options);
+        ConditionalWrite write = write(conditions, request, noContent());
+        if (buckets.isStrong(key.bucket())) {
+            return write.putIfHolds(command);
+        }
+        if (headers.contains(ContextHeader.NAME) && conditions.isEmpty() && !documents.isFor(key)) {
+            return write.put(command);
+        }
+        return write.check(
+                command,
+                c -> c.seen().isEmpty()
+                        ? DeleteOfMissingKey.run(
+                                coordinator,
+                                buckets,
+                                c,
+                                write.uri(),
+                                (left, read) -> write.check(left, read, write::put),
+                                write::put)
+                        : write.put(c));
+    }
+
+    /** Extends the expiry of the values that a read finds, and changes nothing else: see {@link Renewal}. */
+    Uni<Reply> renew(RoutingContext http, Key key) {
+        HttpServerRequest request = http.request();
+        MultiMap headers = request.headers();
+        // A client that sends a body wants to change the value, which a renewal does not do.
+        Uni<Bytes> nothing = RequestBody.read(request, 0, limits.bodyMillis(), ProblemKind.RENEWAL_WITH_BODY);
+        Conditions conditions = Conditions.of(headers);
+        int bucketTtl = buckets.properties(key.bucket()).ttlSeconds();
+        RequestOptions options = RequestOptionsParser.parse(request.query(), buckets.replicas(), null)
+                .withTtlSeconds(ContentHeaders.renewedTtl(headers, bucketTtl));
+        long beganNanos = coordinator.nanoTime();
+        return nothing.chain(none -> coordinator.get(new GetCommand(key, options)))
+                .chain(outcome -> {
+                    Reply found = KvReplies.renewable(outcome, key, KeyPathFilter.uri(http), contexts);
+                    if (!(outcome instanceof GetOutcome.Read read) || found.ending() != Reply.Ending.OK) {
+                        return Uni.createFrom().item(found);
+                    }
+                    boolean isDocument = documents.canPatch(key);
+                    conditions.check(EntityTag.named(
+                            read, buckets.properties(key.bucket()).policy()));
+                    RequestOptions left = options.after(coordinator.nanoTime() - beganNanos);
+                    Uni<PutOutcome> renewed = isDocument
+                            ? documents.renew(key, read, conditions, left, headers)
+                            : coordinator.renew(new Renewal(key, read.replicaState(), read.fence(), left));
+                    return renewed.map(outcomeOfPut ->
+                            KvReplies.renewed(outcomeOfPut, read, isDocument, found, key, KeyPathFilter.uri(http)));
+                });
+    }
+
+    private ConditionalWrite write(Conditions conditions, KvRequest request, Reply done) {
+        return new ConditionalWrite(coordinator, buckets, contexts, conditions, request.uri(), done);
+    }
+
+    static Reply noContent() {
+        return Reply.of(204, Reply.Ending.OK);
+    }
+}

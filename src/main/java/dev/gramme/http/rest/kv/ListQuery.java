@@ -1,0 +1,60 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.http.listing.ListPosition;
+import dev.gramme.http.rest.RequestOptionsParser;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.runtime.beans.Buckets;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Parses the query parameters of a listing. Besides those of a read these are {@code prefix}, {@code from}, {@code
+ * limit} and {@code values}, for a bucket {@code parts}, and for the records of a key {@code to} and {@code reverse}.
+ * Or {@code cursor} alone stands for all of them.
+ *
+ * @param parts into how many listings to divide the bucket; 0 to answer the first page
+ */
+record ListQuery(ListPosition position, int parts) {
+    private static final int MAX_PARTS = 1_024;
+    private static final Set<String> OF_KEYS = Set.of("prefix", "from", "limit", "values", "parts", "cursor");
+    private static final Set<String> OF_RECORDS =
+            Set.of("prefix", "from", "to", "reverse", "limit", "values", "cursor");
+
+    /**
+     * @param query as in the request line, not decoded; null if there is none
+     * @param key whose records to list; null for the whole bucket
+     */
+    static ListQuery parse(
+            @Nullable String query, String bucket, @Nullable Bytes key, Buckets buckets, int maxKeyBytes) {
+        RangeParameters given = new RangeParameters(query, key == null ? OF_KEYS : OF_RECORDS, maxKeyBytes);
+        String cursor = given.text("cursor");
+        if (cursor != null) {
+            if (given.size() > 1) {
+                throw RangeParameters.invalid(
+                        "cursor stands for the whole query, so no other parameter can be beside it");
+            }
+            ListPosition position = ListPosition.decode(cursor, bucket, buckets.partitions());
+            if (key != null
+                    && !(position.range().isOfOneKey()
+                            && position.range().prefix().equals(key))) {
+                throw RangeParameters.invalid("this cursor does not belong to the records of this key");
+            }
+            return new ListQuery(position, 0);
+        }
+        KeyRange range = key == null
+                ? new KeyRange(bucket, given.bytes("prefix"), given.bytes("from")).in(buckets.properties(bucket))
+                : given.records(bucket, key, given.flag("reverse"));
+        String limit = given.text("limit");
+        String parts = given.text("parts");
+        ListPosition first = ListPosition.first(
+                range,
+                limit == null
+                        ? ListPosition.MAX_LIMIT
+                        : RequestOptionsParser.number("limit", limit, 1, ListPosition.MAX_LIMIT),
+                given.flag("values"),
+                RequestOptionsParser.parse(given.others(), buckets.replicas(), null),
+                buckets.partitions());
+        return new ListQuery(first, parts == null ? 0 : RequestOptionsParser.number("parts", parts, 1, MAX_PARTS));
+    }
+}

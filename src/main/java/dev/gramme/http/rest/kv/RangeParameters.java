@@ -1,0 +1,117 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemException;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.version.Bytes;
+import java.io.ByteArrayOutputStream;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parameters of a query that say which keys or records it is about, apart from all others. Names may be any bytes.
+ */
+final class RangeParameters {
+    private final Map<String, String> own = new LinkedHashMap<>();
+    private final List<String> others = new ArrayList<>();
+    private final int maxKeyBytes;
+
+    /**
+     * @param query as in the request line, not decoded; null if there is none
+     * @param names of the parameters to take from it
+     */
+    RangeParameters(@Nullable String query, Set<String> names, int maxKeyBytes) {
+        this.maxKeyBytes = maxKeyBytes;
+        for (String parameter : query == null || query.isEmpty() ? new String[0] : query.split("&", -1)) {
+            int equals = parameter.indexOf('=');
+            String name = equals < 0 ? parameter : parameter.substring(0, equals);
+            if (!names.contains(name)) {
+                others.add(parameter);
+            } else if (own.put(name, equals < 0 ? "" : parameter.substring(equals + 1)) != null) {
+                throw invalid("the parameter " + name + " is given twice");
+            }
+        }
+    }
+
+    /** The rest of the query. */
+    String others() {
+        return String.join("&", others);
+    }
+
+    /** The number of all parameters. */
+    int size() {
+        return own.size() + others.size();
+    }
+
+    @Nullable
+    String text(String name) {
+        return own.get(name);
+    }
+
+    boolean flag(String name) {
+        String text = own.get(name);
+        if (text != null && !text.equals("true") && !text.equals("false")) {
+            throw invalid(name + " must be true or false, not '" + text + "'");
+        }
+        return "true".equals(text);
+    }
+
+    /** Decodes a key, or the beginning of one. Empty if the parameter is not given. */
+    Bytes bytes(String name) {
+        String text = own.getOrDefault(name, "");
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == '%') {
+                int high = i + 2 < text.length() ? Character.digit(text.charAt(i + 1), 16) : -1;
+                int low = i + 2 < text.length() ? Character.digit(text.charAt(i + 2), 16) : -1;
+                if (high < 0 || low < 0) {
+                    throw invalid("in " + name + ", two hexadecimal digits must follow each percent sign");
+                }
+                bytes.write(high << 4 | low);
+                i += 2;
+            } else {
+                // As in all queries, a plus sign is a space. The server decodes the request line as ISO-8859-1.
+                bytes.write(c == '+' ? ' ' : c);
+            }
+        }
+        if (bytes.size() > maxKeyBytes) {
+            throw invalid(name + " has " + bytes.size() + " bytes; a key has at most " + maxKeyBytes);
+        }
+        return Bytes.of(bytes.toByteArray());
+    }
+
+    /** Writes bytes so that {@link #bytes} reads them. */
+    static String encode(Bytes bytes) {
+        return URLEncoder.encode(new String(bytes.array(), StandardCharsets.ISO_8859_1), StandardCharsets.ISO_8859_1);
+    }
+
+    /** The records of a key that {@code from}, {@code to} and {@code prefix} all allow. */
+    KeyRange records(String bucket, Bytes key, boolean backwards) {
+        Bytes from = bytes("from");
+        Bytes to = bytes("to");
+        Bytes prefix = bytes("prefix");
+        if (!to.isEmpty() && from.compareTo(to) > 0) {
+            throw Problem.of(
+                            ProblemKind.BAD_PARAMETER,
+                            "from (" + from + ") comes after to (" + to + ") in the order of bytes")
+                    .withHint(
+                            "from is the lower bound, also with reverse=true. Give numbers the same width: 09 and 10.")
+                    .toException();
+        }
+        Bytes afterPrefix = prefix.afterPrefix();
+        Bytes end = to.isEmpty() || (afterPrefix != null && afterPrefix.compareTo(to) < 0) ? afterPrefix : to;
+        return KeyRange.ofRecords(bucket, key, from.compareTo(prefix) < 0 ? prefix : from, end, backwards);
+    }
+
+    static ProblemException invalid(String detail) {
+        return Problem.of(ProblemKind.BAD_PARAMETER, detail).toException();
+    }
+}

@@ -1,0 +1,122 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.api.Json;
+import dev.gramme.api.KeyName;
+import dev.gramme.api.Siblings;
+import dev.gramme.http.AcceptHeader;
+import dev.gramme.http.Reply;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Version;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers all siblings of a key at once (300): as JSON, or as {@code multipart/mixed} for clients that want the
+ * original bytes.
+ */
+final class SiblingsBody {
+    private static final String MULTIPART = "multipart/mixed";
+
+    private SiblingsBody() {}
+
+    static Reply write(Key key, List<Version> siblings, String context, EntityTag.Form form) {
+        Reply reply = Reply.of(300, Reply.Ending.SIBLINGS);
+        if (form == EntityTag.Form.MULTIPART) {
+            String boundary = boundary(siblings);
+            return reply.body(MULTIPART + "; boundary=" + boundary, multipart(siblings, boundary));
+        }
+        Siblings all = new Siblings(
+                named(key), context, siblings.stream().map(SiblingsBody::json).toList());
+        return reply.body("application/json", Json.write(all));
+    }
+
+    /** The key is always there in Base64, and also as text if it is UTF-8. */
+    static KeyName named(Key key) {
+        return KeyName.of(key.bucket(), key.name().array(), key.sort().array());
+    }
+
+    static Siblings.Sibling json(Version version) {
+        Content content = version.content();
+        return new Siblings.Sibling(
+                version.dot().toString(),
+                instant(version).toString(),
+                content.tombstone(),
+                content.contentType(),
+                content.userMetadata(),
+                base64(content.value()),
+                content.encoding().isEmpty() ? null : content.encoding(),
+                content.expiresMillis() == 0 ? null : ContentHeaders.instant(content.expiresMillis()),
+                content.tombstone() ? null : KeyName.textOf(content.value().array()));
+    }
+
+    static Instant instant(Version version) {
+        return Instant.ofEpochMilli(HybridLogicalClock.millis(version.time()));
+    }
+
+    static boolean wantsMultipart(@Nullable String accept) {
+        return AcceptHeader.prefers(accept, MULTIPART);
+    }
+
+    private static byte[] multipart(List<Version> siblings, String boundary) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        for (Version sibling : siblings) {
+            Content content = sibling.content();
+            StringBuilder head = new StringBuilder("--").append(boundary).append("\r\n");
+            head.append("ETag: ").append(EntityTag.of(sibling.dot())).append("\r\n");
+            head.append("Last-Modified: ")
+                    .append(KvReplies.httpDate(sibling.time()))
+                    .append("\r\n");
+            if (content.tombstone()) {
+                head.append("Gramme-Deleted: true\r\n");
+            } else {
+                head.append("Content-Type: ").append(content.contentType()).append("\r\n");
+            }
+            if (!content.encoding().isEmpty()) {
+                head.append("Content-Encoding: ").append(content.encoding()).append("\r\n");
+            }
+            if (content.expiresMillis() != 0) {
+                head.append(ContentHeaders.EXPIRES)
+                        .append(": ")
+                        .append(ContentHeaders.instant(content.expiresMillis()))
+                        .append("\r\n");
+            }
+            head.append("Content-Length: ").append(content.value().size()).append("\r\n");
+            content.userMetadata()
+                    .forEach((name, value) -> head.append(ContentHeaders.META)
+                            .append(name)
+                            .append(": ")
+                            .append(value)
+                            .append("\r\n"));
+            out.writeBytes(head.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1));
+            out.writeBytes(content.value().array());
+            out.writeBytes(new byte[] {'\r', '\n'});
+        }
+        out.writeBytes(("--" + boundary + "--\r\n").getBytes(StandardCharsets.ISO_8859_1));
+        return out.toByteArray();
+    }
+
+    /** A boundary that no value contains: the siblings' ETag, with as many more characters as that takes. */
+    private static String boundary(List<Version> siblings) {
+        StringBuilder boundary = new StringBuilder("gramme")
+                .append(EntityTag.of(siblings, EntityTag.Form.JSON).replace("\"", "-"));
+        while (siblings.stream().anyMatch(v -> latin(v.content().value()).contains("--" + boundary))) {
+            boundary.append('x');
+        }
+        return boundary.toString();
+    }
+
+    private static String latin(Bytes bytes) {
+        return new String(bytes.array(), StandardCharsets.ISO_8859_1);
+    }
+
+    private static String base64(Bytes bytes) {
+        return Base64.getEncoder().encodeToString(bytes.array());
+    }
+}

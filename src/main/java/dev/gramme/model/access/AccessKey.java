@@ -1,0 +1,135 @@
+package dev.gramme.model.access;
+
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import java.nio.ByteBuffer;
+import java.util.Collections;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A key of a client.
+ *
+ * @param id the dot under which it was added
+ * @param createdMillis the wall clock's time at which it was added; 0 if that is not known
+ * @param secrets by the dots under which they were made: the first one has the dot of the key. Several are valid while
+ *     clients change over from one to the next. Empty if the holder shows a certificate
+ */
+public record AccessKey(Dot id, Grant grant, long createdMillis, SortedMap<Dot, Secret> secrets) {
+    /** The most secrets that are valid at the same time. */
+    public static final int MAX_SECRETS = 8;
+
+    /**
+     * @param hash the SHA-256 of the secret
+     * @param endsMillis the wall clock's time from which it is not valid any more, or {@link Grant#NEVER}. It only ever
+     *     gets earlier
+     * @param forSigning a second secret in plain text, because checking a signature needs that; empty if the key does
+     *     not sign
+     */
+    public record Secret(Bytes hash, long endsMillis, String forSigning) {
+        /** A new secret, which has no end. */
+        public Secret(Bytes hash, String forSigning) {
+            this(hash, Grant.NEVER, forSigning);
+        }
+
+        @Override
+        public String toString() {
+            return "Secret[endsMillis=" + endsMillis + ']';
+        }
+
+        public boolean isValid(long wallMillis) {
+            return wallMillis < endsMillis;
+        }
+
+        private Secret endingAt(long millis) {
+            return millis < endsMillis ? new Secret(hash, millis, forSigning) : this;
+        }
+    }
+
+    public AccessKey {
+        secrets = Collections.unmodifiableSortedMap(new TreeMap<>(secrets));
+    }
+
+    /** A new key with one secret, or with none if there is no {@code hash}. */
+    public AccessKey(Dot id, Grant grant, long createdMillis, @Nullable Bytes hash) {
+        this(id, grant, createdMillis, new TreeMap<>(hash == null ? Map.of() : Map.of(id, new Secret(hash, ""))));
+    }
+
+    /**
+     * A key that an operator has put on a node's disk. Its dot comes from its secret, so that several nodes that get
+     * the same secret have the same key, and none of them brings it back once it was removed.
+     *
+     * @param createdMillis the time at which it was made; 0 if that is not known
+     */
+    public static AccessKey ofDisk(Grant grant, Bytes hash, long createdMillis) {
+        return new AccessKey(dotOfDisk(hash), grant, createdMillis, hash);
+    }
+
+    private static Dot dotOfDisk(Bytes hash) {
+        return new Dot(ByteBuffer.wrap(hash.array()).getLong(), 1);
+    }
+
+    /** Whether {@link #ofDisk} has made the key, and its first secret is still there. */
+    boolean isOfDisk() {
+        Secret first = secrets.get(id);
+        return first != null && id.equals(dotOfDisk(first.hash()));
+    }
+
+    /** Returns the key with its first secret alone. */
+    AccessKey withFirstSecret() {
+        return new AccessKey(id, grant, createdMillis, new TreeMap<>(Collections.singletonMap(id, secrets.get(id))));
+    }
+
+    public String name() {
+        return grant.name();
+    }
+
+    public boolean isValid(long wallMillis) {
+        return wallMillis < grant.endsMillis();
+    }
+
+    /** Returns the key with one more secret. The former ones end at {@code formerEndMillis}. */
+    AccessKey rotated(Dot dot, Bytes hash, long formerEndMillis, long wallMillis) {
+        SortedMap<Dot, Secret> next = new TreeMap<>();
+        secrets.forEach((id, secret) -> {
+            Secret ending = secret.endingAt(formerEndMillis);
+            if (ending.isValid(wallMillis)) {
+                next.put(id, ending);
+            }
+        });
+        next.put(dot, new Secret(hash, ""));
+        return new AccessKey(id, grant, createdMillis, next);
+    }
+
+    /** Adds a secret for signing to the one with this dot, if the key signs. */
+    public AccessKey signingWith(Dot dot, String forSigning) {
+        SortedMap<Dot, Secret> next = new TreeMap<>(secrets);
+        next.computeIfPresent(
+                dot, (same, secret) -> new Secret(secret.hash, secret.endsMillis, grant.signs() ? forSigning : ""));
+        return new AccessKey(id, grant, createdMillis, next);
+    }
+
+    /** Returns the join of two states of this key. A secret that only one has is kept if the other has not seen it. */
+    AccessKey merge(CausalContext seen, AccessKey other, CausalContext seenByOther) {
+        SortedMap<Dot, Secret> merged = new TreeMap<>();
+        secrets.forEach((dot, secret) -> {
+            Secret theirs = other.secrets.get(dot);
+            if (theirs != null) {
+                merged.put(dot, secret.endingAt(theirs.endsMillis()));
+            } else if (!seenByOther.covers(dot)) {
+                merged.put(dot, secret);
+            }
+        });
+        other.secrets.forEach((dot, secret) -> {
+            if (!secrets.containsKey(dot) && !seen.covers(dot)) {
+                merged.put(dot, secret);
+            }
+        });
+        // Two files with the same secret can name it differently. Then the younger name holds at all nodes.
+        AccessKey younger = createdMillis >= other.createdMillis ? this : other;
+        return new AccessKey(id, younger.grant, younger.createdMillis, merged);
+    }
+}

@@ -1,0 +1,39 @@
+package dev.gramme.model.access;
+
+import dev.gramme.model.version.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/** A change of the keys that an operator asks for. */
+public sealed interface AccessKeyChange {
+    /** @param hash the SHA-256 of its secret; null if the key is for a certificate */
+    record Add(Grant grant, @Nullable Bytes hash, String forSigning) implements AccessKeyChange {
+        /** For a key that does not sign. */
+        public Add(Grant grant, @Nullable Bytes hash) {
+            this(grant, hash, "");
+        }
+    }
+
+    record Remove(String name) implements AccessKeyChange {}
+
+    /**
+     * Give a key another secret.
+     *
+     * @param hash the SHA-256 of the new secret
+     * @param keepMillis how long the former secrets stay valid
+     */
+    record Rotate(String name, Bytes hash, long keepMillis, String forSigning) implements AccessKeyChange {
+        /** For a key that does not sign. */
+        public Rotate(String name, Bytes hash, long keepMillis) {
+            this(name, hash, keepMillis, "");
+        }
+    }
+
+    /**
+     * Take a key from a file on this node's disk. This is the only way to the first key. Several nodes may get the same
+     * file, and may find it again at each start.
+     *
+     * @param areMembersLost whether the operator says that most members are gone for good. Then the key replaces all
+     *     others with the right {@code admin}, because nobody can tell which of them were removed
+     */
+    record Install(AccessKey key, boolean areMembersLost) implements AccessKeyChange {}
+}

@@ -1,0 +1,124 @@
+package dev.gramme.model.access;
+
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The keys of all clients, as one node knows them. The tables are a join-semilattice: nodes that exchange them in any
+ * order end with the same one, and no removed key or secret comes back. The package description explains why.
+ *
+ * @param seen the dots of all keys and secrets that there ever were
+ * @param keys by their dots
+ */
+public record AccessKeyTable(CausalContext seen, SortedMap<Dot, AccessKey> keys) {
+    /** The table of a cluster that never had a key. */
+    public static final AccessKeyTable OPEN = new AccessKeyTable(CausalContext.EMPTY, new TreeMap<>());
+
+    /** The most keys that operators can add. Keys that were added in separate parts of a cluster may exceed it. */
+    public static final int MAX_KEYS = 1_000;
+
+    public AccessKeyTable {
+        keys = Collections.unmodifiableSortedMap(new TreeMap<>(keys));
+    }
+
+    /**
+     * Whether requests need no key. Once there was a key, they always need one, also if the last one was removed: a
+     * revocation must not open what it was to close.
+     */
+    public boolean isOpen() {
+        return seen.isEmpty();
+    }
+
+    /** Returns the join of both tables. */
+    public AccessKeyTable merge(AccessKeyTable other) {
+        SortedMap<Dot, AccessKey> merged = new TreeMap<>();
+        keys.forEach((dot, key) -> {
+            AccessKey theirs = other.keys.get(dot);
+            if (theirs != null) {
+                merged.put(dot, key.merge(seen, theirs, other.seen));
+            } else if (!other.seen.covers(dot)) {
+                merged.put(dot, key);
+            }
+        });
+        other.keys.forEach((dot, key) -> {
+            if (!keys.containsKey(dot) && !seen.covers(dot)) {
+                merged.put(dot, key);
+            }
+        });
+        return new AccessKeyTable(seen.join(other.seen), merged);
+    }
+
+    public List<AccessKey> named(String name) {
+        return keys.values().stream().filter(key -> key.name().equals(name)).toList();
+    }
+
+    /**
+     * Returns the table with this key, which may replace its former state. A key that was removed can't be added again.
+     */
+    public AccessKeyTable with(AccessKey key) {
+        if (seen.covers(key.id()) && !keys.containsKey(key.id())) {
+            return this;
+        }
+        SortedMap<Dot, AccessKey> next = new TreeMap<>(keys);
+        next.put(key.id(), key);
+        CausalContext all = seen.withDots(key.secrets().keySet()).withDot(key.id());
+        return new AccessKeyTable(all, next);
+    }
+
+    /**
+     * Returns the table with a key that an operator has put on this node's disk. If the cluster has ever known the key,
+     * its present state counts: the operator may have given it another secret since, or removed it.
+     */
+    public AccessKeyTable installed(AccessKey key) {
+        return seen.covers(key.id()) ? this : with(key);
+    }
+
+    /** Returns the keys that operators have put on disks, without anything that was done about keys since. */
+    public AccessKeyTable ofDisk() {
+        AccessKeyTable ofDisk = OPEN;
+        for (AccessKey key : keys.values()) {
+            ofDisk = key.isOfDisk() ? ofDisk.with(key.withFirstSecret()) : ofDisk;
+        }
+        return ofDisk;
+    }
+
+    public AccessKeyTable without(Predicate<AccessKey> removed) {
+        SortedMap<Dot, AccessKey> next = new TreeMap<>(keys);
+        next.values().removeIf(removed);
+        return new AccessKeyTable(seen, next);
+    }
+
+    /**
+     * Gives a key another secret.
+     *
+     * @param hash the SHA-256 of the new secret
+     * @param formerEndMillis the wall clock's time at which the former secrets end
+     */
+    public AccessKeyTable rotate(AccessKey key, Dot dot, Bytes hash, long formerEndMillis, long wallMillis) {
+        return with(key.rotated(dot, hash, formerEndMillis, wallMillis));
+    }
+
+    /**
+     * Returns the table of a node that has never heard of some keys. Its holder removes none of them when the tables
+     * are merged again.
+     */
+    public AccessKeyTable unawareOf(Predicate<AccessKey> hidden) {
+        List<Dot> dots = keys.values().stream()
+                .filter(hidden)
+                .flatMap(key -> Stream.concat(Stream.of(key.id()), key.secrets().keySet().stream()))
+                .toList();
+        return new AccessKeyTable(seen.withoutDots(dots), without(hidden).keys());
+    }
+
+    /** Returns a table that is not open, for a node that may have lost its keys. The dot belongs to no key. */
+    public AccessKeyTable closed(Dot dot) {
+        return new AccessKeyTable(seen.withDot(dot), keys);
+    }
+}

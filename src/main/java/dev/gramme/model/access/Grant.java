@@ -1,0 +1,144 @@
+package dev.gramme.model.access;
+
+import dev.gramme.model.version.Bytes;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rights of a key, as an operator granted them. They never change: to allow something else, the operator adds
+ * another key.
+ *
+ * @param name of the key, for people
+ * @param buckets names of buckets, and prefixes of names that end with a star; a star alone stands for all buckets. A
+ *     slash and a prefix of keys may follow: see {@link Scope}
+ * @param endsMillis the wall clock's time from which the key is not valid any more, or {@link #NEVER}
+ * @param requestsPerSecond the most that each node serves; 0 if there is no limit
+ * @param bytesPerSecond the most that each node takes and sends; 0 if there is no limit
+ * @param certificate the name in a client's certificate by which the holder is known; empty if the key has secrets
+ * @param signs whether the key also has secrets that sign requests to DynamoDB's API
+ */
+public record Grant(
+        String name,
+        SortedSet<Right> rights,
+        List<String> buckets,
+        long endsMillis,
+        int requestsPerSecond,
+        long bytesPerSecond,
+        String certificate,
+        boolean signs) {
+    public static final long NEVER = Long.MAX_VALUE;
+    /** Stands for all buckets. */
+    public static final String ALL = "*";
+
+    public static final int MAX_BUCKETS = 8;
+
+    private static final Pattern CERTIFICATE = Pattern.compile("[^\\p{Cntrl}]{0,256}");
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+
+    public Grant {
+        rights = Collections.unmodifiableSortedSet(new TreeSet<>(rights));
+        buckets = List.copyOf(buckets);
+    }
+
+    /** A key with secrets. */
+    public Grant(
+            String name,
+            SortedSet<Right> rights,
+            List<String> buckets,
+            long endsMillis,
+            int requestsPerSecond,
+            long bytesPerSecond) {
+        this(name, rights, buckets, endsMillis, requestsPerSecond, bytesPerSecond, "", false);
+    }
+
+    /** A key with secrets, without an end and without limits. */
+    public Grant(String name, Collection<Right> rights, List<String> buckets) {
+        this(name, new TreeSet<>(rights), buckets, NEVER, 0, 0);
+    }
+
+    /** Everything, as the first key of a cluster may. */
+    public static Grant everything(String name) {
+        return new Grant(name, List.of(Right.values()), List.of(ALL));
+    }
+
+    /**
+     * Whether the holder has {@code right} for all keys of a bucket.
+     *
+     * @param bucket null for what concerns all buckets, or the cluster
+     */
+    public boolean allows(Right right, @Nullable String bucket) {
+        return allows(right, bucket, Bytes.EMPTY);
+    }
+
+    /**
+     * Whether the holder has {@code right} for all keys of a bucket that begin with {@code beginning}. So it answers
+     * for a single key, and for a listing.
+     *
+     * @param bucket null for what concerns all buckets, or the cluster
+     */
+    public boolean allows(Right right, @Nullable String bucket, Bytes beginning) {
+        if (right == Right.METRICS) {
+            // The metrics belong to no bucket.
+            return rights.contains(right) || allows(Right.ADMIN, null);
+        }
+        if (rights.contains(right)) {
+            String name = bucket == null ? "" : bucket;
+            for (int i = 0; i < buckets.size(); i++) {
+                if (Scope.covers(buckets.get(i), name, beginning)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Returns the prefixes to whose keys {@code right} is limited in a bucket, percent-encoded. */
+    public List<String> prefixes(Right right, String bucket) {
+        return rights.contains(right)
+                ? buckets.stream()
+                        .filter(scope -> Scope.hasPrefix(scope) && Scope.isIn(scope, bucket))
+                        .map(Scope::prefix)
+                        .toList()
+                : List.of();
+    }
+
+    /** Whether the rights are limited to a prefix of keys anywhere. Older programs do not know such a limit. */
+    public boolean hasPrefixes() {
+        return buckets.stream().anyMatch(Scope::hasPrefix);
+    }
+
+    /** Returns why nobody can be granted this, as text for the operator; empty if it is possible. */
+    public String objection() {
+        if (!NAME.matcher(name).matches()) {
+            return "a key's name has 1 to 64 letters, digits, dots, dashes or underscores, not '" + name + "'";
+        }
+        if (rights.isEmpty()) {
+            return "a key needs at least one right: " + Right.names();
+        }
+        if (buckets.isEmpty() || buckets.size() > MAX_BUCKETS) {
+            return "a key is for 1 to " + MAX_BUCKETS + " buckets or prefixes of buckets, not " + buckets.size()
+                    + ". A name with a star at its end stands for all buckets that begin so, and " + ALL + " for all";
+        }
+        for (String bucket : buckets) {
+            String objection = Scope.objection(bucket);
+            if (!objection.isEmpty()) {
+                return objection;
+            }
+        }
+        if (rights.contains(Right.ADMIN) && hasPrefixes()) {
+            return "the right " + Right.ADMIN.text() + " is for whole buckets: make another key for the prefix";
+        }
+        if (!CERTIFICATE.matcher(certificate).matches()) {
+            return "'" + certificate + "' can't be the name in a certificate: at most 256 characters, and no line end";
+        }
+        if (signs && !certificate.isEmpty()) {
+            return "a key for a certificate has no secret, and can't sign: make another key for DynamoDB's API";
+        }
+        return requestsPerSecond < 0 || bytesPerSecond < 0 ? "a limit can't be negative" : "";
+    }
+}

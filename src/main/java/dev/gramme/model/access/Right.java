@@ -1,0 +1,39 @@
+package dev.gramme.model.access;
+
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A kind of request that a key allows. The order of the constants is part of the wire format. */
+public enum Right {
+    /** Read values, and the properties of buckets. */
+    READ,
+    /** Write, renew and delete values. */
+    WRITE,
+    /**
+     * Change the properties of buckets. For all buckets, it also allows everything about the cluster, its keys and its
+     * backups, and includes {@link #METRICS}.
+     */
+    ADMIN,
+    /** See metrics and the state of the cluster. */
+    METRICS;
+
+    public String text() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    public static Optional<Right> named(String text) {
+        for (Right right : values()) {
+            if (right.text().equals(text)) {
+                return Optional.of(right);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the names of all rights, for messages to people. */
+    public static String names() {
+        return Stream.of(values()).map(Right::text).collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,62 @@
+package dev.gramme.model.bucket;
+
+import dev.gramme.model.version.Bytes;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * A secondary index of a bucket. See the package {@code index}.
+ *
+ * @param fields JSON Pointers: that of the field by which values are found, and maybe that of one which orders them
+ * @param createdTime the time of the bucket's properties that began the index; 0 until they are set. An index that is
+ *     dropped and added again has another one, and so other entries
+ * @param isBuilt whether a node has seen that all values from before the index have their entries. It stays true
+ */
+public record Index(String name, List<String> fields, long createdTime, boolean isBuilt) {
+    public static final int MAX_POINTER_BYTES = 1_024;
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+    private static final Pattern BAD_TILDE = Pattern.compile("~(?![01])");
+
+    public Index {
+        fields = List.copyOf(fields);
+    }
+
+    /** An index that a client asks for. */
+    public static Index of(String name, List<String> fields) {
+        return new Index(name, fields, 0, false);
+    }
+
+    public boolean isOrdered() {
+        return fields.size() == 2;
+    }
+
+    public Index built() {
+        return new Index(name, fields, createdTime, true);
+    }
+
+    /** Whether both have the same entries. */
+    public boolean isSameAs(Index other) {
+        return name.equals(other.name) && createdTime == other.createdTime;
+    }
+
+    /** Returns why the index is invalid, as text for the client; empty if it is valid. */
+    String objection() {
+        if (!NAME.matcher(name).matches()) {
+            return "an index's name has 1 to 64 letters, digits, dots, dashes or underscores, not '" + name + "'";
+        }
+        if (fields.isEmpty() || fields.size() > 2) {
+            return "the index " + name + " must name one field or two, such as [\"/customer\",\"/due\"]";
+        }
+        for (String field : fields) {
+            if (Bytes.utf8(field).size() > MAX_POINTER_BYTES) {
+                return "a field of the index " + name + " has more than " + MAX_POINTER_BYTES + " bytes";
+            }
+            if (!field.startsWith("/") || BAD_TILDE.matcher(field).find()) {
+                return "the field '" + field + "' of the index " + name + " is no JSON Pointer: write a slash before"
+                        + " each name, as in /address/city, and within a name ~0 for ~ and ~1 for /";
+            }
+        }
+        return "";
+    }
+}

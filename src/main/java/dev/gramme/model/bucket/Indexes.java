@@ -1,0 +1,80 @@
+package dev.gramme.model.bucket;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The secondary indexes of one bucket.
+ *
+ * @param all in the order of their names
+ * @param wereAny whether the bucket has ever had one, so that nodes may still hold entries
+ */
+public record Indexes(List<Index> all, boolean wereAny) {
+    public static final Indexes NONE = new Indexes(List.of(), false);
+    public static final int MAX_OF_BUCKET = 20;
+
+    /** A table of DynamoDB's API may have five local ones more. */
+    private static final int MAX_OF_TABLE = 25;
+
+    /** So that the properties of all buckets fit into one message. */
+    public static final int MAX_OF_CLUSTER = 2_048;
+
+    public Indexes {
+        all = all.stream().sorted(Comparator.comparing(Index::name)).toList();
+        wereAny |= !all.isEmpty();
+    }
+
+    public static Indexes of(List<Index> all) {
+        return new Indexes(all, false);
+    }
+
+    public boolean isEmpty() {
+        return all.isEmpty();
+    }
+
+    public @Nullable Index named(String name) {
+        return all.stream()
+                .filter(index -> index.name().equals(name))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns these indexes as they are set at {@code time}: those of {@code kept} stay, and the others begin. */
+    public Indexes after(Indexes kept, long time) {
+        List<Index> next = new ArrayList<>();
+        for (Index index : all) {
+            Index before = kept.named(index.name());
+            boolean stays = before != null && before.fields().equals(index.fields());
+            next.add(
+                    stays
+                            ? before
+                            : new Index(
+                                    index.name(), index.fields(), time, index.isBuilt() && index.createdTime() == 0));
+        }
+        return new Indexes(next, wereAny);
+    }
+
+    /** Adds what {@code other} knows for good: that there were indexes, and which of these are built. */
+    public Indexes knowing(Indexes other) {
+        List<Index> next = new ArrayList<>();
+        for (Index index : all) {
+            Index same = other.named(index.name());
+            next.add(same != null && same.isSameAs(index) && same.isBuilt() ? index.built() : index);
+        }
+        return new Indexes(next, wereAny || other.wereAny);
+    }
+
+    /** Returns why the indexes are invalid, as text for the client; empty if they are valid. */
+    public String objection(boolean isOfTable) {
+        if (all.size() > (isOfTable ? MAX_OF_TABLE : MAX_OF_BUCKET)) {
+            return "a bucket has at most " + MAX_OF_BUCKET + " indexes, not " + all.size();
+        }
+        return all.stream()
+                .map(Index::objection)
+                .filter(objection -> !objection.isEmpty())
+                .findFirst()
+                .orElse("");
+    }
+}

@@ -1,0 +1,5 @@
+/** The properties of a bucket: conflict policy, quorums, expiry, indexes, and the table that it holds, if any. */
+@NullMarked
+package dev.gramme.model.bucket;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,224 @@
+package dev.gramme.model.document;
+
+import com.fasterxml.jackson.core.JsonToken;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** The operations that a client asks for on one document. All of them take effect together. */
+public final class Change {
+    /** Extends the document's expiry and changes nothing else. */
+    public static final Change RENEWAL = new Change(List.of());
+
+    /** Removes what the client has read. */
+    public static final Change DELETE = new Change(List.of(new Operation.Write("", List.of(), true)));
+
+    private static final String EXAMPLE = "such as {\"set\":{\"/name\":\"Ann\"},\"increment\":{\"/visits\":1}}";
+
+    private final List<Operation> operations;
+    private final List<FieldCondition> conditions;
+
+    Change(List<Operation> operations) {
+        this(operations, List.of());
+    }
+
+    Change(List<Operation> operations, List<FieldCondition> conditions) {
+        this.operations = operations;
+        this.conditions = conditions;
+    }
+
+    List<FieldCondition> conditions() {
+        return conditions;
+    }
+
+    /** Whether the change depends on fields of the document, which needs a strong bucket. */
+    public boolean hasConditions() {
+        return !conditions.isEmpty();
+    }
+
+    List<Operation> operations() {
+        return operations;
+    }
+
+    /**
+     * Returns the change of a client that has read a document and writes all of it back.
+     *
+     * @throws RefusedChangeException if the text is not JSON, or too large
+     */
+    public static Change put(Bytes json) {
+        return put(JsonReader.leaves(json)).withinLimits();
+    }
+
+    private Change withinLimits() {
+        DocumentLimits.check(operations);
+        return this;
+    }
+
+    static Change put(List<Leaf> leaves) {
+        return new Change(List.of(new Operation.Write("", leaves, true)));
+    }
+
+    /** Returns the same replacement of a whole document, but written back or not. */
+    Change written(boolean isBack) {
+        return new Change(List.of(new Operation.Write(
+                "", operations.getFirst() instanceof Operation.Write write ? write.leaves() : List.of(), isBack)));
+    }
+
+    /**
+     * Reads an object with the operations {@code set}, {@code remove}, {@code increment}, {@code add} and {@code
+     * discard}, each with the fields that it changes. The conditions stand under {@code if}.
+     *
+     * @throws RefusedChangeException if the text is something else
+     */
+    public static Change patch(Bytes json) {
+        return JsonReader.read(json, Change::read).withinLimits();
+    }
+
+    private static Change read(JsonReader json) throws IOException {
+        if (json.token() != JsonToken.START_OBJECT) {
+            throw new RefusedChangeException("a change must be a JSON object with operations, " + EXAMPLE);
+        }
+        List<Operation> operations = new ArrayList<>();
+        List<FieldCondition> conditions = new ArrayList<>();
+        json.forEachField(name -> {
+            switch (name) {
+                case "if" -> json.forEachPath(name, path -> FieldCondition.read(path, json, conditions));
+                case "set" ->
+                    json.forEachPath(name, path -> operations.add(new Operation.Write(path, json.leaves(path), false)));
+                case "remove" ->
+                    json.texts()
+                            .forEach(pointer ->
+                                    operations.add(new Operation.Write(Leaf.path(pointer), List.of(), false)));
+                case "increment" ->
+                    json.forEachPath(name, path -> operations.add(new Operation.Increment(path, amount(json, path))));
+                case "add" -> json.forEachPath(name, path -> operations.add(new Operation.Add(path, json.oneOrMore())));
+                case "discard" ->
+                    json.forEachPath(name, path -> operations.add(new Operation.Discard(path, json.oneOrMore())));
+                default ->
+                    throw new RefusedChangeException("there is no operation '" + name
+                            + "': use set, remove, increment, add and discard, " + EXAMPLE);
+            }
+        });
+        if (operations.isEmpty()) {
+            throw new RefusedChangeException("the change has no operations: write them " + EXAMPLE);
+        }
+        refuseOverlaps(operations);
+        return new Change(operations, conditions);
+    }
+
+    /** The fields of a JSON object have no order, so two operations on one field would have no clear result. */
+    private static void refuseOverlaps(List<Operation> operations) {
+        List<Operation> sorted = operations.stream()
+                .sorted(Comparator.comparing(Operation::path))
+                .toList();
+        for (int i = 1; i < sorted.size(); i++) {
+            Operation outer = sorted.get(i - 1);
+            Operation inner = sorted.get(i);
+            boolean isOneSet = isOfSet(outer) && isOfSet(inner) && outer.path().equals(inner.path());
+            if (!isOneSet && Leaf.isWithin(inner.path(), outer.path())) {
+                throw new RefusedChangeException("two operations change " + Leaf.describe(inner.path())
+                        + ": only add and discard can share a field");
+            }
+        }
+    }
+
+    private static boolean isOfSet(Operation operation) {
+        return operation instanceof Operation.Add || operation instanceof Operation.Discard;
+    }
+
+    private static BigDecimal amount(JsonReader json, String path) throws IOException {
+        String text = json.compact();
+        if (!Numbers.isCountable(text)) {
+            throw new RefusedChangeException(Leaf.describe(path) + " can't be incremented by " + text
+                    + ": write a number with at most " + Numbers.MAX_DIGITS + " digits before and after the point");
+        }
+        return Numbers.parse(text);
+    }
+
+    /**
+     * Reads a JSON merge patch (RFC 7396): its fields replace those of the document, and {@code null} removes them.
+     *
+     * @throws RefusedChangeException if the text is not JSON
+     */
+    public static Change mergePatch(Bytes json) {
+        return new Change(JsonReader.read(json, patch -> {
+                    List<Operation> operations = new ArrayList<>();
+                    addMerged("", patch, operations);
+                    return operations;
+                }))
+                .withinLimits();
+    }
+
+    private static void addMerged(String path, JsonReader patch, List<Operation> operations) throws IOException {
+        if (patch.token() == JsonToken.START_OBJECT) {
+            operations.add(new Operation.MakeObject(path));
+            patch.forEachField(name -> addMerged(patch.pathOf(path, name), patch, operations));
+        } else {
+            boolean isRemoval = patch.token() == JsonToken.VALUE_NULL && !path.isEmpty();
+            operations.add(new Operation.Write(path, isRemoval ? List.of() : patch.leaves(path), false));
+        }
+    }
+
+    /** Returns the change of a write: an encoded change, a delete, or plain JSON that replaces the document. */
+    static Change of(Content asked) {
+        if (asked.tombstone()) {
+            return DELETE;
+        }
+        return asked.contentType().equals(Content.CHANGE) ? ChangeCodec.decode(asked.value()) : put(asked.value());
+    }
+
+    boolean isRenewal() {
+        return operations.isEmpty();
+    }
+
+    /** Whether the change writes no value. */
+    boolean onlyRemoves() {
+        return operations.stream().allMatch(operation -> switch (operation) {
+            case Operation.Write write -> write.leaves().isEmpty();
+            case Operation.MakeObject object -> object.path().isEmpty();
+            case Operation.Discard ignored -> true;
+            case Operation.Increment ignored -> false;
+            case Operation.Add ignored -> false;
+        });
+    }
+
+    /** Whether the client has read all of the document, and replaces or deletes it. */
+    boolean isWhole() {
+        return operations.size() == 1
+                && operations.getFirst() instanceof Operation.Write write
+                && write.isWrittenBack();
+    }
+
+    /** Whether the client has read all of the document, and writes it back with what it has changed. */
+    boolean isWrittenBack() {
+        return isWhole()
+                && operations.getFirst() instanceof Operation.Write write
+                && !write.leaves().isEmpty();
+    }
+
+    /**
+     * Whether the change replaces or removes what a read finds. Increments and added elements need no read: they are
+     * right whatever else the document holds.
+     */
+    public boolean needsRead() {
+        return operations.isEmpty()
+                || !operations.stream()
+                        .allMatch(operation ->
+                                operation instanceof Operation.Increment || operation instanceof Operation.Add);
+    }
+
+    /** Returns the change as the content of a put, instead of the new value. */
+    public Content in(Content asked) {
+        return new Content(
+                false,
+                ChangeCodec.encode(this),
+                Content.CHANGE,
+                asked.metadata(),
+                asked.idempotencyKey(),
+                asked.expiresMillis());
+    }
+}

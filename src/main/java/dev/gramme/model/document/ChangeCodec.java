@@ -1,0 +1,118 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.version.Bytes;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Encodes changes for messages. Each operation begins with its kind and its path. */
+final class ChangeCodec {
+    private static final int WRITE = 0;
+    private static final int WRITE_BACK = 1;
+    private static final int MAKE_OBJECT = 2;
+    private static final int INCREMENT = 3;
+    private static final int ADD = 4;
+    private static final int DISCARD = 5;
+
+    /** More than the powers of ten in any sum. */
+    private static final int MAX_SCALE = 64;
+
+    private ChangeCodec() {}
+
+    static Bytes encode(Change change) {
+        ByteWriter out = new ByteWriter(64);
+        out.count(change.operations().size());
+        for (Operation operation : change.operations()) {
+            switch (operation) {
+                case Operation.Write write -> {
+                    out.u8(write.isWrittenBack() ? WRITE_BACK : WRITE).text(write.path());
+                    out.count(write.leaves().size());
+                    for (Leaf leaf : write.leaves()) {
+                        out.flag(leaf.isElement()).text(leaf.path()).text(leaf.text());
+                    }
+                }
+                case Operation.MakeObject object -> out.u8(MAKE_OBJECT).text(object.path());
+                case Operation.Increment increment ->
+                    writeNumber(out.u8(INCREMENT).text(increment.path()), increment.amount());
+                case Operation.Add add -> writeTexts(out.u8(ADD).text(add.path()), add.elements());
+                case Operation.Discard discard -> writeTexts(out.u8(DISCARD).text(discard.path()), discard.elements());
+            }
+        }
+        // The conditions fill the rest.
+        change.conditions()
+                .forEach(condition -> out.text(condition.path())
+                        .count(condition.test().ordinal())
+                        .text(condition.operand()));
+        return out.toBytes();
+    }
+
+    static Change decode(Bytes bytes) {
+        ByteReader in = new ByteReader(bytes);
+        int size = in.items("operations", 2);
+        List<Operation> operations = new ArrayList<>(size);
+        for (int i = 0; i < size; i++) {
+            int kind = in.u8("kind of operation");
+            String path = in.text("path");
+            operations.add(
+                    switch (kind) {
+                        case WRITE, WRITE_BACK -> new Operation.Write(path, readLeaves(in), kind == WRITE_BACK);
+                        case MAKE_OBJECT -> new Operation.MakeObject(path);
+                        case INCREMENT -> new Operation.Increment(path, readNumber(in));
+                        case ADD -> new Operation.Add(path, readTexts(in));
+                        case DISCARD -> new Operation.Discard(path, readTexts(in));
+                        default -> throw in.malformed("unknown kind of operation " + kind);
+                    });
+        }
+        List<FieldCondition> conditions = new ArrayList<>();
+        while (in.remaining() > 0) {
+            FieldCondition.Test[] tests = FieldCondition.Test.values();
+            conditions.add(
+                    new FieldCondition(in.text("path"), tests[in.count("test", tests.length - 1)], in.text("JSON")));
+        }
+        return new Change(operations, conditions);
+    }
+
+    private static List<Leaf> readLeaves(ByteReader in) {
+        int size = in.items("leaves", 3);
+        List<Leaf> leaves = new ArrayList<>(size);
+        for (int i = 0; i < size; i++) {
+            boolean isElement = in.flag("kind of leaf");
+            String path = in.text("path");
+            leaves.add(new Leaf(path, isElement ? Leaf.Kind.ELEMENT : Leaf.Kind.VALUE, in.text("JSON")));
+        }
+        return leaves;
+    }
+
+    private static void writeTexts(ByteWriter out, List<String> texts) {
+        out.count(texts.size());
+        texts.forEach(out::text);
+    }
+
+    private static List<String> readTexts(ByteReader in) {
+        int size = in.items("elements", 1);
+        List<String> texts = new ArrayList<>(size);
+        for (int i = 0; i < size; i++) {
+            texts.add(in.text("element"));
+        }
+        return texts;
+    }
+
+    /** Writes the digits as a whole number, and where its decimal point is. */
+    static void writeNumber(ByteWriter out, BigDecimal number) {
+        BigDecimal normal = Numbers.normal(number);
+        out.count(normal.scale() + MAX_SCALE);
+        out.bytes(Bytes.of(normal.unscaledValue().toByteArray()));
+    }
+
+    static BigDecimal readNumber(ByteReader in) {
+        int scale = in.count("decimal point", 2 * MAX_SCALE) - MAX_SCALE;
+        Bytes digits = in.bytes("number");
+        if (digits.isEmpty()) {
+            throw in.malformed("a number without digits");
+        }
+        return Numbers.normal(new BigDecimal(new BigInteger(digits.array()), scale));
+    }
+}

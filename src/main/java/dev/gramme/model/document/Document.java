@@ -1,0 +1,248 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A JSON document that can be merged with other versions of itself. Immutable.
+ *
+ * @param context the changes that the document contains, and those whose results were replaced or removed since
+ * @param parts in the order of their paths; the elements of a set in the order in which they are shown
+ * @param tallies the increments, in the order of their paths
+ */
+record Document(CausalContext context, List<Part> parts, List<Tally> tallies, RecentChanges changes) {
+    static final Document EMPTY = new Document(CausalContext.EMPTY, List.of(), List.of(), RecentChanges.NONE);
+
+    private static final Comparator<Part> BY_PATH =
+            Comparator.comparing(part -> part.leaf().path());
+
+    /** Why a client can't write back a document that it has read. */
+    static final String OUTDATED = "the document has changed too often since the client read it: read it again, or"
+            + " change only parts of it with PATCH";
+
+    /** Sorts the parts and tallies, which may be in any order except for the elements of each set. */
+    static Document of(CausalContext context, List<Part> parts, List<Tally> tallies, RecentChanges changes) {
+        List<Part> sortedParts = new ArrayList<>(parts);
+        sortedParts.sort(BY_PATH);
+        List<Tally> sortedTallies = new ArrayList<>(tallies);
+        sortedTallies.sort(Tally.ORDER);
+        return new Document(context, sortedParts, sortedTallies, changes);
+    }
+
+    /** Whether there is nothing to read: the document was deleted, or never written. */
+    boolean isAbsent() {
+        return parts.stream().noneMatch(Part::isLive) && tallies.stream().noneMatch(Tally::isLive);
+    }
+
+    /** Returns what readers see. */
+    DocumentView view() {
+        return new DocumentView(parts, tallies);
+    }
+
+    /**
+     * Returns the document with all changes of both. A part stays unless one of the two has seen it and no longer has
+     * it (Bieniusa et al. 2012, "An optimized conflict-free replicated set").
+     *
+     * <p>Two nodes may have carried out a change that was retried. Its results are there once then.
+     */
+    Document merge(Document other) {
+        if (other.context.isEmpty() || equals(other)) {
+            return this;
+        }
+        if (context.isEmpty()) {
+            return other;
+        }
+        RecentChanges all = changes.union(other.changes);
+        Document merged = of(context.join(other.context), mergedParts(other), mergedTallies(other), all);
+        List<RecentChanges.Group> unsettled = all.groups().stream()
+                .filter(group -> group.isUninformed() && !(hasSettled(group) && other.hasSettled(group)))
+                .toList();
+        if (unsettled.isEmpty()) {
+            return merged.withoutCopies(changes.repeatedIn(all, other.changes));
+        }
+        List<List<Dot>> repeated = all.repeated();
+        RepeatedParts copies = new RepeatedParts(repeated, all.uninformed());
+        merged = merged.withoutCopies(repeated);
+        for (RecentChanges.Group write : unsettled) {
+            merged = new UninformedWrite(merged, write, copies).settled();
+        }
+        return merged.withoutCopies(repeated);
+    }
+
+    /** Whether the document knows this uninformed write, and all that its client had read. */
+    private boolean hasSettled(RecentChanges.Group write) {
+        return context.covers(write.dot(0)) && knows(write.read());
+    }
+
+    /** Whether the document knows all that a client has read. */
+    boolean knows(CausalContext read) {
+        return context.covers(read) || context.join(changes.readBefore(read)).covers(read);
+    }
+
+    private List<Part> mergedParts(Document other) {
+        Map<Part.Id, Part> theirs = new HashMap<>();
+        other.parts.forEach(part -> theirs.put(part.id(), part));
+        List<Part> ownArrays = arrays();
+        List<Part> theirArrays = other.arrays();
+        List<Part> merged = new ArrayList<>(parts.size() + other.parts.size());
+        for (Part part : parts) {
+            Part copy = theirs.remove(part.id());
+            if (copy != null) {
+                merged.add(part.merge(copy));
+            } else if (!other.hasRemoved(part, theirArrays)) {
+                merged.add(part);
+            }
+        }
+        for (Part part : other.parts) {
+            if (theirs.containsKey(part.id()) && !hasRemoved(part, ownArrays)) {
+                merged.add(part);
+            }
+        }
+        return merged;
+    }
+
+    /** Returns the arrays that are one value here. */
+    private List<Part> arrays() {
+        return parts.stream()
+                .filter(part -> part.isLive()
+                        && !part.leaf().isElement()
+                        && part.leaf().text().charAt(0) == '[')
+                .toList();
+    }
+
+    /**
+     * Whether this document has seen a part that it does not contain. If the other document has made a set of an array
+     * of this one, the array contains the elements.
+     */
+    private boolean hasRemoved(Part part, List<Part> arrays) {
+        return context.covers(part.written().dot())
+                && arrays.stream()
+                        .noneMatch(array -> part.leaf().isElement()
+                                && part.written().equals(array.written())
+                                && part.leaf().path().equals(array.leaf().path()));
+    }
+
+    private List<Tally> mergedTallies(Document other) {
+        List<Tally> merged = new ArrayList<>(tallies.size() + other.tallies.size());
+        int i = 0;
+        int j = 0;
+        while (i < tallies.size() || j < other.tallies.size()) {
+            int order = i == tallies.size()
+                    ? 1
+                    : j == other.tallies.size() ? -1 : Tally.ORDER.compare(tallies.get(i), other.tallies.get(j));
+            if (order == 0) {
+                merged.add(tallies.get(i).merge(other.tallies.get(j)));
+            } else {
+                Tally tally = order < 0 ? tallies.get(i) : other.tallies.get(j);
+                if (!(order < 0 ? other : this).context.covers(tally.lastDot())) {
+                    merged.add(tally);
+                }
+            }
+            i += order <= 0 ? 1 : 0;
+            j += order >= 0 ? 1 : 0;
+        }
+        return merged;
+    }
+
+    /** Returns the document with the results of each repeated change once. */
+    private Document withoutCopies(List<List<Dot>> repeated) {
+        return repeated.isEmpty()
+                ? this
+                : new Document(
+                        context,
+                        new RepeatedParts(repeated, changes.uninformed()).joined(parts),
+                        countedOnce(repeated, context),
+                        changes);
+    }
+
+    /**
+     * Returns the tallies with each repeated increment once, as a client with this context reads them. If a change has
+     * replaced a sum with one of them, that one counts and the others do not; else the first one counts.
+     */
+    private List<Tally> countedOnce(List<List<Dot>> repeated, CausalContext seen) {
+        List<Tally> corrected = new ArrayList<>(tallies);
+        for (List<Dot> dots : repeated) {
+            List<Dot> known = dots.stream().filter(seen::covers).toList();
+            Dot counted = known.stream()
+                    .filter(dot -> tallies.stream().anyMatch(tally -> tally.isTakenIn(seen, dot)))
+                    .findFirst()
+                    .orElse(known.isEmpty() ? dots.getFirst() : known.getFirst());
+            corrected.replaceAll(tally -> countedOnce(tally, dots, counted));
+        }
+        return corrected;
+    }
+
+    private static Tally countedOnce(Tally tally, List<Dot> dots, Dot counted) {
+        Tally corrected = tally;
+        for (Dot dot : dots) {
+            BigDecimal amount = tally.amountOf(dot);
+            if (amount != null) {
+                corrected = dot.equals(counted)
+                        ? corrected.withoutRepeated(dot.counter())
+                        : corrected.withRepeated(dot.counter(), amount);
+            }
+        }
+        return corrected;
+    }
+
+    /** A change with its dot and time. */
+    record Stamped(Change change, Stamp stamp) {}
+
+    /**
+     * Returns the document after changes that share a version, without what it need not remember any longer. All of
+     * them see the document as it was before.
+     *
+     * @param seen the changes that the client has read; it matters only if a single change replaces the whole document
+     * @param keys the same changes with their idempotency keys
+     * @throws RefusedChangeException if the document does not allow one of the changes
+     */
+    Document with(List<Stamped> changed, CausalContext seen, RecentChanges.Group keys, long wallMillis) {
+        boolean isWhole = changed.getFirst().change().isWhole();
+        CausalContext read = isWhole ? seen : context;
+        if (changed.getFirst().change().isWrittenBack() && !read.isEmpty() && !read.covers(changes.forgotten())) {
+            throw new RefusedChangeException(OUTDATED);
+        }
+        boolean isInformed = knows(read);
+        DocumentEditor editor = new DocumentEditor(this, isWhole ? readBy(read) : asItIs());
+        changed.forEach(one -> editor.apply(isInformed ? one : UninformedWrite.of(one)));
+        Dot last = changed.getLast().stamp().dot();
+        RecentChanges recent =
+                changes.with(isInformed ? keys : keys.uninformedOf(read)).trimmed(wallMillis);
+        CausalContext known = context.withUpTo(last).join(recent.forgotten());
+        return editor.done(known, recent).withoutCopies(isWhole ? changes.repeated() : List.of());
+    }
+
+    /** Returns the document as a client with this context has read it. */
+    ReadDocument readBy(CausalContext seen) {
+        CausalContext all = seen.join(changes.readBefore(seen));
+        return new ReadDocument(this, seen, all, changes.unsettledIn(seen), countedOnce(changes.repeated(), seen));
+    }
+
+    /** Returns the document with all changes that its node knows, also those before there was a document. */
+    Document knowing(CausalContext more) {
+        return context.covers(more) ? this : new Document(context.join(more), parts, tallies, changes);
+    }
+
+    /** Returns the document with only so many of its latest groups of changes. */
+    Document remembering(int groups) {
+        RecentChanges recent = changes.latest(groups);
+        return new DocumentEditor(this, asItIs()).done(context.join(recent.forgotten()), recent);
+    }
+
+    ReadDocument asItIs() {
+        return new ReadDocument(this, context, context, Map.of(), tallies);
+    }
+
+    /** Returns the document after everything in it was removed, because it has expired. */
+    Document cleared(Stamp stamp) {
+        DocumentEditor editor = new DocumentEditor(this, asItIs());
+        editor.apply(new Stamped(Change.DELETE, stamp));
+        return editor.done(context, changes);
+    }
+}

@@ -1,0 +1,203 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ContextCodec;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Decodes what {@link DocumentEncoder} has encoded, and trusts nothing. */
+final class DocumentDecoder {
+    private final ByteReader in;
+    private final List<Stamp> stamps = new ArrayList<>();
+    private long[] actors = {};
+    private long time;
+
+    private DocumentDecoder(ByteReader in) {
+        this.in = in;
+    }
+
+    /** @throws dev.gramme.model.encoding.MalformedException if the bytes are not exactly one document */
+    static Document decode(Bytes bytes) {
+        return new DocumentDecoder(new ByteReader(bytes)).decode();
+    }
+
+    /** Returns only the JSON that is shown; empty if the document is absent. */
+    static Bytes json(Bytes bytes) {
+        ByteReader in = new ByteReader(bytes);
+        checkFormat(in);
+        return in.bytes("JSON");
+    }
+
+    private static void checkFormat(ByteReader in) {
+        int format = in.u8("format of a document");
+        if (format != DocumentEncoder.FORMAT) {
+            throw in.malformed("a document in the unknown format " + format);
+        }
+    }
+
+    private Document decode() {
+        checkFormat(in);
+        String json = in.text("JSON");
+        CausalContext context = ContextCodec.readRanges(in, ContextCodec.readContext(in));
+        CausalContext forgotten = ContextCodec.readContext(in);
+        actors = new long[in.items("actors", 8)];
+        for (int i = 0; i < actors.length; i++) {
+            actors[i] = in.int64("an actor");
+        }
+        for (int left = in.items("changes", 3); left > 0; left--) {
+            long stamped = readTime();
+            stamps.add(new Stamp(readDot(), stamped));
+        }
+        List<Part> parts = readParts(json);
+        int size = in.items("tallies", 10);
+        List<Tally> tallies = new ArrayList<>(size);
+        while (tallies.size() < size) {
+            tallies.add(readTally());
+        }
+        int groupCount = in.items("groups of changes", 16);
+        List<RecentChanges.Group> groups = new ArrayList<>(groupCount);
+        while (groups.size() < groupCount) {
+            groups.add(readGroup());
+        }
+        in.end("a document");
+        return new Document(context, parts, tallies, new RecentChanges(groups, forgotten));
+    }
+
+    private long readTime() {
+        long difference = in.varint("a time");
+        time += (difference >>> 1) ^ -(difference & 1);
+        return time;
+    }
+
+    private long readActor() {
+        if (actors.length == 0) {
+            throw in.malformed("a dot without an actor");
+        }
+        return actors[in.count("an actor's index", actors.length - 1)];
+    }
+
+    private Dot readDot() {
+        long actor = readActor();
+        return new Dot(actor, readCounter(0));
+    }
+
+    /** Reads the difference to an earlier counter. */
+    private long readCounter(long before) {
+        return checked(before, before + in.varint("a dot's counter"));
+    }
+
+    private long checked(long before, long counter) {
+        if (counter <= before) {
+            throw in.malformed("the counter " + counter + " after " + before);
+        }
+        return counter;
+    }
+
+    private List<Part> readParts(String json) {
+        int size = in.items("parts", 3);
+        List<Part> parts = new ArrayList<>(size);
+        String path = null;
+        for (int i = 0; i < size; i++) {
+            int flags = in.u8("the flags of a part");
+            path = (flags & DocumentEncoder.NEW_PATH) != 0 ? in.text("path") : path;
+            if (path == null) {
+                throw in.malformed("a part without a path");
+            }
+            Stamp written = readStamp();
+            List<Removal> removals = (flags & DocumentEncoder.REMOVED) == 0
+                    ? List.of()
+                    : readRemovals(written.dot(), (flags & DocumentEncoder.REMOVED_OTHERWISE) != 0);
+            Leaf.Kind kind = (flags & DocumentEncoder.ELEMENT) != 0 ? Leaf.Kind.ELEMENT : Leaf.Kind.VALUE;
+            String text = (flags & DocumentEncoder.SHOWN) == 0 ? in.text("JSON") : readShown(json);
+            parts.add(new Part(new Leaf(path, kind, text), written, removals));
+        }
+        return parts;
+    }
+
+    /** @param isOtherwise whether the dots follow under which the part was removed */
+    private List<Removal> readRemovals(Dot written, boolean isOtherwise) {
+        int size = in.items("removals", 1);
+        List<Removal> removals = new ArrayList<>(size);
+        while (removals.size() < size) {
+            removals.add(new Removal(readStamp(), written));
+        }
+        if (isOtherwise) {
+            removals.replaceAll(removal -> new Removal(removal.by(), readDot()));
+        }
+        return removals;
+    }
+
+    private String readShown(String json) {
+        int place = in.count("a place in the JSON", json.length());
+        return json.substring(place, place + in.count("a length in the JSON", json.length() - place));
+    }
+
+    private Stamp readStamp() {
+        if (stamps.isEmpty()) {
+            throw in.malformed("a part without a change");
+        }
+        return stamps.get(in.count("the index of a change", stamps.size() - 1));
+    }
+
+    private Tally readTally() {
+        String path = in.text("path");
+        long actor = readActor();
+        long since = readCounter(0);
+        Tally.Point total = readPoint();
+        long forgotten = in.varint("the counter of a forgotten increment");
+        Increments recent = readIncrements();
+        int size = in.items("takings", 5);
+        List<Tally.Taking> takings = new ArrayList<>(size);
+        while (takings.size() < size) {
+            Tally.Point upTo = readPoint();
+            takings.add(new Tally.Taking(upTo, readDot()));
+        }
+        return new Tally(path, actor, since, total, recent, forgotten, takings, readIncrements());
+    }
+
+    private Tally.Point readPoint() {
+        long counter = readCounter(0);
+        return new Tally.Point(counter, ChangeCodec.readNumber(in));
+    }
+
+    private Increments readIncrements() {
+        int size = in.items("increments", 1);
+        long[] counters = new long[size];
+        BigDecimal[] amounts = new BigDecimal[size];
+        long counter = 0;
+        BigDecimal amount = BigDecimal.ZERO;
+        for (int i = 0; i < size; i++) {
+            long next = in.varint("the counter of an increment");
+            counter = checked(counter, counter + (next >>> 1));
+            amount = (next & 1) == 0 ? amount : ChangeCodec.readNumber(in);
+            counters[i] = counter;
+            amounts[i] = amount;
+        }
+        return Increments.of(counters, amounts);
+    }
+
+    private RecentChanges.Group readGroup() {
+        long changed = readTime();
+        long actor = readActor();
+        int size = in.items("changes of a group", 11);
+        if (size == 0) {
+            throw in.malformed("a group without changes");
+        }
+        long[] counters = new long[size];
+        long[] keyHashes = new long[size];
+        short[] digests = new short[size];
+        long counter = 0;
+        for (int i = 0; i < size; i++) {
+            counter = readCounter(counter);
+            counters[i] = counter;
+            keyHashes[i] = in.int64("the hash of a key");
+            digests[i] = (short) (in.u8("a digest") << 8 | in.u8("a digest"));
+        }
+        CausalContext read = ContextCodec.readRanges(in, ContextCodec.readContext(in));
+        return new RecentChanges.Group(actor, changed, counters, keyHashes, digests, read);
+    }
+}

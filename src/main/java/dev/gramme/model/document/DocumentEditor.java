@@ -1,0 +1,306 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Carries out changes of a document. All of them see the document as it was before. */
+final class DocumentEditor {
+    /**
+     * How many changes can have added the same element. If only the latest were kept, the others could be lost with it:
+     * a client that has read a retried change at another node may remove it, and has not seen the others.
+     */
+    private static final int MAX_SAME = 8;
+
+    private static final Stamp NONE = new Stamp(new Dot(0, 1), 0);
+
+    private final ReadDocument read;
+    private final DocumentView before;
+    private final List<Part> parts;
+    private final List<Tally> tallies;
+    private final CausalContext forgotten;
+    /** Paths that these changes have made objects. */
+    private final Set<String> objects = new HashSet<>();
+    /** Paths that these changes have made sets. */
+    private final Set<String> sets = new HashSet<>();
+
+    /** By their paths. */
+    private final Map<String, List<Tally.Point>> increments = new TreeMap<>();
+
+    /** Of the change that is carried out now. */
+    private Stamp stamp = NONE;
+
+    /** @param read the document as the client knows it: a change replaces and removes only what is in there */
+    DocumentEditor(Document before, ReadDocument read) {
+        this.before = before.view();
+        this.read = read;
+        this.parts = new ArrayList<>(before.parts());
+        this.tallies = new ArrayList<>(before.tallies());
+        this.forgotten = before.changes().forgotten();
+    }
+
+    /** @throws RefusedChangeException if the document does not allow the change */
+    void apply(Document.Stamped change) {
+        stamp = change.stamp();
+        // This actor adds no more to a tally that was taken, so no copy can have more than that.
+        tallies.removeIf(tally -> tally.actor() == stamp.dot().actor()
+                && tally.isTaken()
+                && forgotten.covers(tally.takings().getLast().by()));
+        change.change().operations().forEach(this::apply);
+    }
+
+    private void apply(Operation operation) {
+        switch (operation) {
+            case Operation.Write write -> write(write);
+            case Operation.MakeObject object -> makeObject(object.path());
+            case Operation.Increment increment -> increment(increment.path(), increment.amount());
+            case Operation.Add add -> add(add.path(), add.elements());
+            case Operation.Discard discard -> discard(discard.path(), new HashSet<>(discard.elements()));
+        }
+    }
+
+    /** Returns the changed document, without the traces that only forgotten changes need. */
+    Document done(CausalContext context, RecentChanges changes) {
+        countIncrements();
+        if (!changes.forgotten().equals(forgotten)) {
+            parts.removeIf(part -> part.isRemovedIn(changes.forgotten()));
+            tallies.replaceAll(tally -> tally.forgetting(changes.forgotten()));
+        }
+        return Document.of(context, parts, tallies, changes);
+    }
+
+    private void write(Operation.Write write) {
+        if (write.leaves().isEmpty()) {
+            checkParents(write.path());
+        } else {
+            enter(write.path());
+        }
+        Unchanged unchanged = write.isWrittenBack() ? Unchanged.of(write.leaves(), read) : Unchanged.NONE;
+        Set<Leaf> unchangedElements = new HashSet<>();
+        for (int i = 0; i < parts.size(); i++) {
+            Part part = parts.get(i);
+            if (Leaf.isWithin(part.leaf().path(), write.path()) && read.contains(part)) {
+                if (!unchanged.contains(part.leaf())) {
+                    parts.set(i, part.removedBy(stamp));
+                } else if (part.leaf().isElement()) {
+                    unchangedElements.add(part.leaf().trace());
+                }
+            }
+        }
+        tallies.replaceAll(tally ->
+                Leaf.isWithin(tally.path(), write.path()) && !unchanged.values().contains(tally.path())
+                        ? taken(tally)
+                        : tally);
+        for (Leaf leaf : write.leaves()) {
+            boolean isThere = leaf.isElement()
+                    ? unchangedElements.contains(leaf.trace())
+                    : unchanged.values().contains(leaf.path());
+            if (!isThere) {
+                parts.add(new Part(leaf, stamp));
+            }
+        }
+        order(write.leaves());
+        if (write.leaves().isEmpty()) {
+            keepParent(write.path());
+        }
+    }
+
+    /** An object stays when its last field is removed. */
+    private void keepParent(String path) {
+        String parent = path.substring(0, Math.max(0, path.lastIndexOf(Leaf.SEPARATOR)));
+        if (!parent.isEmpty()
+                && before.hasFieldsWithin(parent)
+                && parts.stream()
+                        .noneMatch(part ->
+                                part.isLive() && Leaf.isWithin(part.leaf().path(), parent))
+                && tallies.stream().noneMatch(tally -> tally.isLive() && Leaf.isWithin(tally.path(), parent))) {
+            parts.add(new Part(Leaf.value(parent, Leaf.EMPTY_OBJECT), stamp));
+        }
+    }
+
+    /**
+     * The leaves that a client has written back as it may have read them.
+     *
+     * @param values their paths, of those that are no elements
+     * @param elements by their traces
+     */
+    private record Unchanged(Set<String> values, Set<Leaf> elements) {
+        static final Unchanged NONE = new Unchanged(Set.of(), Set.of());
+
+        static Unchanged of(List<Leaf> written, ReadDocument read) {
+            Map<String, String> valuesRead = read.values();
+            Unchanged unchanged = new Unchanged(new HashSet<>(), new HashSet<>());
+            for (Leaf leaf : written) {
+                if (leaf.isElement()) {
+                    unchanged.elements.add(leaf.trace());
+                } else if (ReadDocument.comparable(leaf).equals(valuesRead.get(leaf.path()))) {
+                    unchanged.values.add(leaf.path());
+                }
+            }
+            return unchanged;
+        }
+
+        boolean contains(Leaf leaf) {
+            return leaf.isElement() ? elements.contains(leaf.trace()) : values.contains(leaf.path());
+        }
+    }
+
+    /** Shows the elements of sets in the order in which the client has written them, and others after them. */
+    private void order(List<Leaf> leaves) {
+        Map<Leaf, Integer> places = new HashMap<>();
+        leaves.stream().filter(Leaf::isElement).forEach(leaf -> places.put(leaf, places.size()));
+        if (places.size() > 1) {
+            parts.sort(Comparator.comparing(part -> places.getOrDefault(part.leaf(), Integer.MAX_VALUE)));
+        }
+    }
+
+    private Tally taken(Tally tally) {
+        return tally.takenBy(stamp.dot(), read.seen(), tally.lastSeenIn(read.seen()));
+    }
+
+    private void makeObject(String path) {
+        objects.add(path);
+        if (!before.isObject(path)) {
+            parts.replaceAll(part -> part.leaf().path().equals(path) ? part.removedBy(stamp) : part);
+            tallies.replaceAll(tally -> tally.path().equals(path) ? taken(tally) : tally);
+            parts.add(new Part(Leaf.value(path, Leaf.EMPTY_OBJECT), stamp));
+        }
+    }
+
+    private void increment(String path, BigDecimal amount) {
+        enter(path);
+        FieldView field = before.at(path);
+        if (before.hasFieldsWithin(path) || field != null && !Numbers.isCountable(field.text())) {
+            throw refused(path, "it can't be incremented");
+        }
+        BigDecimal shown = field == null ? BigDecimal.ZERO : Numbers.parse(field.text());
+        if (!Numbers.fits(shown.add(amount))) {
+            throw new RefusedChangeException(Leaf.describe(path) + " would have more than " + Numbers.MAX_DIGITS
+                    + " digits before or after the point");
+        }
+        increments
+                .computeIfAbsent(path, p -> new ArrayList<>())
+                .add(new Tally.Point(stamp.dot().counter(), amount));
+    }
+
+    /** Adds the increments of all changes at once, because a hot counter remembers thousands of them. */
+    private void countIncrements() {
+        increments.forEach((path, more) -> {
+            Dot first = new Dot(stamp.dot().actor(), more.getFirst().counter());
+            int place = tallies.size() - 1;
+            while (place >= 0
+                    && !(tallies.get(place).actor() == first.actor()
+                            && tallies.get(place).path().equals(path))) {
+                place--;
+            }
+            if (place < 0) {
+                tallies.add(Tally.first(path, first).plus(more));
+            } else {
+                tallies.set(place, tallies.get(place).plus(more));
+            }
+        });
+    }
+
+    private void add(String path, List<String> elements) {
+        enter(path);
+        makeSet(path);
+        Map<String, List<Part>> same = new LinkedHashMap<>();
+        elements.forEach(element -> same.put(element, new ArrayList<>(0)));
+        List<Integer> places = new ArrayList<>(0);
+        for (int i = 0; i < parts.size(); i++) {
+            Leaf leaf = parts.get(i).leaf();
+            List<Part> equal = leaf.isElement() ? same.get(leaf.text()) : null;
+            if (equal != null && parts.get(i).isLive() && leaf.path().equals(path)) {
+                equal.add(parts.get(i));
+                places.add(i);
+            }
+        }
+        same.values().forEach(equal -> equal.sort(Comparator.comparing(Part::written)));
+        // An element that is added again keeps its place in the set.
+        for (int place : places.reversed()) {
+            Part part = parts.get(place);
+            List<Part> equal = Objects.requireNonNull(same.get(part.leaf().text()));
+            int rank = equal.indexOf(part);
+            parts.set(place, rank <= equal.size() - MAX_SAME ? part.removedBy(stamp) : part);
+            if (rank == 0) {
+                parts.add(place, new Part(part.leaf(), stamp));
+            }
+        }
+        same.forEach((element, equal) -> {
+            if (equal.isEmpty()) {
+                parts.add(new Part(Leaf.element(path, element), stamp));
+            }
+        });
+    }
+
+    private void discard(String path, Set<String> elements) {
+        if (before.at(path) == null && !before.hasFieldsWithin(path)) {
+            return;
+        }
+        makeSet(path);
+        boolean isAnyLeft = false;
+        for (int i = 0; i < parts.size(); i++) {
+            Part part = parts.get(i);
+            if (part.isLive() && part.leaf().path().equals(path)) {
+                boolean isDiscarded =
+                        part.leaf().isElement() && elements.contains(part.leaf().text());
+                parts.set(i, isDiscarded ? part.removedBy(stamp) : part);
+                isAnyLeft |= !isDiscarded;
+            }
+        }
+        if (!isAnyLeft) {
+            parts.add(new Part(Leaf.value(path, Leaf.EMPTY_ARRAY), stamp));
+        }
+    }
+
+    /** Turns an array that was written as one value into a set. Its elements keep the dot of the array. */
+    private void makeSet(String path) {
+        FieldView field = before.at(path);
+        if (before.hasFieldsWithin(path)
+                || field != null && !field.isSet() && field.text().charAt(0) != '[') {
+            throw refused(path, "it has no elements");
+        }
+        if (field == null || field.isSet() || field.text().equals(Leaf.EMPTY_ARRAY) || !sets.add(path)) {
+            return;
+        }
+        Stamp written = field.written();
+        parts.replaceAll(
+                part -> part.leaf().path().equals(path) && !part.leaf().isElement() ? part.removedBy(stamp) : part);
+        List<String> elements =
+                JsonReader.elements(field.text()).stream().distinct().toList();
+        DocumentLimits.checkValues(elements.size());
+        elements.forEach(element -> parts.add(new Part(Leaf.element(path, element), written)));
+    }
+
+    /** Prepares to write a field: a missing document becomes an object. */
+    private void enter(String path) {
+        checkParents(path);
+        if (before.at("") == null && !path.isEmpty() && objects.add("")) {
+            parts.add(new Part(Leaf.ROOT, stamp));
+        }
+    }
+
+    /** Checks that the fields on the way to {@code path} are objects, or missing. */
+    private void checkParents(String path) {
+        for (int end = path.lastIndexOf(Leaf.SEPARATOR); end >= 0; end = path.lastIndexOf(Leaf.SEPARATOR, end - 1)) {
+            String parent = path.substring(0, end);
+            if (before.at(parent) != null && !before.isObject(parent) && !objects.contains(parent)) {
+                throw refused(parent, "it has no fields");
+            }
+        }
+    }
+
+    private RefusedChangeException refused(String path, String reason) {
+        return new RefusedChangeException(Leaf.describe(path) + " is " + before.kindOf(path) + ": " + reason);
+    }
+}

@@ -1,0 +1,216 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.ContextCodec;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Dot;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes documents as the values of versions. A document consists of
+ *
+ * <ul>
+ *   <li>the number of this format (1 byte), and the JSON that is shown, so that a read need not decode the rest;
+ *   <li>its context, and the vector of the forgotten changes;
+ *   <li>the actors of all dots (8 bytes each), to which the rest refers by index;
+ *   <li>the changes that have written or removed a part: their times and dots;
+ *   <li>the parts: flags, path unless it is that of the part before, index of the change that wrote it, those of the
+ *       ones that removed it, and its text or its place in the JSON;
+ *   <li>the tallies;
+ *   <li>the recent changes, with the hashes of their idempotency keys (8 bytes) and their digests (2 bytes).
+ * </ul>
+ */
+final class DocumentEncoder {
+    static final int FORMAT = 1;
+
+    /** Flags of a part. */
+    static final int ELEMENT = 1;
+
+    static final int REMOVED = 2;
+    /** Its path follows; else it has that of the part before. */
+    static final int NEW_PATH = 4;
+    /** Its text is at a place in the JSON. */
+    static final int SHOWN = 8;
+    /** The dots follow under which it was removed, because they are not that of the part. */
+    static final int REMOVED_OTHERWISE = 16;
+
+    private final Document document;
+    private final Map<Long, Integer> actors = new LinkedHashMap<>();
+    private final Map<Stamp, Integer> stamps = new LinkedHashMap<>();
+    private final ByteWriter out;
+    private long time;
+    private @Nullable Stamp last;
+    private int lastIndex;
+
+    private DocumentEncoder(Document document) {
+        this.document = document;
+        this.out = new ByteWriter(1_024 + 40 * document.parts().size());
+    }
+
+    static Bytes encode(Document document) {
+        return new DocumentEncoder(document).encode();
+    }
+
+    private Bytes encode() {
+        ShownTexts shown = new ShownTexts();
+        out.u8(FORMAT).text(document.view().toJson(shown));
+        ContextCodec.writeContext(out, document.context());
+        ContextCodec.writeRanges(out, document.context());
+        ContextCodec.writeContext(out, document.changes().forgotten().vector());
+        collect();
+        out.count(actors.size());
+        actors.keySet().forEach(out::int64);
+        last = null;
+        out.count(stamps.size());
+        stamps.keySet().forEach(stamp -> {
+            writeTime(stamp.time());
+            writeDot(stamp.dot());
+        });
+        writeParts(shown);
+        out.count(document.tallies().size());
+        document.tallies().forEach(this::writeTally);
+        out.count(document.changes().groups().size());
+        document.changes().groups().forEach(this::writeGroup);
+        return out.toBytes();
+    }
+
+    private void collect() {
+        for (Part part : document.parts()) {
+            collect(part.written());
+            for (Removal removal : part.removals()) {
+                collect(removal.by());
+                collect(removal.written().actor());
+            }
+        }
+        for (Tally tally : document.tallies()) {
+            collect(tally.actor());
+            tally.takings().forEach(taking -> collect(taking.by().actor()));
+        }
+        document.changes().groups().forEach(group -> collect(group.actor()));
+    }
+
+    private void collect(Stamp stamp) {
+        // Parts of one change mostly share the stamp.
+        if (stamp == last) {
+            return;
+        }
+        last = stamp;
+        if (stamps.putIfAbsent(stamp, stamps.size()) == null) {
+            collect(stamp.dot().actor());
+        }
+    }
+
+    private void collect(long actor) {
+        actors.putIfAbsent(actor, actors.size());
+    }
+
+    private int indexOf(long actor) {
+        return Objects.requireNonNull(actors.get(actor));
+    }
+
+    private int indexOf(Stamp stamp) {
+        if (stamp != last) {
+            last = stamp;
+            lastIndex = Objects.requireNonNull(stamps.get(stamp));
+        }
+        return lastIndex;
+    }
+
+    /** Writes the difference to the time before, which takes few bytes; with its sign in the lowest bit. */
+    private void writeTime(long next) {
+        long difference = next - time;
+        out.varint((difference << 1) ^ (difference >> 63));
+        time = next;
+    }
+
+    private void writeDot(Dot dot) {
+        out.count(indexOf(dot.actor())).varint(dot.counter());
+    }
+
+    private void writeParts(ShownTexts shown) {
+        List<Part> parts = document.parts();
+        out.count(parts.size());
+        String path = null;
+        for (Part part : parts) {
+            Leaf leaf = part.leaf();
+            int place = shown.next(leaf.text());
+            boolean isRemovedOtherwise = !part.isLive()
+                    && part.removals().stream()
+                            .anyMatch(removal ->
+                                    !removal.written().equals(part.written().dot()));
+            boolean isNewPath = !leaf.path().equals(path);
+            path = leaf.path();
+            out.u8((leaf.isElement() ? ELEMENT : 0)
+                    | (part.isLive() ? 0 : REMOVED)
+                    | (isNewPath ? NEW_PATH : 0)
+                    | (place < 0 ? 0 : SHOWN)
+                    | (isRemovedOtherwise ? REMOVED_OTHERWISE : 0));
+            if (isNewPath) {
+                out.text(path);
+            }
+            out.count(indexOf(part.written()));
+            if (!part.isLive()) {
+                out.count(part.removals().size());
+                part.removals().forEach(removal -> out.count(indexOf(removal.by())));
+            }
+            if (isRemovedOtherwise) {
+                part.removals().forEach(removal -> writeDot(removal.written()));
+            }
+            if (place < 0) {
+                out.text(leaf.text());
+            } else {
+                out.count(place).count(leaf.text().length());
+            }
+        }
+    }
+
+    private void writeTally(Tally tally) {
+        out.text(tally.path()).count(indexOf(tally.actor())).varint(tally.since());
+        writePoint(tally.total());
+        out.varint(tally.forgotten());
+        writeIncrements(tally.recent());
+        out.count(tally.takings().size());
+        for (Tally.Taking taking : tally.takings()) {
+            writePoint(taking.upTo());
+            writeDot(taking.by());
+        }
+        writeIncrements(tally.repeated());
+    }
+
+    private void writePoint(Tally.Point point) {
+        ChangeCodec.writeNumber(out.varint(point.counter()), point.sum());
+    }
+
+    /** Writes the difference to the counter before, with a bit that says whether the amount is another one. */
+    private void writeIncrements(Increments increments) {
+        out.count(increments.size());
+        long counter = 0;
+        Object amount = null;
+        for (int i = 0; i < increments.size(); i++) {
+            boolean isSame = increments.amount(i).equals(amount);
+            out.varint(((increments.counter(i) - counter) << 1) | (isSame ? 0 : 1));
+            if (!isSame) {
+                ChangeCodec.writeNumber(out, increments.amount(i));
+            }
+            counter = increments.counter(i);
+            amount = increments.amount(i);
+        }
+    }
+
+    private void writeGroup(RecentChanges.Group group) {
+        writeTime(group.time());
+        out.count(indexOf(group.actor())).count(group.size());
+        long counter = 0;
+        for (int i = 0; i < group.size(); i++) {
+            out.varint(group.counters()[i] - counter).int64(group.keyHashes()[i]);
+            out.u8(group.digests()[i] >> 8).u8(group.digests()[i]);
+            counter = group.counters()[i];
+        }
+        ContextCodec.writeContext(out, group.read());
+        ContextCodec.writeRanges(out, group.read());
+    }
+}

@@ -1,0 +1,121 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.version.Bytes;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Limits how far changes may enlarge a document, because each change costs the whole document at every replica.
+ *
+ * <p>Merging has no limit: a replica must keep whatever it receives. So a merged document may be larger, and a change
+ * that only removes something is never refused.
+ */
+final class DocumentLimits {
+    /** Values, counters and elements of sets. */
+    static final int MAX_VALUES = 4_096;
+    /** The JSON that is shown. */
+    static final int MAX_JSON_BYTES = 1 << 20;
+    /** The path of one value. This also limits the depth of a document. */
+    static final int MAX_PATH_BYTES = 1_000;
+    /** The limit for the memory of earlier changes: their keys, their increments and the parts that they removed. */
+    static final int MAX_HISTORY_BYTES = 1 << 20;
+    /** The encoded document. The versions of three coordinators fit into one frame of the transport together. */
+    static final int MAX_STORED_BYTES = 4 << 20;
+
+    private static final String WHAT_TO_DO = ": remove something, or spread it over several keys";
+
+    private DocumentLimits() {}
+
+    /** A document and its bytes. */
+    record Encoded(Document document, Bytes bytes) {
+        static Encoded of(Document document) {
+            return new Encoded(document, DocumentEncoder.encode(document));
+        }
+
+        int jsonBytes() {
+            return DocumentDecoder.json(bytes).size();
+        }
+    }
+
+    /** Encodes a document. It forgets its oldest changes before their time if they take too much room. */
+    static Encoded withShortHistory(Document document) {
+        Encoded encoded = Encoded.of(document);
+        if (encoded.bytes.size() <= MAX_HISTORY_BYTES
+                || encoded.bytes.size() - encoded.jsonBytes() <= MAX_HISTORY_BYTES) {
+            return encoded;
+        }
+        int bareBytes = Encoded.of(document.remembering(1)).bytes.size();
+        int groups = document.changes().groups().size();
+        while (groups > 1 && encoded.bytes.size() - bareBytes > MAX_HISTORY_BYTES) {
+            groups = groups * 3 / 4;
+            encoded = Encoded.of(document.remembering(groups));
+        }
+        return encoded;
+    }
+
+    /** @throws RefusedChangeException if the document is larger than its limits */
+    static void check(Encoded encoded) {
+        Document document = encoded.document;
+        if (document.parts().size() + document.tallies().size() > MAX_VALUES) {
+            checkValues(values(document));
+        }
+        if (encoded.bytes.size() > MAX_JSON_BYTES && encoded.jsonBytes() > MAX_JSON_BYTES) {
+            throw new RefusedChangeException("the document would have " + encoded.jsonBytes()
+                    + " bytes of JSON; the limit is " + MAX_JSON_BYTES + WHAT_TO_DO);
+        }
+        if (encoded.bytes.size() > MAX_STORED_BYTES) {
+            throw new RefusedChangeException("the document would take " + encoded.bytes.size()
+                    + " bytes with its paths and hidden values; the limit is " + MAX_STORED_BYTES + WHAT_TO_DO);
+        }
+    }
+
+    /** @throws RefusedChangeException if a document may not have so many values */
+    static void checkValues(int values) {
+        if (values > MAX_VALUES) {
+            throw new RefusedChangeException(
+                    "the document would have " + values + " values; the limit is " + MAX_VALUES + WHAT_TO_DO);
+        }
+    }
+
+    /** Several changes may have written one field or element, and several actors may have added to one number. */
+    private static int values(Document document) {
+        Set<Leaf> places = new HashSet<>();
+        for (Part part : document.parts()) {
+            Leaf leaf = part.leaf();
+            if (part.isLive() && !leaf.equals(Leaf.ROOT)) {
+                places.add(leaf.isElement() ? leaf : Leaf.value(leaf.path(), ""));
+            }
+        }
+        document.tallies().stream().filter(Tally::isLive).forEach(tally -> places.add(Leaf.value(tally.path(), "")));
+        return places.size();
+    }
+
+    /** @throws RefusedChangeException if one change names more values than a document can have */
+    static void check(List<Operation> operations) {
+        int values = operations.stream().mapToInt(DocumentLimits::values).sum();
+        if (values > MAX_VALUES) {
+            throw RefusedChangeException.tooLarge("the request has " + values + " values; the limit is " + MAX_VALUES);
+        }
+    }
+
+    private static int values(Operation operation) {
+        return switch (operation) {
+            case Operation.Write write ->
+                Math.max(1, write.leaves().size() - (write.leaves().contains(Leaf.ROOT) ? 1 : 0));
+            case Operation.MakeObject object -> object.path().isEmpty() ? 0 : 1;
+            case Operation.Increment ignored -> 1;
+            case Operation.Add add -> Math.max(1, add.elements().size());
+            case Operation.Discard discard -> Math.max(1, discard.elements().size());
+        };
+    }
+
+    /** @throws RefusedChangeException if the path is too long */
+    static String checkPath(String path) {
+        if (path.length() > MAX_PATH_BYTES / 3 && Bytes.utf8(path).size() > MAX_PATH_BYTES) {
+            throw RefusedChangeException.tooLarge("the path that begins with " + Leaf.pointer(path.substring(0, 40))
+                    + " has more than " + MAX_PATH_BYTES + " bytes");
+        }
+        return path;
+    }
+}

@@ -1,0 +1,260 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.ReplacedWrite;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The document that the siblings of a key make together. Plain JSON, written before the bucket merged documents, counts
+ * as a document. Any other value counts only until there is a document.
+ */
+public final class DocumentState {
+    private static final String JSON = "application/json";
+
+    private final Document document;
+    private final SortedMap<String, String> metadata;
+    private final long expiresMillis;
+    private final @Nullable Version plain;
+    private final @Nullable Bytes encoded;
+
+    /**
+     * @param metadata of the latest version of the document
+     * @param expiresMillis the last expiry of all values; 0 for never
+     * @param plain the latest value that is no JSON; null if there is none
+     * @param encoded the document's bytes; null unless a change has just made it
+     */
+    private DocumentState(
+            Document document,
+            SortedMap<String, String> metadata,
+            long expiresMillis,
+            @Nullable Version plain,
+            @Nullable Bytes encoded) {
+        this.document = document;
+        this.metadata = metadata;
+        this.expiresMillis = expiresMillis;
+        this.plain = plain;
+        this.encoded = encoded;
+    }
+
+    public static DocumentState of(VersionSet state) {
+        Document document = Document.EMPTY;
+        Version plain = null;
+        long expiresMillis = -1;
+        for (Version sibling : state.siblings()) {
+            Document one = documentOf(sibling);
+            document = document.merge(one);
+            if (!sibling.content().tombstone()) {
+                expiresMillis = later(expiresMillis, sibling.content().expiresMillis());
+                boolean isPlain = one.isAbsent() && (plain == null || sibling.isLaterThan(plain));
+                plain = isPlain ? sibling : plain;
+            }
+        }
+        Version latest = state.latestValue();
+        return new DocumentState(
+                        document,
+                        latest == null
+                                ? Collections.emptySortedMap()
+                                : latest.content().metadata(),
+                        Math.max(0, expiresMillis),
+                        plain,
+                        null)
+                .knowing(state.context());
+    }
+
+    /** Returns the same document of a key that also knows the changes of {@code context}. */
+    public DocumentState knowing(CausalContext context) {
+        return new DocumentState(document.knowing(context), metadata, expiresMillis, plain, null);
+    }
+
+    /** @param one -1 for none, 0 for never */
+    private static long later(long one, long other) {
+        return one == 0 || other == 0 ? 0 : Math.max(one, other);
+    }
+
+    /** Returns an empty document that has seen the version, if that is no JSON. */
+    private static Document documentOf(Version version) {
+        Content content = version.content();
+        if (content.contentType().equals(Content.DOCUMENT)) {
+            return DocumentDecoder.decode(content.value());
+        }
+        Document document =
+                new Document(CausalContext.EMPTY.withDot(version.dot()), List.of(), List.of(), RecentChanges.NONE);
+        if (content.tombstone() || !content.encoding().isEmpty()) {
+            return document;
+        }
+        try {
+            Stamp stamp = new Stamp(version.dot(), version.time());
+            List<Part> parts = JsonReader.leaves(content.value()).stream()
+                    .map(leaf -> new Part(leaf, stamp))
+                    .toList();
+            return Document.of(document.context(), parts, List.of(), RecentChanges.NONE);
+        } catch (RefusedChangeException e) {
+            return document;
+        }
+    }
+
+    /** Whether the state has a document that remembers an earlier attempt of the change. */
+    public static boolean remembers(VersionSet state, Content change) {
+        return state.siblings().stream().anyMatch(DocumentState::isDocument)
+                && of(state).find(change) != null;
+    }
+
+    /** An earlier attempt of a change. */
+    public record Attempt(Dot dot, long time, boolean isOtherChange) {}
+
+    /** Returns the earlier attempt with the same idempotency key; null if the document remembers none. */
+    public @Nullable Attempt find(Content change) {
+        RecentChanges.Found found = document.changes().find(keyHash(change));
+        return found == null
+                ? null
+                : new Attempt(found.stamp().dot(), found.stamp().time(), found.digest() != digest(change));
+    }
+
+    private static long keyHash(Content change) {
+        return change.idempotencyKey().isEmpty() ? 0 : ReplacedWrite.hash(change.idempotencyKey());
+    }
+
+    private static short digest(Content change) {
+        CRC32C crc = new CRC32C();
+        crc.update(change.tombstone() ? 1 : 0);
+        crc.update(change.value().array());
+        return (short) crc.getValue();
+    }
+
+    /** When the document expires, in milliseconds since the epoch; 0 for never. */
+    public long expiresMillis() {
+        return expiresMillis;
+    }
+
+    /**
+     * Returns the document after changes that share a version.
+     *
+     * @param asked the dot of each change, of the same actor; and as the content an encoded {@link Change}, plain JSON
+     *     that replaces the document, or a tombstone
+     * @param seen what the client has read; it matters only if a single change replaces the whole document
+     * @param time of all the changes
+     * @throws RefusedChangeException if the document does not allow one of the changes
+     */
+    public DocumentState with(List<Version> asked, CausalContext seen, long time, long wallMillis) {
+        Content first = asked.getFirst().content();
+        boolean isExpired = expiresMillis != 0 && expiresMillis <= wallMillis;
+        Document before =
+                isExpired ? document.cleared(new Stamp(asked.getFirst().dot(), time)) : document;
+        List<Document.Stamped> changes = asked.stream()
+                .map(one -> new Document.Stamped(Change.of(one.content()), new Stamp(one.dot(), time)))
+                .toList();
+        Change change = changes.getFirst().change();
+        if (before.isAbsent() && !isExpired && plain != null && !change.isWhole()) {
+            throw new RefusedChangeException(
+                    "the value is no JSON document, so no part of it can be changed: replace it with PUT");
+        }
+        DocumentLimits.Encoded after =
+                DocumentLimits.withShortHistory(before.with(changes, seen, group(asked, time), wallMillis));
+        if (!changes.stream().allMatch(one -> one.change().onlyRemoves())) {
+            DocumentLimits.check(after);
+        }
+        if (before.isAbsent() || change.isWhole()) {
+            return new DocumentState(after.document(), first.metadata(), first.expiresMillis(), null, after.bytes());
+        }
+        long expires = change.isRenewal() ? later(expiresMillis, first.expiresMillis()) : expiresMillis;
+        return new DocumentState(after.document(), metadata, expires, null, after.bytes());
+    }
+
+    private static RecentChanges.Group group(List<Version> asked, long time) {
+        RecentChanges.Group group = new RecentChanges.Group(
+                asked.getFirst().dot().actor(),
+                time,
+                new long[asked.size()],
+                new long[asked.size()],
+                new short[asked.size()],
+                CausalContext.EMPTY);
+        for (int i = 0; i < asked.size(); i++) {
+            Content content = asked.get(i).content();
+            group.counters()[i] = asked.get(i).dot().counter();
+            group.keyHashes()[i] = keyHash(content);
+            group.digests()[i] = digest(content);
+        }
+        return group;
+    }
+
+    /** Returns the document as the content of the version that replaces all siblings. */
+    public Content content() {
+        Bytes bytes = encoded != null ? encoded : DocumentEncoder.encode(document);
+        return document.isAbsent()
+                ? new Content(true, bytes, Content.DOCUMENT, Collections.emptySortedMap(), Bytes.EMPTY)
+                : new Content(false, bytes, Content.DOCUMENT, metadata, Bytes.EMPTY, expiresMillis);
+    }
+
+    /**
+     * Returns the state as readers see it: a document is one version with plain JSON. In a bucket that no longer merges
+     * documents, each version of one is a sibling.
+     */
+    public static VersionSet resolve(VersionSet state, ConflictPolicy policy) {
+        if (state.siblings().isEmpty()
+                || (policy != ConflictPolicy.MERGE && state.siblings().stream().noneMatch(DocumentState::isDocument))) {
+            return state.resolve(policy);
+        }
+        Version first = state.siblings().getFirst();
+        if (state.siblings().size() == 1
+                && isDocument(first)
+                && !first.content().tombstone()) {
+            return new VersionSet(state.context(), List.of(shown(first)), state.replaced());
+        }
+        if (policy == ConflictPolicy.MERGE) {
+            return new VersionSet(state.context(), List.of(of(state).shown(state)), state.replaced());
+        }
+        VersionSet resolved = state.resolve(policy);
+        List<Version> plain = resolved.siblings().stream()
+                .map(sibling -> isDocument(sibling) ? shown(sibling) : sibling)
+                .toList();
+        return new VersionSet(state.context(), plain, state.replaced());
+    }
+
+    private static boolean isDocument(Version version) {
+        return version.content().contentType().equals(Content.DOCUMENT);
+    }
+
+    /** Returns one version of a document with plain JSON. */
+    private static Version shown(Version version) {
+        Content content = version.content();
+        return withContent(
+                version,
+                content.tombstone()
+                        ? Content.delete()
+                        : new Content(
+                                false,
+                                DocumentDecoder.json(content.value()),
+                                JSON,
+                                content.metadata(),
+                                Bytes.EMPTY,
+                                content.expiresMillis()));
+    }
+
+    private Version shown(VersionSet state) {
+        Version latest = state.latestValue();
+        if (latest == null || document.isAbsent()) {
+            return plain != null ? plain : withContent(state.siblings().getLast(), Content.delete());
+        }
+        Bytes json = Bytes.utf8(document.view().toJson());
+        return withContent(latest, new Content(false, json, JSON, metadata, Bytes.EMPTY, expiresMillis));
+    }
+
+    private static Version withContent(Version version, Content content) {
+        return new Version(version.dot(), version.time(), content, version.contiguous());
+    }
+
+    /** Returns the values that a later concurrent one hides, as JSON, by the JSON Pointers of their fields. */
+    public SortedMap<String, List<String>> conflicts() {
+        return document.view().conflicts();
+    }
+}

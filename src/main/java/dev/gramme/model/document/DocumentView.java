@@ -1,0 +1,162 @@
+package dev.gramme.model.document;
+
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** A document as readers see it. */
+final class DocumentView {
+    /** By path. A path without an entry may still have fields within it. */
+    private final NavigableMap<String, FieldView> fields = new TreeMap<>();
+
+    DocumentView(List<Part> parts, List<Tally> tallies) {
+        FieldView field = new FieldView();
+        String path = null;
+        for (Part part : parts) {
+            if (part.isLive()) {
+                if (!part.leaf().path().equals(path)) {
+                    path = part.leaf().path();
+                    field = fields.computeIfAbsent(path, p -> new FieldView());
+                }
+                field.add(part);
+            }
+        }
+        for (Tally tally : tallies) {
+            if (tally.isLive()) {
+                fields.computeIfAbsent(tally.path(), p -> new FieldView()).add(tally);
+            }
+        }
+    }
+
+    boolean isAbsent() {
+        return fields.isEmpty();
+    }
+
+    @Nullable
+    FieldView at(String path) {
+        return fields.get(path);
+    }
+
+    boolean hasFieldsWithin(String path) {
+        String next = fields.higherKey(path);
+        return next != null && Leaf.isWithin(next, path);
+    }
+
+    boolean isObject(String path) {
+        FieldView field = at(path);
+        return hasFieldsWithin(path) || field != null && field.isObjectMark();
+    }
+
+    /** Says what kind of JSON is shown at this path. */
+    String kindOf(String path) {
+        FieldView field = at(path);
+        if (field == null || isObject(path)) {
+            return "an object";
+        }
+        return switch (field.text().charAt(0)) {
+            case '[' -> "an array";
+            case '"' -> "a text";
+            case 't', 'f' -> "true or false";
+            case 'n' -> "null";
+            default -> "a number";
+        };
+    }
+
+    /** Returns the whole document as JSON; empty if there is none. */
+    String toJson() {
+        return toJson(new ShownTexts());
+    }
+
+    /** Returns one field as JSON, with all that is within it; empty if there is none. */
+    String toJson(String path) {
+        SortedMap<String, FieldView> within = fields.subMap(path, path + (char) (Leaf.SEPARATOR + 1));
+        StringBuilder json = new StringBuilder();
+        if (!within.isEmpty()) {
+            write(path, within, json, new ShownTexts());
+        }
+        return json.toString();
+    }
+
+    /** @param shown is filled with the texts of parts that the JSON contains */
+    String toJson(ShownTexts shown) {
+        StringBuilder json = new StringBuilder(64 + 32 * fields.size());
+        if (!fields.isEmpty()) {
+            write("", fields, json, shown);
+        }
+        return json.toString();
+    }
+
+    /** @param within the field at {@code path}, if it has an entry, and those within it; not empty */
+    private static void write(String path, SortedMap<String, FieldView> within, StringBuilder json, ShownTexts shown) {
+        FieldView field = within.get(path);
+        if (field != null && within.lastKey().equals(path)) {
+            field.write(json, shown);
+            return;
+        }
+        json.append('{');
+        String rest = path + Leaf.SEPARATOR;
+        SortedMap<String, FieldView> left = within.tailMap(rest);
+        String separator = "";
+        while (!left.isEmpty()) {
+            String next = left.firstKey();
+            int end = next.indexOf(Leaf.SEPARATOR, rest.length());
+            String child = end < 0 ? next : next.substring(0, end);
+            json.append(separator);
+            separator = ",";
+            writeText(child.substring(rest.length()), json);
+            json.append(':');
+            // No other path lies between the field and the last one within it.
+            String after = child + (char) (Leaf.SEPARATOR + 1);
+            write(child, left.headMap(after), json, shown);
+            left = left.tailMap(after);
+        }
+        json.append('}');
+    }
+
+    static void writeText(String text, StringBuilder json) {
+        json.append('"');
+        int start = json.length();
+        JsonStringEncoder.getInstance().quoteAsString(text, json);
+        if (hasSurrogates(text)) {
+            escapeLoneSurrogates(json, start);
+        }
+        json.append('"');
+    }
+
+    private static boolean hasSurrogates(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (Character.isSurrogate(text.charAt(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** JSON can hold half of a surrogate pair, as JavaScript writes it for a text that was cut. UTF-8 can't. */
+    private static void escapeLoneSurrogates(StringBuilder json, int start) {
+        String text = json.substring(start);
+        json.setLength(start);
+        text.codePoints().forEach(point -> {
+            if (Character.getType(point) == Character.SURROGATE) {
+                json.append("\\u").append(Integer.toHexString(point));
+            } else {
+                json.appendCodePoint(point);
+            }
+        });
+    }
+
+    /** Returns the values that are not shown, because a concurrent change has written a later one. */
+    SortedMap<String, List<String>> conflicts() {
+        SortedMap<String, List<String>> conflicts = new TreeMap<>();
+        fields.forEach((path, field) -> {
+            List<String> others = field.others();
+            if (!others.isEmpty()) {
+                conflicts.put(Leaf.pointer(path), others);
+            }
+        });
+        return conflicts;
+    }
+}

@@ -1,0 +1,116 @@
+package dev.gramme.model.document;
+
+import com.fasterxml.jackson.core.JsonToken;
+import dev.gramme.model.version.Bytes;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.stream.Collectors;
+
+/**
+ * A condition on one field of a document. Only strong buckets can keep it.
+ *
+ * @param path as that of a {@link Leaf}
+ * @param operand as compact JSON
+ */
+record FieldCondition(String path, Test test, String operand) {
+    /** In one change. Each of them may have to look at the whole document. */
+    private static final int MAX_CONDITIONS = 64;
+
+    /** The order of the constants is part of the wire format. */
+    enum Test {
+        EQUALS("equals"),
+        NOT_EQUALS("notEquals"),
+        EXISTS("exists"),
+        LESS_THAN("lessThan"),
+        AT_MOST("atMost"),
+        GREATER_THAN("greaterThan"),
+        AT_LEAST("atLeast"),
+        CONTAINS("contains"),
+        LACKS("lacks");
+
+        private final String text;
+
+        Test(String text) {
+            this.text = text;
+        }
+    }
+
+    /** Reads the tests of one field, such as <code>{"atLeast":1}</code>. */
+    static void read(String path, JsonReader json, List<FieldCondition> conditions) throws IOException {
+        int before = conditions.size();
+        if (json.token() == JsonToken.START_OBJECT) {
+            json.forEachField(name -> conditions.add(of(path, name, json.compact())));
+        }
+        if (conditions.size() > MAX_CONDITIONS) {
+            throw RefusedChangeException.tooLarge("the request has more than " + MAX_CONDITIONS + " conditions");
+        }
+        if (conditions.size() == before) {
+            throw new RefusedChangeException("the condition on " + Leaf.pointer(path)
+                    + " must be an object with tests, such as {\"atLeast\":1}");
+        }
+    }
+
+    private static FieldCondition of(String path, String name, String operand) {
+        Test test = Arrays.stream(Test.values())
+                .filter(known -> known.text.equals(name))
+                .findFirst()
+                .orElseThrow(() -> new RefusedChangeException("there is no test '" + name + "': use "
+                        + Arrays.stream(Test.values()).map(known -> known.text).collect(Collectors.joining(", "))));
+        String needed = switch (test) {
+            case EXISTS -> operand.equals("true") || operand.equals("false") ? "" : "true or false";
+            case LESS_THAN, AT_MOST, GREATER_THAN, AT_LEAST ->
+                order(operand, operand).isPresent() ? "" : "a number or a text";
+            case EQUALS, NOT_EQUALS, CONTAINS, LACKS -> "";
+        };
+        if (!needed.isEmpty()) {
+            throw new RefusedChangeException(
+                    "the test " + name + " of " + Leaf.pointer(path) + " needs " + needed + ", not " + operand);
+        }
+        return new FieldCondition(path, test, operand);
+    }
+
+    /** @param field as compact JSON; empty if the document has no such field */
+    boolean holdsFor(String field) {
+        return switch (test) {
+            case EQUALS -> isSame(field, operand);
+            case NOT_EQUALS -> !isSame(field, operand);
+            case EXISTS -> field.isEmpty() != Boolean.parseBoolean(operand);
+            case LESS_THAN -> order(field, operand).orElse(0) < 0;
+            case AT_MOST -> order(field, operand).orElse(1) <= 0;
+            case GREATER_THAN -> order(field, operand).orElse(0) > 0;
+            case AT_LEAST -> order(field, operand).orElse(-1) >= 0;
+            case CONTAINS -> hasElement(field);
+            case LACKS -> !hasElement(field);
+        };
+    }
+
+    private boolean hasElement(String field) {
+        return field.startsWith("[")
+                && JsonReader.elements(field).stream().anyMatch(element -> isSame(element, operand));
+    }
+
+    private static boolean isSame(String one, String other) {
+        return one.equals(other) || order(one, other).orElse(1) == 0;
+    }
+
+    /** Compares two numbers by their values, and two texts by their bytes. Nothing else has an order. */
+    private static OptionalInt order(String one, String other) {
+        if (Numbers.isCountable(one) && Numbers.isCountable(other)) {
+            return OptionalInt.of(Numbers.parse(one).compareTo(Numbers.parse(other)));
+        }
+        return one.startsWith("\"") && other.startsWith("\"")
+                ? OptionalInt.of(text(one).compareTo(text(other)))
+                : OptionalInt.empty();
+    }
+
+    private static Bytes text(String json) {
+        return Bytes.utf8(JsonReader.read(Bytes.utf8(json), JsonReader::texts).getFirst());
+    }
+
+    @Override
+    public String toString() {
+        return Leaf.pointer(path) + " " + test.text + " " + operand;
+    }
+}

@@ -1,0 +1,203 @@
+package dev.gramme.model.document;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonLocation;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import dev.gramme.model.version.Bytes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Reads JSON as leaves. An array whose elements are different texts is a set, because such arrays mostly hold names and
+ * ids. Any other array is one value, until a client adds an element to it.
+ */
+final class JsonReader {
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
+            .build();
+
+    private final JsonParser parser;
+    /** Of all paths so far. Each repeats the names of its parents, so they can be much longer than the JSON. */
+    private long pathCharacters;
+
+    private JsonReader(JsonParser parser) {
+        this.parser = parser;
+    }
+
+    /** Reads something from a parser that stands at the first token. */
+    interface Reading<T> {
+        T read(JsonReader json) throws IOException;
+    }
+
+    /** @throws RefusedChangeException if the text is not exactly one JSON value */
+    static <T> T read(Bytes text, Reading<T> reading) {
+        try (JsonParser parser = JSON.createParser(text.array())) {
+            if (parser.nextToken() == null) {
+                throw new RefusedChangeException("the JSON is empty");
+            }
+            T read = reading.read(new JsonReader(parser));
+            if (parser.nextToken() != null) {
+                throw new RefusedChangeException("more text follows the JSON");
+            }
+            return read;
+        } catch (JsonProcessingException e) {
+            JsonLocation at = e.getLocation();
+            // The parser's own limits on depth and length name no place.
+            throw at == null
+                    ? RefusedChangeException.tooLarge("the JSON is nested too deeply, or has too long a number or name")
+                    : new RefusedChangeException("the text is not JSON: " + e.getOriginalMessage() + " at line "
+                            + at.getLineNr() + ", column " + at.getColumnNr());
+        } catch (IOException e) {
+            // The parser takes some binary values for UTF-32, and then fails to decode them.
+            throw new RefusedChangeException("the text is not JSON: it is not in UTF-8");
+        }
+    }
+
+    /** Returns the leaves of a document. */
+    static List<Leaf> leaves(Bytes text) {
+        return read(text, json -> json.leaves(""));
+    }
+
+    /** Returns the elements of a compact array, each as compact JSON. */
+    static List<String> elements(String array) {
+        return read(Bytes.utf8(array), JsonReader::elements);
+    }
+
+    JsonToken token() {
+        return parser.currentToken();
+    }
+
+    /** Reads the fields of the object at which the parser stands. */
+    void forEachField(FieldReading reading) throws IOException {
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            String name = Leaf.checkName(parser.currentName());
+            parser.nextToken();
+            reading.read(name);
+        }
+    }
+
+    /** Returns the path of a field of an object. */
+    String pathOf(String object, String name) {
+        String path = DocumentLimits.checkPath(object + Leaf.SEPARATOR + name);
+        pathCharacters += path.length();
+        if (pathCharacters > DocumentLimits.MAX_STORED_BYTES) {
+            throw RefusedChangeException.tooLarge(
+                    "the paths of all fields have more than " + DocumentLimits.MAX_STORED_BYTES + " bytes together");
+        }
+        return path;
+    }
+
+    /** Reads the value of a field. */
+    interface FieldReading {
+        void read(String name) throws IOException;
+    }
+
+    /** Reads an object whose names are JSON Pointers. */
+    void forEachPath(String operation, FieldReading reading) throws IOException {
+        if (token() != JsonToken.START_OBJECT) {
+            throw new RefusedChangeException(
+                    "'" + operation + "' must be an object with the paths of fields, such as {\"/name\": ...}");
+        }
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            String path = Leaf.path(parser.currentName());
+            parser.nextToken();
+            reading.read(path);
+        }
+    }
+
+    /** Reads the elements of an array, or a single one. */
+    List<String> oneOrMore() throws IOException {
+        return token() == JsonToken.START_ARRAY ? elements() : List.of(compact());
+    }
+
+    /** Reads a text, or an array of texts. */
+    List<String> texts() throws IOException {
+        List<String> texts = new ArrayList<>();
+        boolean isArray = token() == JsonToken.START_ARRAY;
+        while (!isArray || parser.nextToken() != JsonToken.END_ARRAY) {
+            if (token() != JsonToken.VALUE_STRING) {
+                throw new RefusedChangeException(
+                        "'remove' must be an array with the paths of fields, such as [\"/name\"]");
+            }
+            texts.add(parser.getText());
+            if (!isArray) {
+                break;
+            }
+        }
+        return texts;
+    }
+
+    List<Leaf> leaves(String path) throws IOException {
+        List<Leaf> leaves = new ArrayList<>();
+        addLeaves(path, leaves);
+        return leaves;
+    }
+
+    private void addLeaves(String path, List<Leaf> leaves) throws IOException {
+        switch (parser.currentToken()) {
+            case START_OBJECT -> {
+                int before = leaves.size();
+                forEachField(name -> addLeaves(pathOf(path, name), leaves));
+                if (path.isEmpty() || leaves.size() == before) {
+                    leaves.add(Leaf.value(path, Leaf.EMPTY_OBJECT));
+                }
+            }
+            case START_ARRAY -> {
+                List<String> elements = elements();
+                if (isSet(elements)) {
+                    elements.forEach(element -> leaves.add(Leaf.element(path, element)));
+                } else {
+                    leaves.add(Leaf.value(path, '[' + String.join(",", elements) + ']'));
+                }
+            }
+            default -> leaves.add(Leaf.value(path, compact()));
+        }
+    }
+
+    private static boolean isSet(List<String> elements) {
+        return !elements.isEmpty()
+                && elements.stream().allMatch(element -> element.charAt(0) == '"')
+                && new HashSet<>(elements).size() == elements.size();
+    }
+
+    /** Reads the array at which the parser stands. */
+    List<String> elements() throws IOException {
+        List<String> elements = new ArrayList<>();
+        while (parser.nextToken() != JsonToken.END_ARRAY) {
+            elements.add(compact());
+        }
+        return elements;
+    }
+
+    /** Reads the value at which the parser stands as compact JSON. Equal objects have equal texts. */
+    String compact() throws IOException {
+        return switch (parser.currentToken()) {
+            case START_OBJECT -> {
+                Map<String, String> fields = new TreeMap<>();
+                forEachField(name -> fields.put(name, compact()));
+                StringBuilder json = new StringBuilder("{");
+                fields.forEach((name, value) -> {
+                    json.append(json.length() == 1 ? "" : ",");
+                    DocumentView.writeText(name, json);
+                    json.append(':').append(value);
+                });
+                yield json.append('}').toString();
+            }
+            case START_ARRAY -> '[' + String.join(",", elements()) + ']';
+            case VALUE_STRING -> {
+                StringBuilder json = new StringBuilder();
+                DocumentView.writeText(parser.getText(), json);
+                yield json.toString();
+            }
+            default -> parser.getText();
+        };
+    }
+}

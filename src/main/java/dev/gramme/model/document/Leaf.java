@@ -1,0 +1,92 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.ReplacedWrite;
+import java.util.regex.Pattern;
+
+/**
+ * A piece of JSON at its place in a document, without its history.
+ *
+ * @param path the names of the fields that lead to it, each after a {@link #SEPARATOR}; empty for the whole document
+ * @param text the piece as compact JSON
+ */
+record Leaf(String path, Kind kind, String text) {
+    /** Precedes each name in a path. No name contains it, so a field sorts directly before the fields within it. */
+    static final char SEPARATOR = '\0';
+
+    /** The longest text that a removed part keeps. All numbers that can be incremented are shorter. */
+    private static final int MAX_TRACE = 3 * Numbers.MAX_DIGITS;
+
+    static final String EMPTY_OBJECT = "{}";
+    static final String EMPTY_ARRAY = "[]";
+
+    /** Marks a document as an object, so that it stays one without fields. */
+    static final Leaf ROOT = value("", EMPTY_OBJECT);
+
+    private static final Pattern UNKNOWN_ESCAPE = Pattern.compile("~(?![01])");
+
+    enum Kind {
+        /** The whole value of its field. Of several, the latest is shown. */
+        VALUE,
+        /** One element of a set. */
+        ELEMENT
+    }
+
+    static Leaf value(String path, String text) {
+        return new Leaf(path, Kind.VALUE, text);
+    }
+
+    static Leaf element(String path, String text) {
+        return new Leaf(path, Kind.ELEMENT, text);
+    }
+
+    /** Returns the leaf as a removed part remembers it: with a hash in place of a long text. */
+    Leaf trace() {
+        return text.length() <= MAX_TRACE
+                ? this
+                : new Leaf(path, kind, "#" + Long.toHexString(ReplacedWrite.hash(Bytes.utf8(text))));
+    }
+
+    boolean isElement() {
+        return kind == Kind.ELEMENT;
+    }
+
+    /** Whether {@code path} is {@code parent} or a field within it. */
+    static boolean isWithin(String path, String parent) {
+        return path.startsWith(parent)
+                && (path.length() == parent.length() || path.charAt(parent.length()) == SEPARATOR);
+    }
+
+    /** Returns a path as a JSON Pointer (RFC 6901). */
+    static String pointer(String path) {
+        return path.replace("~", "~0").replace("/", "~1").replace(SEPARATOR, '/');
+    }
+
+    /** Names a field in a message. */
+    static String describe(String path) {
+        return path.isEmpty() ? "the document" : pointer(path);
+    }
+
+    /** @throws RefusedChangeException if the text is not a JSON Pointer, or too long */
+    static String path(String pointer) {
+        if (!pointer.isEmpty() && pointer.charAt(0) != '/') {
+            throw new RefusedChangeException(
+                    "'" + pointer + "' is not the path of a field: it must begin with a slash, as in /" + pointer);
+        }
+        if (pointer.indexOf('~') >= 0 && UNKNOWN_ESCAPE.matcher(pointer).find()) {
+            throw new RefusedChangeException(
+                    "'" + pointer + "' is not the path of a field: write ~0 for a tilde in a name, and ~1 for a slash");
+        }
+        return DocumentLimits.checkPath(
+                checkName(pointer).replace('/', SEPARATOR).replace("~1", "/").replace("~0", "~"));
+    }
+
+    /** @throws RefusedChangeException if the name of a field contains {@link #SEPARATOR} */
+    static String checkName(String name) {
+        if (name.indexOf(SEPARATOR) >= 0) {
+            throw new RefusedChangeException(
+                    "the name of a field contains the character U+0000: " + name.replace(SEPARATOR, '?'));
+        }
+        return name;
+    }
+}

@@ -1,0 +1,42 @@
+package dev.gramme.model.document;
+
+import java.math.BigDecimal;
+
+/** The numbers that can be incremented. They are exact, and their size is limited, so that sums stay short. */
+final class Numbers {
+    /** The most digits before the decimal point, and after it. */
+    static final int MAX_DIGITS = 20;
+
+    private Numbers() {}
+
+    /** Whether this JSON is a number that can be incremented. */
+    static boolean isCountable(String json) {
+        char first = json.isEmpty() ? ' ' : json.charAt(0);
+        if ((first != '-' && (first < '0' || first > '9')) || json.length() > 3 * MAX_DIGITS) {
+            return false;
+        }
+        try {
+            return fits(parse(json));
+        } catch (NumberFormatException | ArithmeticException e) {
+            // JSON allows any exponent, and BigDecimal only those of 32 bits.
+            return false;
+        }
+    }
+
+    static boolean fits(BigDecimal number) {
+        return number.scale() <= MAX_DIGITS && (long) number.precision() - number.scale() <= MAX_DIGITS;
+    }
+
+    /** Equal numbers have equal results. */
+    static BigDecimal parse(String json) {
+        return normal(new BigDecimal(json));
+    }
+
+    static BigDecimal normal(BigDecimal number) {
+        return number.signum() == 0 ? BigDecimal.ZERO : number.stripTrailingZeros();
+    }
+
+    static String text(BigDecimal number) {
+        return normal(number).toPlainString();
+    }
+}

@@ -1,0 +1,70 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * A leaf with its history.
+ *
+ * @param removals in order; empty while it is part of the document. A removed part is
+ *     remembered for a while, by the {@linkplain Leaf#trace trace} of its leaf: a client that has read it and writes
+ *     the document back does not mean to add it again
+ */
+record Part(Leaf leaf, Stamp written, List<Removal> removals) {
+    Part(Leaf leaf, Stamp written) {
+        this(leaf, written, List.of());
+    }
+
+    /** Names a part: one change may write many leaves, and several changes the same leaf. */
+    record Id(Leaf leaf, Dot written) {}
+
+    Id id() {
+        return new Id(leaf.trace(), written.dot());
+    }
+
+    boolean isLive() {
+        return removals.isEmpty();
+    }
+
+    boolean isRemovedIn(CausalContext seen) {
+        for (Removal removal : removals) {
+            if (removal.isIn(seen)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean isRemovedBy(Stamp stamp) {
+        return removals.stream().anyMatch(removal -> removal.by().equals(stamp));
+    }
+
+    Part removedBy(Stamp stamp) {
+        return with(new Removal(stamp, written.dot()));
+    }
+
+    Part withoutRemovals(Predicate<Removal> some) {
+        return removals.stream().noneMatch(some)
+                ? this
+                : new Part(
+                        leaf, written, removals.stream().filter(some.negate()).toList());
+    }
+
+    Part with(Removal removal) {
+        return merge(new Part(leaf, written, List.of(removal)));
+    }
+
+    /** Returns the join with another copy of the same part. */
+    Part merge(Part copy) {
+        if (removals.equals(copy.removals)) {
+            return this;
+        }
+        List<Removal> all = new ArrayList<>(removals);
+        copy.removals.stream().filter(removal -> !removals.contains(removal)).forEach(all::add);
+        all.sort(null);
+        return new Part(leaf.trace(), written, all);
+    }
+}

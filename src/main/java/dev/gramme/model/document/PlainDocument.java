@@ -1,0 +1,74 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Changes plain JSON with the operations of documents. Strong buckets need no history, because nothing is merged. */
+public final class PlainDocument {
+    /** The longest piece of a value that an error quotes. */
+    private static final int MAX_QUOTED = 100;
+
+    private static final Stamp BEFORE = new Stamp(new Dot(1, 1), 1);
+    private static final Stamp NOW = new Stamp(new Dot(1, 2), 2);
+
+    private PlainDocument() {}
+
+    /** Whether the content is a change that only extends the expiry. */
+    public static boolean isRenewal(Content change) {
+        return Change.of(change).isRenewal();
+    }
+
+    /**
+     * Returns the JSON after a change; empty if nothing is left.
+     *
+     * @param value null if the key has none
+     * @param change an encoded {@link Change}
+     * @throws RefusedChangeException if a condition does not hold, or the value does not allow the change
+     */
+    public static Bytes changed(@Nullable Content value, Content change) {
+        Change asked = Change.of(change);
+        Document before = Document.of(CausalContext.of(BEFORE.dot()), partsOf(value), List.of(), RecentChanges.NONE);
+        if (!asked.conditions().isEmpty()) {
+            check(asked.conditions(), before.view());
+        }
+        DocumentEditor editor = new DocumentEditor(before, before.asItIs());
+        editor.apply(new Document.Stamped(asked, NOW));
+        DocumentLimits.Encoded after =
+                DocumentLimits.Encoded.of(editor.done(CausalContext.of(NOW.dot()), RecentChanges.NONE));
+        if (!asked.onlyRemoves()) {
+            DocumentLimits.check(after);
+        }
+        return after.document().isAbsent() ? Bytes.EMPTY : DocumentDecoder.json(after.bytes());
+    }
+
+    private static List<Part> partsOf(@Nullable Content value) {
+        if (value == null) {
+            return List.of();
+        }
+        try {
+            return JsonReader.leaves(value.value()).stream()
+                    .map(leaf -> new Part(leaf, BEFORE))
+                    .toList();
+        } catch (RefusedChangeException e) {
+            throw new RefusedChangeException(
+                    "the value is no JSON document, so no part of it can be changed: replace it with PUT");
+        }
+    }
+
+    private static void check(List<FieldCondition> conditions, DocumentView view) {
+        for (FieldCondition condition : conditions) {
+            String field = view.toJson(condition.path());
+            if (!condition.holdsFor(field)) {
+                String found =
+                        field.isEmpty() ? "missing" : field.length() > MAX_QUOTED ? "too long to be shown" : field;
+                throw new RefusedChangeException(
+                        Failure.CONDITION_FAILED, condition + " does not hold; the field is " + found);
+            }
+        }
+    }
+}

@@ -1,0 +1,106 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import java.math.BigDecimal;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** A document as a client has read it, which may be some changes ago. */
+final class ReadDocument {
+    private final CausalContext direct;
+    private final CausalContext seen;
+    private final Map<Dot, CausalContext> unsettled;
+    private final List<Part> parts;
+    private final List<Tally> tallies;
+
+    /**
+     * @param document as it is now
+     * @param direct the client's context
+     * @param seen the same, with what the clients of {@linkplain UninformedWrite uninformed writes} had seen whose
+     *     results this one has read
+     * @param unsettled the uninformed writes that the client has read as they were at first, with what each had
+     *     replaced then: it has seen what they had written anew
+     * @param tallies of the document, as the client has read them
+     */
+    ReadDocument(
+            Document document,
+            CausalContext direct,
+            CausalContext seen,
+            Map<Dot, CausalContext> unsettled,
+            List<Tally> tallies) {
+        this.direct = direct;
+        this.seen = seen;
+        this.unsettled = unsettled;
+        this.parts = document.parts();
+        this.tallies = tallies;
+    }
+
+    /** The changes that the client has seen. */
+    CausalContext seen() {
+        return seen;
+    }
+
+    boolean contains(Part part) {
+        Dot written = part.written().dot();
+        CausalContext known = direct.covers(written) ? direct : seen;
+        return known.covers(written)
+                && !part.withoutRemovals(removal -> cameLater(removal, part)).isRemovedIn(known);
+    }
+
+    /** Whether an unsettled write has made this removal only when it was carried out again. */
+    private boolean cameLater(Removal removal, Part part) {
+        CausalContext replaced = unsettled.get(removal.by().dot());
+        return replaced != null
+                && (removal.by().equals(part.written())
+                        || !replaced.covers(removal.written())
+                                && direct.covers(part.written().dot()));
+    }
+
+    /**
+     * Returns the value that the client has read at each path: a number in its shortest form, any other value by its
+     * trace.
+     *
+     * @throws RefusedChangeException if a number was forgotten
+     */
+    Map<String, String> values() {
+        Map<String, Part> latest = new HashMap<>();
+        Map<String, Part> latestNumber = new HashMap<>();
+        for (Part part : parts) {
+            if (!part.leaf().isElement() && contains(part)) {
+                latest.merge(part.leaf().path(), part, ReadDocument::later);
+                if (Numbers.isCountable(part.leaf().text())) {
+                    latestNumber.merge(part.leaf().path(), part, ReadDocument::later);
+                }
+            }
+        }
+        Map<String, String> values = new HashMap<>();
+        latest.forEach((path, part) -> values.put(path, comparable(part.leaf())));
+        Map<String, BigDecimal> sums = new HashMap<>();
+        for (Tally tally : tallies) {
+            BigDecimal amount = tally.amountReadIn(unsettled.isEmpty() ? seen : direct, unsettled);
+            if (amount != null) {
+                sums.merge(tally.path(), amount, BigDecimal::add);
+            }
+        }
+        sums.forEach((path, sum) -> {
+            Part base = latestNumber.get(path);
+            BigDecimal number =
+                    base == null ? BigDecimal.ZERO : Numbers.parse(base.leaf().text());
+            values.put(path, Numbers.text(number.add(sum)));
+        });
+        return values;
+    }
+
+    /** Equal values have equal texts: 1.0 is 1. */
+    static String comparable(Leaf leaf) {
+        return Numbers.isCountable(leaf.text())
+                ? Numbers.text(Numbers.parse(leaf.text()))
+                : leaf.trace().text();
+    }
+
+    private static Part later(Part one, Part other) {
+        return one.written().compareTo(other.written()) > 0 ? one : other;
+    }
+}

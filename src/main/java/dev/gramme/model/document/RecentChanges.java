@@ -1,0 +1,225 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The latest changes of a document, each with the hash of its idempotency key. So a retried change is recognised, and a
+ * client that writes back what it has read removes nothing that it has not seen. Immutable.
+ *
+ * <p>A document keeps the changes of the last hour, but at most {@value #MAX_CHANGES}, and the {@value #MIN_CHANGES}
+ * latest ones for a day. So the list is short, unless a document changes all the time. Then changes share versions, and
+ * with them the list. It is shorter if the changes take much room ({@link DocumentLimits#MAX_HISTORY_BYTES}).
+ *
+ * @param groups in the order of their times
+ * @param forgotten the changes that were dropped from the list, with all earlier ones of the same actors
+ */
+record RecentChanges(List<Group> groups, CausalContext forgotten) {
+    static final int MAX_CHANGES = 16_384;
+    static final int MIN_CHANGES = 128;
+    static final long HOUR_MILLIS = 3_600_000;
+    static final long DAY_MILLIS = 86_400_000;
+
+    static final RecentChanges NONE = new RecentChanges(List.of(), CausalContext.EMPTY);
+
+    /**
+     * The changes that one version has carried out. The arrays have an entry for each of them.
+     *
+     * @param keyHashes 0 for a change without a key, which can't be repeated
+     * @param read what the client had read, if the node did not know all of it; else empty. See {@link UninformedWrite}
+     */
+    record Group(long actor, long time, long[] counters, long[] keyHashes, short[] digests, CausalContext read) {
+        static final Comparator<Group> ORDER = Comparator.comparingLong(Group::time)
+                .thenComparing(Group::actor, Long::compareUnsigned)
+                .thenComparing(group -> group.counters[0]);
+
+        int size() {
+            return counters.length;
+        }
+
+        boolean isUninformed() {
+            return !read.isEmpty();
+        }
+
+        Group uninformedOf(CausalContext unknown) {
+            return new Group(actor, time, counters, keyHashes, digests, unknown);
+        }
+
+        Dot dot(int index) {
+            return new Dot(actor, counters[index]);
+        }
+
+        @Override
+        public boolean equals(Object other) {
+            return other instanceof Group group && ORDER.compare(this, group) == 0;
+        }
+
+        @Override
+        public int hashCode() {
+            return Long.hashCode(counters[0]);
+        }
+
+        @Override
+        public String toString() {
+            return Long.toHexString(actor) + ":" + Arrays.toString(counters);
+        }
+    }
+
+    /** A remembered change. */
+    record Found(Stamp stamp, short digest) {}
+
+    /** Returns the latest change with this key; null if there is none. */
+    @Nullable
+    Found find(long keyHash) {
+        for (int i = groups.size() - 1; keyHash != 0 && i >= 0; i--) {
+            Group group = groups.get(i);
+            for (int j = 0; j < group.size(); j++) {
+                if (group.keyHashes[j] == keyHash) {
+                    return new Found(new Stamp(group.dot(j), group.time), group.digests[j]);
+                }
+            }
+        }
+        return null;
+    }
+
+    RecentChanges with(Group group) {
+        return union(new RecentChanges(List.of(group), CausalContext.EMPTY));
+    }
+
+    RecentChanges union(RecentChanges other) {
+        CausalContext gone = forgotten.join(other.forgotten);
+        List<Group> all = new ArrayList<>(groups.size() + other.groups.size());
+        int i = 0;
+        int j = 0;
+        while (i < groups.size() || j < other.groups.size()) {
+            int order = i == groups.size()
+                    ? 1
+                    : j == other.groups.size() ? -1 : Group.ORDER.compare(groups.get(i), other.groups.get(j));
+            all.add(order <= 0 ? groups.get(i) : other.groups.get(j));
+            i += order <= 0 ? 1 : 0;
+            j += order >= 0 ? 1 : 0;
+        }
+        return new RecentChanges(all, gone);
+    }
+
+    /** Returns the dots of each change that two nodes have carried out, because it was retried; each list in order. */
+    List<List<Dot>> repeated() {
+        return repeated(groups);
+    }
+
+    /** Returns those that the union with another list shows. Changes that both lists have tell nothing new. */
+    List<List<Dot>> repeatedIn(RecentChanges union, RecentChanges other) {
+        List<Group> onlyInOne = new ArrayList<>(union.groups);
+        Set<Group> own = new HashSet<>(groups);
+        Set<Group> others = new HashSet<>(other.groups);
+        onlyInOne.removeIf(group -> own.contains(group) && others.contains(group));
+        return union.repeated(onlyInOne);
+    }
+
+    /** @param some only the changes of these groups, and their repetitions in all groups */
+    private List<List<Dot>> repeated(List<Group> some) {
+        long[] keys = some.stream()
+                .flatMapToLong(group -> Arrays.stream(group.keyHashes))
+                .filter(keyHash -> keyHash != 0)
+                .sorted()
+                .toArray();
+        Map<Long, List<Dot>> byKey = new HashMap<>();
+        for (Group group : keys.length == 0 ? List.<Group>of() : groups) {
+            for (int i = 0; i < group.size(); i++) {
+                if (Arrays.binarySearch(keys, group.keyHashes[i]) >= 0) {
+                    byKey.computeIfAbsent(group.keyHashes[i], key -> new ArrayList<>(1))
+                            .add(group.dot(i));
+                }
+            }
+        }
+        List<List<Dot>> repeated = new ArrayList<>();
+        for (List<Dot> dots : byKey.values()) {
+            if (dots.size() > 1) {
+                dots.sort(null);
+                repeated.add(dots);
+            }
+        }
+        repeated.sort(Comparator.comparing(List::getFirst));
+        return repeated;
+    }
+
+    /** Returns the dots of all uninformed writes. */
+    Set<Dot> uninformed() {
+        return groups.stream()
+                .filter(Group::isUninformed)
+                .map(group -> group.dot(0))
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns what the clients of these uninformed writes had read whose results another client has read. */
+    CausalContext readBefore(CausalContext read) {
+        return readBefore(read, groups);
+    }
+
+    private static CausalContext readBefore(CausalContext read, List<Group> groups) {
+        CausalContext before = CausalContext.EMPTY;
+        for (Group group : groups.reversed()) {
+            if (group.isUninformed() && (read.covers(group.dot(0)) || before.covers(group.dot(0)))) {
+                before = before.join(group.read);
+            }
+        }
+        return before;
+    }
+
+    /**
+     * Returns the uninformed writes that a client with this context has read before the rest became known, each with
+     * what it had replaced then. That lacks what its client had read by way of another uninformed write, unless that
+     * one was known too.
+     */
+    Map<Dot, CausalContext> unsettledIn(CausalContext seen) {
+        Map<Dot, CausalContext> unsettled = new HashMap<>();
+        for (Group group : groups) {
+            if (group.isUninformed() && seen.covers(group.dot(0)) && !seen.covers(group.read)) {
+                if (!seen.join(readBefore(group.read)).covers(group.read)) {
+                    List<Group> known = groups.stream()
+                            .filter(other -> seen.covers(other.dot(0)))
+                            .toList();
+                    unsettled.put(group.dot(0), group.read.join(readBefore(group.read, known)));
+                }
+            }
+        }
+        return unsettled;
+    }
+
+    /** Returns the changes that a document still remembers at this time. */
+    RecentChanges trimmed(long wallMillis) {
+        int left = groups.stream().mapToInt(Group::size).sum();
+        int dropped = 0;
+        while (dropped < groups.size() && !isKept(groups.get(dropped), left, wallMillis)) {
+            left -= groups.get(dropped++).size();
+        }
+        return latest(groups.size() - dropped);
+    }
+
+    /** Returns only so many of the latest groups. */
+    RecentChanges latest(int kept) {
+        int dropped = Math.max(0, groups.size() - kept);
+        CausalContext gone = forgotten;
+        for (Group group : groups.subList(0, dropped)) {
+            gone = gone.join(group.read.vector()).withUpTo(group.dot(group.size() - 1));
+        }
+        return dropped == 0 ? this : new RecentChanges(groups.subList(dropped, groups.size()), gone);
+    }
+
+    /** @param left the number of changes from this group on */
+    private static boolean isKept(Group group, int left, long wallMillis) {
+        long age = wallMillis - HybridLogicalClock.millis(group.time);
+        return left <= (age <= HOUR_MILLIS ? MAX_CHANGES : age <= DAY_MILLIS ? MIN_CHANGES : 0);
+    }
+}

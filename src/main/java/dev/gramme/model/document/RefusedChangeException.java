@@ -1,0 +1,38 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.request.Failure;
+
+/** The document, or the text of the change, does not allow the change. The message says why, and what to do. */
+public final class RefusedChangeException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private final Failure failure;
+    private final boolean isTooLarge;
+
+    public RefusedChangeException(String message) {
+        this(Failure.CHANGE_REFUSED, message);
+    }
+
+    public RefusedChangeException(Failure failure, String message) {
+        this(failure, message, false);
+    }
+
+    private RefusedChangeException(Failure failure, String message, boolean isTooLarge) {
+        super(message);
+        this.failure = failure;
+        this.isTooLarge = isTooLarge;
+    }
+
+    static RefusedChangeException tooLarge(String message) {
+        return new RefusedChangeException(Failure.CHANGE_REFUSED, message, true);
+    }
+
+    /** Whether the change alone is too large for any document. */
+    public boolean isTooLarge() {
+        return isTooLarge;
+    }
+
+    public Failure failure() {
+        return failure;
+    }
+}

@@ -1,0 +1,26 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import java.util.Comparator;
+
+/**
+ * The removal of a part.
+ *
+ * @param by the change that has removed it
+ * @param written the dot under which that change had seen the part. Only a repeated change has several: who has read
+ *     its result under another one has not noticed the removal
+ */
+record Removal(Stamp by, Dot written) implements Comparable<Removal> {
+    private static final Comparator<Removal> ORDER =
+            Comparator.comparing(Removal::by).thenComparing(Removal::written);
+
+    boolean isIn(CausalContext seen) {
+        return seen.covers(by.dot()) && seen.covers(written);
+    }
+
+    @Override
+    public int compareTo(Removal other) {
+        return ORDER.compare(this, other);
+    }
+}

@@ -1,0 +1,158 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.version.Dot;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * The parts of a document in which some changes were carried out by several nodes, because clients had retried them.
+ * Each node has written parts of its own. They share their removals, and only one of them stays.
+ */
+final class RepeatedParts {
+    /** The first dot of each repeated change, by all its dots. */
+    private final Map<Dot, Dot> first = new HashMap<>();
+
+    /** The first dots of the changes that all nodes have carried out as their clients wanted. */
+    private final Set<Dot> informed;
+
+    /**
+     * @param repeated the dots of each repeated change, in order
+     * @param uninformed the dots of {@linkplain UninformedWrite uninformed writes}
+     */
+    RepeatedParts(List<List<Dot>> repeated, Set<Dot> uninformed) {
+        informed = repeated.stream()
+                .filter(dots -> Collections.disjoint(dots, uninformed))
+                .map(List::getFirst)
+                .collect(Collectors.toSet());
+        repeated.forEach(dots -> dots.forEach(dot -> first.put(dot, dots.getFirst())));
+    }
+
+    /** Returns the parts in the same order, with each result of a repeated change once, or removed. */
+    List<Part> joined(List<Part> parts) {
+        Map<Part.Id, List<Part>> copies = new HashMap<>();
+        for (Part part : parts) {
+            if (first.containsKey(part.written().dot())) {
+                copies.computeIfAbsent(idOfAll(part), id -> new ArrayList<>(2)).add(part);
+            }
+        }
+        if (copies.isEmpty()) {
+            return parts;
+        }
+        Map<Leaf, List<Part>> equal = new HashMap<>();
+        parts.forEach(part -> equal.computeIfAbsent(part.leaf().trace(), leaf -> new ArrayList<>(1))
+                .add(part));
+        copies.replaceAll((id, some) -> some.size() == 1
+                ? List.of(onlyCopy(some.getFirst(), equal.getOrDefault(id.leaf(), some)))
+                : joinedCopies(some));
+        List<Part> joined = new ArrayList<>(parts.size());
+        for (Part part : parts) {
+            joined.add(copies.getOrDefault(idOfAll(part), List.of(part)).stream()
+                    .filter(copy -> copy.written().equals(part.written()))
+                    .findFirst()
+                    .orElse(part));
+        }
+        return withoutMutualReplacements(parts, joined);
+    }
+
+    private Part.Id idOfAll(Part part) {
+        return new Part.Id(part.leaf().trace(), name(part.written()));
+    }
+
+    /** Whether both are dots of one change. */
+    boolean isSameChange(Stamp one, Stamp other) {
+        return name(one).equals(name(other));
+    }
+
+    private Dot name(Stamp stamp) {
+        return first.getOrDefault(stamp.dot(), stamp.dot());
+    }
+
+    /**
+     * Only one of the nodes has written this part. The others have found an equal one there and left it: if that was
+     * removed, so is the new one.
+     */
+    private Part onlyCopy(Part part, List<Part> equal) {
+        return equal.stream()
+                .filter(other -> part.leaf().equals(Leaf.ROOT)
+                        ? !other.equals(part)
+                        : part.leaf().isElement()
+                                && informed.contains(name(part.written()))
+                                && other.written().compareTo(part.written()) < 0)
+                .max(Comparator.comparing(Part::written))
+                .map(found -> part.merge(new Part(part.leaf(), part.written(), found.removals())))
+                .orElse(part);
+    }
+
+    /** Of copies that nobody has removed, the first one stays. */
+    private List<Part> joinedCopies(List<Part> copies) {
+        List<Removal> removals = copies.stream()
+                .flatMap(copy -> copy.removals().stream()
+                        .filter(removal -> !name(removal.by()).equals(name(copy.written()))))
+                .toList();
+        Part kept = copies.stream()
+                .min(Comparator.comparing(copy -> copy.written().dot()))
+                .orElseThrow();
+        List<Part> joined = new ArrayList<>(copies.size());
+        for (Part copy : copies) {
+            Part with = copy;
+            for (Removal removal : removals) {
+                with = with.with(removal);
+            }
+            joined.add(with.isLive() && !copy.equals(kept) ? with.removedBy(kept.written()) : with);
+        }
+        return joined;
+    }
+
+    /**
+     * A new value replaces the earlier ones of its field, and an added element the equal ones of its set. If clients
+     * retry two such changes, one node may carry them out in one order and another node in the other. Then each part
+     * was replaced by the other one, and nothing would be left. The later part stays.
+     *
+     * @param before the same parts before the repeated ones shared their removals
+     */
+    private List<Part> withoutMutualReplacements(List<Part> before, List<Part> parts) {
+        Map<Leaf, List<Part>> byPlace = new HashMap<>();
+        for (Part part : parts) {
+            byPlace.computeIfAbsent(place(part.leaf()), place -> new ArrayList<>(1))
+                    .add(part);
+        }
+        List<Part> kept = new ArrayList<>(parts);
+        for (List<Part> rivals : byPlace.values()) {
+            if (rivals.size() > 1 && rivals.stream().noneMatch(Part::isLive)) {
+                onlyReplaced(rivals).stream()
+                        .max(Comparator.comparing(Part::written))
+                        .map(parts::indexOf)
+                        .ifPresent(last -> kept.set(
+                                last,
+                                new Part(
+                                        before.get(last).leaf(),
+                                        before.get(last).written())));
+            }
+        }
+        return kept;
+    }
+
+    /** Of several values of one field only one is shown, so they have the same place. */
+    private static Leaf place(Leaf leaf) {
+        return leaf.isElement() ? leaf.trace() : Leaf.value(leaf.path(), "");
+    }
+
+    /** Returns the parts that nobody has removed except by writing another one of them. */
+    private List<Part> onlyReplaced(List<Part> rivals) {
+        List<Part> left = new ArrayList<>(rivals);
+        left.removeIf(part -> part.isRemovedBy(part.written()));
+        int before;
+        do {
+            before = left.size();
+            Set<Dot> writers = left.stream().map(part -> name(part.written())).collect(Collectors.toSet());
+            left.removeIf(part -> !part.removals().stream().allMatch(removal -> writers.contains(name(removal.by()))));
+        } while (left.size() < before);
+        return left;
+    }
+}

@@ -1,0 +1,48 @@
+/**
+ * JSON documents that merge themselves. Clients of a bucket with the conflict policy {@code merge} never see siblings.
+ *
+ * <p>The package decides what concurrent changes mean, and nothing else. A key still has the siblings of {@link
+ * dev.gramme.model.version.VersionSet}. Each of them holds a whole document with its history ({@link
+ * Document}), and {@link DocumentState} merges them for readers, and for the
+ * coordinator of the next change. That change makes one version, which replaces exactly the siblings that were merged.
+ *
+ * <h2>Values and elements</h2>
+ *
+ * <p>Each value of a field and each element of a set is a {@link Part}, with the dot of the change
+ * that wrote it. A document also has a causal context: the dots of all changes that it contains. If one document lacks
+ * a part of another and its context covers the dot, the part was removed; otherwise the document has never seen it
+ * (Bieniusa et al., "An Optimized Conflict-free Replicated Set", 2012). So an element that is added while another
+ * client discards it stays, and a discarded one does not come back.
+ *
+ * <h2>Numbers</h2>
+ *
+ * <p>A number is the latest value that was set, and what was added to it since. Each actor keeps a sum of what it has
+ * added ({@link Tally}), so a hot counter does not grow. A change that replaces the number notes up
+ * to which point it has seen each sum. Increments that it has not seen stay.
+ *
+ * <h2>Documents that are written back</h2>
+ *
+ * <p>A client may read a document, change some of it, and write all of it back with {@code PUT}. Its context tells what
+ * it has read. The parts that it has not changed stay as they are now, also if others have changed or removed them
+ * since. For that a document remembers removed parts and earlier sums for a while ({@link
+ * RecentChanges}). A client that comes later than that is refused, because nobody can tell what it
+ * has changed.
+ *
+ * <p>A node may have to carry out such a write without knowing all that the client has read, as in a network split. It
+ * writes everything anew then, and the write is carried out again when the rest becomes known ({@link
+ * UninformedWrite}).
+ *
+ * <h2>Repeated changes</h2>
+ *
+ * <p>Two nodes may both carry out a change that was retried. The versions then have other changes in them too, so
+ * neither can be dropped as a whole. The document therefore remembers the idempotency key of each recent change. If one
+ * key has two dots, a merge keeps only one copy of each part that the change wrote, and counts its increments once. A
+ * removal of one copy removes all of them ({@link RepeatedParts}).
+ *
+ * <p>Merged documents are equal on all nodes that hold the same siblings, because siblings are merged in the order of
+ * their dots.
+ */
+@NullMarked
+package dev.gramme.model.document;
+
+import org.jspecify.annotations.NullMarked;

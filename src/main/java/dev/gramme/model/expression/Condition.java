@@ -1,0 +1,171 @@
+package dev.gramme.model.expression;
+
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.Value;
+import dev.gramme.model.version.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A condition, a filter, or the condition on a query's key. One about a missing value is false, apart from "not equal".
+ */
+public sealed interface Condition {
+    /** @param item empty if there is none */
+    boolean holdsFor(Item item);
+
+    /** Returns all tests of the condition. */
+    Stream<Test> tests();
+
+    /** The operators and functions that are true or false, as expressions write them. */
+    enum Operator {
+        EQUAL("="),
+        NOT_EQUAL("<>"),
+        LESS("<"),
+        AT_MOST("<="),
+        GREATER(">"),
+        AT_LEAST(">="),
+        BETWEEN("BETWEEN"),
+        IN("IN"),
+        EXISTS("attribute_exists"),
+        NOT_EXISTS("attribute_not_exists"),
+        HAS_TYPE("attribute_type"),
+        BEGINS_WITH("begins_with"),
+        CONTAINS("contains");
+
+        public final String text;
+
+        Operator(String text) {
+            this.text = text;
+        }
+
+        static @Nullable Operator written(String text) {
+            return Arrays.stream(values())
+                    .filter(operator -> operator.text.equals(text))
+                    .findFirst()
+                    .orElse(null);
+        }
+
+        boolean isComparison() {
+            return compareTo(AT_LEAST) <= 0;
+        }
+
+        boolean isFunction() {
+            return compareTo(EXISTS) >= 0;
+        }
+
+        /** Returns the comparison that says the same with its operands swapped. */
+        Operator mirrored() {
+            return switch (this) {
+                case LESS -> GREATER;
+                case AT_MOST -> AT_LEAST;
+                case GREATER -> LESS;
+                case AT_LEAST -> AT_MOST;
+                default -> this;
+            };
+        }
+    }
+
+    record All(List<Condition> parts) implements Condition {
+        @Override
+        public boolean holdsFor(Item item) {
+            return parts.stream().allMatch(part -> part.holdsFor(item));
+        }
+
+        @Override
+        public Stream<Test> tests() {
+            return parts.stream().flatMap(Condition::tests);
+        }
+    }
+
+    record Any(List<Condition> parts) implements Condition {
+        @Override
+        public boolean holdsFor(Item item) {
+            return parts.stream().anyMatch(part -> part.holdsFor(item));
+        }
+
+        @Override
+        public Stream<Test> tests() {
+            return parts.stream().flatMap(Condition::tests);
+        }
+    }
+
+    record Not(Condition part) implements Condition {
+        @Override
+        public boolean holdsFor(Item item) {
+            return !part.holdsFor(item);
+        }
+
+        @Override
+        public Stream<Test> tests() {
+            return part.tests();
+        }
+    }
+
+    /** @param operands as many as the operator takes */
+    record Test(Operator operator, List<Operand> operands) implements Condition {
+        @Override
+        public boolean holdsFor(Item item) {
+            Value first = operands.getFirst().in(item);
+            Value last = operands.getLast().in(item);
+            if (first == null) {
+                return operator == Operator.NOT_EXISTS || operator == Operator.NOT_EQUAL;
+            }
+            return switch (operator) {
+                case EQUAL -> first.equals(last);
+                case NOT_EQUAL -> !first.equals(last);
+                case LESS -> isBefore(first, last, false);
+                case AT_MOST -> isBefore(first, last, true);
+                case GREATER -> isBefore(last, first, false);
+                case AT_LEAST -> isBefore(last, first, true);
+                case BETWEEN -> isBefore(operands.get(1).in(item), first, true) && isBefore(first, last, true);
+                case IN -> operands.stream().skip(1).anyMatch(other -> first.equals(other.in(item)));
+                case EXISTS -> true;
+                case NOT_EXISTS -> false;
+                case HAS_TYPE -> new Value.Text(first.type().name()).equals(last);
+                case BEGINS_WITH ->
+                    first instanceof Value.Scalar whole
+                            && last instanceof Value.Scalar part
+                            && whole.type() == part.type()
+                            && whole.type() != Value.Type.N
+                            && whole.ordered().startsWith(part.ordered());
+                case CONTAINS -> last != null && contains(first, last);
+            };
+        }
+
+        private static boolean isBefore(@Nullable Value first, @Nullable Value second, boolean orEqual) {
+            return first instanceof Value.Scalar one
+                    && second instanceof Value.Scalar other
+                    && one.type() == other.type()
+                    && one.compareWith(other) < (orEqual ? 1 : 0);
+        }
+
+        private static boolean contains(Value whole, Value part) {
+            return switch (whole) {
+                case Value.Text(String text) -> part instanceof Value.Text(String piece) && text.contains(piece);
+                case Value.Binary(Bytes bytes) ->
+                    part instanceof Value.Binary(Bytes piece)
+                            && new String(bytes.array(), StandardCharsets.ISO_8859_1)
+                                    .contains(new String(piece.array(), StandardCharsets.ISO_8859_1));
+                case Value.SetOf set ->
+                    part instanceof Value.Scalar element && set.elements().contains(element);
+                case Value.ListOf list -> list.elements().contains(part);
+                default -> false;
+            };
+        }
+
+        /** Returns the attributes that the test looks at. */
+        public Stream<String> attributes() {
+            return operands.stream()
+                    .map(operand -> operand instanceof Operand.Size size ? size.of() : operand)
+                    .flatMap(operand -> operand instanceof Path path ? Stream.of(path.attribute()) : Stream.empty());
+        }
+
+        @Override
+        public Stream<Test> tests() {
+            return Stream.of(this);
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package dev.gramme.model.expression;
+
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.KeySchema;
+import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.Value;
+import dev.gramme.model.version.Bytes;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The items that a query asks for: one partition key, and maybe a range of sort keys.
+ *
+ * @param range a test of the sort key against literals; null for all
+ */
+public record KeyCondition(Value.Scalar hash, Condition.@Nullable Test range, Condition whole) {
+    private static final Set<Condition.Operator> OF_RANGES = EnumSet.of(
+            Condition.Operator.EQUAL,
+            Condition.Operator.LESS,
+            Condition.Operator.AT_MOST,
+            Condition.Operator.GREATER,
+            Condition.Operator.AT_LEAST,
+            Condition.Operator.BETWEEN,
+            Condition.Operator.BEGINS_WITH);
+
+    /** Says which bytes the sort keys have that stand for a value. */
+    public interface Order {
+        /** Returns the lowest bytes of this value. */
+        Bytes first(Value.Scalar value);
+
+        /** Returns the lowest bytes above those of this value. */
+        Bytes behind(Value.Scalar value);
+
+        /** Returns the lowest bytes above those of all values that begin with this one; null if there are none. */
+        @Nullable
+        Bytes behindPrefix(Value.Scalar prefix);
+    }
+
+    /**
+     * Returns the tests of a KeyConditionExpression by their attributes.
+     *
+     * @throws Refusal if no key could have this condition
+     */
+    public static Map<String, Condition.Test> tests(Condition condition) {
+        checkOperators(condition);
+        Map<String, Condition.Test> tests = new LinkedHashMap<>();
+        condition.tests().map(KeyCondition::withPathFirst).forEach(test -> {
+            if (tests.put(test.attributes().findFirst().orElseThrow(), test) != null) {
+                throw Refusal.invalid("KeyConditionExpressions must only contain one condition per key");
+            }
+        });
+        return tests;
+    }
+
+    private static void checkOperators(Condition condition) {
+        switch (condition) {
+            case Condition.All all -> all.parts().forEach(KeyCondition::checkOperators);
+            case Condition.Any any -> throw invalidOperator("OR");
+            case Condition.Not not -> throw invalidOperator("NOT");
+            case Condition.Test test -> {
+                if (!OF_RANGES.contains(test.operator())) {
+                    throw invalidOperator(test.operator().text);
+                }
+            }
+        }
+    }
+
+    private static Refusal invalidOperator(String operator) {
+        return Refusal.invalid("Invalid operator used in KeyConditionExpression: " + operator);
+    }
+
+    private static Condition.Test withPathFirst(Condition.Test test) {
+        List<Operand> operands = test.operands();
+        if (operands.stream().anyMatch(Operand.Size.class::isInstance)) {
+            throw Refusal.invalid("KeyConditionExpressions cannot contain nested operations");
+        }
+        if (operands.stream()
+                .anyMatch(
+                        operand -> operand instanceof Path path && path.steps().size() > 1)) {
+            throw Refusal.invalid("KeyConditionExpressions cannot have conditions on nested attributes");
+        }
+        long paths = test.attributes().count();
+        String invalid = "Invalid condition in KeyConditionExpression: ";
+        if (paths != 1) {
+            throw Refusal.invalid(invalid
+                    + (paths == 0 ? "No key attribute specified" : "Multiple attribute names used in one condition"));
+        }
+        if (operands.getFirst() instanceof Path) {
+            return test;
+        }
+        if (!test.operator().isComparison()) {
+            throw Refusal.invalid(
+                    invalid + test.operator().text + " operator must have the key attribute as its first operand");
+        }
+        return new Condition.Test(test.operator().mirrored(), operands.reversed());
+    }
+
+    /** @throws Refusal unless the tests are about this key */
+    public static KeyCondition of(Map<String, Condition.Test> tests, KeySchema key) {
+        Condition.Test ofHash = tests.get(key.hash().name());
+        KeySchema.Attribute range = key.range();
+        Condition.Test ofRange = range == null ? null : tests.get(range.name());
+        if (ofHash == null || (range != null && ofRange == null && tests.size() > 1)) {
+            throw Refusal.invalid("Query condition missed key schema element: "
+                    + (ofHash == null || range == null ? key.hash() : range).name());
+        }
+        if (tests.size() > key.names().size() || ofHash.operator() != Condition.Operator.EQUAL) {
+            throw Refusal.invalid("Query key condition not supported");
+        }
+        checkLiterals(ofHash, key.hash(), key);
+        if (range != null && ofRange != null) {
+            checkLiterals(ofRange, range, key);
+        }
+        return new KeyCondition(literal(ofHash, 1), ofRange, new Condition.All(List.copyOf(tests.values())));
+    }
+
+    private static void checkLiterals(Condition.Test test, KeySchema.Attribute attribute, KeySchema key) {
+        if (!OF_RANGES.contains(test.operator())) {
+            throw Refusal.invalid("Attempted conditional constraint is not an indexable operation");
+        }
+        for (Operand operand : test.operands().subList(1, test.operands().size())) {
+            Value value = operand.required(Item.EMPTY);
+            if (value.type() != attribute.type()) {
+                throw Refusal.invalidParameter("Condition parameter type does not match schema type");
+            }
+            key.checkValues(Item.EMPTY.with(attribute.name(), value));
+        }
+    }
+
+    private static Value.Scalar literal(Condition.Test test, int position) {
+        return (Value.Scalar) test.operands().get(position).required(Item.EMPTY);
+    }
+
+    /** Returns the lowest sort key of the range; empty for all. */
+    public Bytes from(Order order) {
+        return range == null
+                ? Bytes.EMPTY
+                : switch (range.operator()) {
+                    case LESS, AT_MOST -> Bytes.EMPTY;
+                    case GREATER -> order.behind(literal(range, 1));
+                    default -> order.first(literal(range, 1));
+                };
+    }
+
+    /** Returns the first sort key above the range; null for all. */
+    public @Nullable Bytes to(Order order) {
+        return range == null
+                ? null
+                : switch (range.operator()) {
+                    case GREATER, AT_LEAST -> null;
+                    case LESS -> order.first(literal(range, 1));
+                    case BEGINS_WITH -> order.behindPrefix(literal(range, 1));
+                    default -> order.behind(literal(range, range.operands().size() - 1));
+                };
+    }
+}

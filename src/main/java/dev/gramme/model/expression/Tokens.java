@@ -1,0 +1,83 @@
+package dev.gramme.model.expression;
+
+import dev.gramme.model.table.Refusal;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/** The tokens of one expression, and how far the parser has read them. */
+final class Tokens {
+    private static final Pattern TOKEN = Pattern.compile("[A-Za-z][A-Za-z0-9_]*|[#:][A-Za-z0-9_]+|[0-9]+|<>|<=|>=|\\S");
+    private static final List<String> KEYWORDS =
+            List.of("AND", "OR", "NOT", "BETWEEN", "IN", "SET", "ADD", "DELETE", "REMOVE");
+    private static final String END = "<EOF>";
+
+    private final String parameter;
+    private final String text;
+    private final List<MatchResult> all;
+    private int next;
+
+    /** @param parameter whose value the text is, such as UpdateExpression */
+    Tokens(String parameter, String text) {
+        this.parameter = parameter;
+        this.text = text;
+        this.all = TOKEN.matcher(text).results().toList();
+    }
+
+    boolean isAtEnd() {
+        return next >= all.size();
+    }
+
+    /** Returns the next token, or one behind it. */
+    String peek(int ahead) {
+        return next + ahead < all.size() ? all.get(next + ahead).group() : END;
+    }
+
+    String take() {
+        String token = peek(0);
+        next++;
+        return token;
+    }
+
+    /** Takes the next token if it is this sign, or this keyword in any case. */
+    boolean take(String wanted) {
+        boolean isThere = peek(0).equalsIgnoreCase(wanted);
+        next += isThere ? 1 : 0;
+        return isThere;
+    }
+
+    void expect(String wanted) {
+        if (!take(wanted)) {
+            throw syntaxError();
+        }
+    }
+
+    /** Whether the next token could name an attribute or a function. */
+    boolean isAtWord() {
+        char first = Character.toUpperCase(peek(0).charAt(0));
+        return first >= 'A' && first <= 'Z' && !KEYWORDS.contains(peek(0).toUpperCase(Locale.ROOT));
+    }
+
+    boolean isAtCall() {
+        return isAtWord() && peek(1).equals("(");
+    }
+
+    boolean isAtPlaceholder(char sign) {
+        return peek(0).length() > 1 && peek(0).charAt(0) == sign;
+    }
+
+    /** Refuses the next token, and shows it with its neighbours. */
+    Refusal syntaxError() {
+        String near = all.isEmpty()
+                ? text
+                : text.substring(
+                        all.get(Math.clamp(next - 1L, 0, all.size() - 1)).start(),
+                        all.get(Math.min(next + 1, all.size() - 1)).end());
+        return invalid("Syntax error; token: \"" + peek(0) + "\", near: \"" + near + '"');
+    }
+
+    Refusal invalid(String why) {
+        return Refusal.invalid("Invalid " + parameter + ": " + why);
+    }
+}

@@ -1,0 +1,130 @@
+package dev.gramme.model.expression;
+
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.Value;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes of an item. All operands are read from the item as it was, and all positions count as they were.
+ *
+ * @param createsItem whether a missing item comes into being, if only with its key
+ */
+public record Update(List<Action> actions, boolean createsItem) {
+
+    public enum Kind {
+        SET,
+        REMOVE,
+        ADD,
+        DELETE
+    }
+
+    /** @param operand of a removal, the path again */
+    public record Action(Kind kind, Path path, Operand operand) {
+        /** Returns what the path has afterwards; null for nothing. */
+        private @Nullable Value result(Item item) {
+            Value before = path.in(item);
+            return switch (kind) {
+                case SET -> operand.required(item);
+                case REMOVE -> null;
+                case ADD -> before == null ? operand.required(item) : added(before, item);
+                case DELETE -> before == null ? null : changedSet(before, operand.required(item), Set::removeAll);
+            };
+        }
+
+        private @Nullable Value added(Value before, Item item) {
+            return switch (before) {
+                case Value.Decimal number -> new Operand.Sum(path, operand, false).in(item);
+                // Only the older parameters can add to a list.
+                case Value.ListOf list -> new Operand.ListAppend(path, operand).in(item);
+                default -> changedSet(before, operand.required(item), Set::addAll);
+            };
+        }
+
+        private static @Nullable Value changedSet(
+                Value before, Value given, BiConsumer<Set<Value.Scalar>, Set<Value.Scalar>> change) {
+            if (!(before instanceof Value.SetOf set
+                    && given instanceof Value.SetOf other
+                    && set.type() == other.type())) {
+                throw Operand.wrongType();
+            }
+            Set<Value.Scalar> elements = new LinkedHashSet<>(set.elements());
+            change.accept(elements, other.elements());
+            return elements.isEmpty() ? null : new Value.SetOf(set.type(), elements);
+        }
+    }
+
+    public List<Path> paths() {
+        return actions.stream().map(Action::path).toList();
+    }
+
+    /** The attributes in which something changes. */
+    public Set<String> attributes() {
+        return actions.stream()
+                .map(action -> action.path.attribute())
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    /** @throws Refusal if the item does not allow one of the changes */
+    public Item appliedTo(Item item) {
+        SortedMap<Path, Value> written = new TreeMap<>(Path.ORDER);
+        SortedSet<Path> removed = new TreeSet<>(Path.ORDER.reversed());
+        for (Action action : actions) {
+            Value result = action.result(item);
+            checkParent(action.path, item);
+            if (result != null) {
+                written.put(action.path, result);
+            } else if (action.path.in(item) != null) {
+                removed.add(action.path);
+            }
+        }
+        Value changed = item;
+        for (Map.Entry<Path, Value> write : written.entrySet()) {
+            changed = with(changed, write.getKey().steps(), write.getValue());
+        }
+        // From the end of each list, so that the other positions stay.
+        for (Path path : removed) {
+            changed = with(changed, path.steps(), null);
+        }
+        return (Item) changed;
+    }
+
+    private static void checkParent(Path path, Item item) {
+        Value parent = path.first(path.steps().size() - 1).in(item);
+        if (!(path.steps().getLast() instanceof Path.Name ? parent instanceof Item : parent instanceof Value.ListOf)) {
+            throw Refusal.invalid("The document path provided in the update expression is invalid for update");
+        }
+    }
+
+    /** @param value null to remove what is there */
+    private static Value with(Value container, List<Path.Step> steps, @Nullable Value value) {
+        Path.Step step = steps.getFirst();
+        Value element = steps.size() == 1
+                ? value
+                : with(Objects.requireNonNull(Path.within(container, step)), steps.subList(1, steps.size()), value);
+        if (!(step instanceof Path.Position(int index))) {
+            return ((Item) container).with(step.toString(), element);
+        }
+        List<Value> elements = new ArrayList<>(((Value.ListOf) container).elements());
+        if (element == null) {
+            elements.remove(index);
+        } else if (index < elements.size()) {
+            elements.set(index, element);
+        } else {
+            elements.add(element);
+        }
+        return new Value.ListOf(elements);
+    }
+}

@@ -1,0 +1,23 @@
+package dev.gramme.model.request;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The content of a client's opaque context.
+ *
+ * @param seen the versions that the client has seen
+ * @param time the highest hybrid logical time that the client has seen of the key
+ * @param fastest the owner that answered the read first; null if unknown
+ */
+public record ClientContext(
+        CausalContext seen, long time, @Nullable NodeId fastest) {
+    public static final ClientContext NONE = new ClientContext(CausalContext.EMPTY, 0, null);
+
+    /** Returns a context that covers both. */
+    public ClientContext join(ClientContext other) {
+        return new ClientContext(
+                seen.join(other.seen), Math.max(time, other.time), fastest == null ? other.fastest : fastest);
+    }
+}

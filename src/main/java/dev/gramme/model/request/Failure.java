@@ -1,0 +1,33 @@
+package dev.gramme.model.request;
+
+/** The reason for which a request failed without effect. The order of the constants is part of the wire format. */
+public enum Failure {
+    /** Fewer nodes can be reached than R or W asks for. */
+    UNAVAILABLE,
+    /** The deadline passed. */
+    TIMEOUT,
+    /** A queue is full; the client should retry later. */
+    OVERLOADED,
+    /** R or W is more than N. */
+    IMPOSSIBLE_QUORUM,
+    /** The disk is full. Reads still work. */
+    STORAGE_FULL,
+    /** The node's disk failed. */
+    STORAGE_BROKEN,
+    /** The put would leave too many siblings of the key. The client should read, merge, and write with the context. */
+    TOO_MANY_SIBLINGS,
+    /** The idempotency key of the put was used for another value. Since format 7. */
+    IDEMPOTENCY_KEY_REUSED,
+    /** The document does not allow the change. Since format 13. */
+    CHANGE_REFUSED,
+    /** A condition of a write in a strong bucket does not hold. Since format 13. */
+    CONDITION_FAILED;
+
+    /** Whether every node would give the same answer, because the reason is the request and not the node. */
+    public boolean isSameEverywhere() {
+        return switch (this) {
+            case IMPOSSIBLE_QUORUM, TOO_MANY_SIBLINGS, IDEMPOTENCY_KEY_REUSED, CHANGE_REFUSED, CONDITION_FAILED -> true;
+            case UNAVAILABLE, TIMEOUT, OVERLOADED, STORAGE_FULL, STORAGE_BROKEN -> false;
+        };
+    }
+}

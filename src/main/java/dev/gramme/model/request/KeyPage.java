@@ -1,0 +1,43 @@
+package dev.gramme.model.request;
+
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.version.VersionSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A page of the names that one replica holds of a {@link KeyRange} in one partition, without those that readers do not
+ * see there.
+ *
+ * @param keys in the order of the range, without duplicates
+ * @param last the last name that was looked at, if others may follow it; null at the end of the range. Nothing is said
+ *     of the names behind it
+ */
+public record KeyPage(List<ListedKey> keys, @Nullable FullName last) {
+    public static final KeyPage EMPTY = new KeyPage(List.of(), null);
+
+    public KeyPage {
+        keys = List.copyOf(keys);
+    }
+
+    /**
+     * @param certain whether all siblings are values ({@link dev.gramme.model.version.Visibility#VISIBLE}); otherwise
+     *     only a read tells whether the key is there
+     * @param digest of a record's state; 0 for other keys
+     * @param state of a record, if it was asked for
+     */
+    public record ListedKey(
+            FullName name,
+            boolean certain,
+            long digest,
+            @Nullable VersionSet state) {
+        public ListedKey(FullName name, boolean certain) {
+            this(name, certain, 0, null);
+        }
+    }
+
+    public boolean hasRecords() {
+        return (last != null && last.isRecord())
+                || keys.stream().anyMatch(key -> key.name().isRecord());
+    }
+}

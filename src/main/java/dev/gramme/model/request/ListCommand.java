@@ -1,0 +1,34 @@
+package dev.gramme.model.request;
+
+/** A client's request about many keys. {@link ListOutcome} answers it. */
+public sealed interface ListCommand {
+    int partition();
+
+    /** Asks for a page of a listing, in one partition. */
+    sealed interface Page extends ListCommand {
+        RequestOptions options();
+    }
+
+    /**
+     * Asks all members for the last dot of each of their actors. That tells the versions that there are now from all
+     * later ones.
+     *
+     * @param partition any; its loop asks the others
+     */
+    record Dots(int partition) implements ListCommand {}
+
+    /**
+     * Lists keys of one bucket.
+     *
+     * @param limit the most keys in the page, at least 1
+     * @param values whether to read the values too
+     */
+    record Keys(int partition, KeyRange range, int limit, boolean values, RequestOptions options) implements Page {}
+
+    /**
+     * Lists buckets with the estimate of one replica.
+     *
+     * @param after the last bucket of the page before; empty at the beginning
+     */
+    record Buckets(int partition, String after, RequestOptions options) implements Page {}
+}

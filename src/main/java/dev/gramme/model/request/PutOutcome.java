@@ -1,0 +1,72 @@
+package dev.gramme.model.request;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Version;
+import org.jspecify.annotations.Nullable;
+
+/** The outcome of a put. If a write reached fewer than W nodes, it is never reported as not written. */
+public sealed interface PutOutcome {
+    /**
+     * At least W nodes have written the new version durably.
+     *
+     * @param dot of the new version
+     * @param context covers the new version and what it replaced, but not its concurrent siblings
+     * @param acks the number of nodes that have written it
+     * @param hints how many of these keep it as a hint
+     * @param siblings how many versions the coordinator holds now, the new one included; expired ones and other deletes
+     *     do not count
+     * @param expiresMillis the wall-clock time at which the new version expires; 0 for never
+     * @param shown the content of the version, if the {@link Terms} ask for it and it is known; else null
+     */
+    record Written(
+            Dot dot,
+            long time,
+            CausalContext context,
+            NodeId coordinator,
+            int acks,
+            int hints,
+            int siblings,
+            long expiresMillis,
+            @Nullable Content shown)
+            implements PutOutcome {
+        /** An outcome without the content. */
+        public Written(
+                Dot dot,
+                long time,
+                CausalContext context,
+                NodeId coordinator,
+                int acks,
+                int hints,
+                int siblings,
+                long expiresMillis) {
+            this(dot, time, context, coordinator, acks, hints, siblings, expiresMillis, null);
+        }
+
+        /** A version that never expires. */
+        public Written(
+                Dot dot, long time, CausalContext context, NodeId coordinator, int acks, int hints, int siblings) {
+            this(dot, time, context, coordinator, acks, hints, siblings, 0);
+        }
+
+        public Written withContext(CausalContext other) {
+            return new Written(dot, time, other, coordinator, acks, hints, siblings, expiresMillis, shown);
+        }
+
+        /** Returns the version as a read would find it; null if its content is not shown. */
+        public GetOutcome.@Nullable Read asRead() {
+            return shown == null ? null : GetOutcome.Read.ofStrongKey(new Version(dot, time, shown), acks);
+        }
+    }
+
+    /** No node has written anything: no version was created, or the request was refused before. */
+    record Failed(Failure failure, String detail) implements PutOutcome {}
+
+    /**
+     * {@code acks} nodes are known to have written it, fewer than required. The write may appear later. The client
+     * should retry with the same idempotency key.
+     */
+    record Indeterminate(int acks, int needed, String detail) implements PutOutcome {}
+}

@@ -1,0 +1,49 @@
+package dev.gramme.model.request;
+
+import dev.gramme.model.ring.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options of one request.
+ *
+ * @param r how many replicas a get waits for; 0 for the bucket's default
+ * @param w how many replicas a put waits for; 0 for the bucket's default
+ * @param strict whether only owners count, and no fallbacks
+ * @param timeoutMillis what is left of the client's deadline
+ * @param ttlSeconds the time to live of the value, see {@link TimeToLive}
+ * @param preferred the owner that answered the client's read first, from its context; null if unknown (DeCandia et al.
+ *     2007, 5)
+ */
+public record RequestOptions(
+        int r,
+        int w,
+        boolean strict,
+        int timeoutMillis,
+        int ttlSeconds,
+        @Nullable NodeId preferred) {
+    public static final int DEFAULT_TIMEOUT_MILLIS = 5_000;
+    public static final int MAX_TIMEOUT_MILLIS = 60_000;
+    public static final RequestOptions DEFAULT = new RequestOptions(0, 0, false, DEFAULT_TIMEOUT_MILLIS, null);
+
+    /** Options without a time to live of their own. */
+    public RequestOptions(int r, int w, boolean strict, int timeoutMillis, @Nullable NodeId preferred) {
+        this(r, w, strict, timeoutMillis, TimeToLive.BUCKET_DEFAULT, preferred);
+    }
+
+    public RequestOptions withTimeoutMillis(int millis) {
+        return new RequestOptions(r, w, strict, millis, ttlSeconds, preferred);
+    }
+
+    /** Returns the options for a further step of a request whose earlier steps have taken so long. */
+    public RequestOptions after(long nanos) {
+        return withTimeoutMillis((int) Math.max(1, timeoutMillis - nanos / 1_000_000));
+    }
+
+    public RequestOptions withTtlSeconds(int seconds) {
+        return new RequestOptions(r, w, strict, timeoutMillis, seconds, preferred);
+    }
+
+    public RequestOptions withoutPreferred() {
+        return new RequestOptions(r, w, strict, timeoutMillis, ttlSeconds, null);
+    }
+}

@@ -1,0 +1,276 @@
+package dev.gramme.model.ring;
+
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster as one node sees it at one moment: the rings, and the state of the members. An immutable snapshot that
+ * all loops of the node share.
+ *
+ * <p>A view also caches the preference lists, because it lives for many requests. Each list is computed when it is
+ * first needed. Two loops may compute the same one at once; both results are equal, so it does not matter which one
+ * stays.
+ */
+public final class ClusterView {
+    private final Topology topology;
+    private final Ring ring;
+    private final SortedMap<NodeId, Liveness> liveness;
+    /** Used only for lookups, so its order does not matter. */
+    private final Set<NodeId> serving;
+
+    /** Whether reads ask suspects too: see {@link #isReadable}. */
+    private final boolean readsAskSuspects;
+
+    private final boolean writesAskSuspects;
+    private final SortedSet<NodeId> nonMembers;
+    private final SortedMap<NodeId, Integer> olderFormats;
+    private final SortedMap<NodeId, Long> runIds;
+    private final boolean current;
+    /** See {@link #isUnderstoodByAll}, which each request asks. */
+    private final int newestFormatOfAll;
+
+    private final @Nullable PreferenceList[] reads;
+    private final @Nullable PreferenceList[] writes;
+
+    /** A view outside a transition. */
+    public ClusterView(Ring ring, SortedMap<NodeId, Liveness> liveness) {
+        this(Topology.settled(ring), liveness);
+    }
+
+    /** A view of a node that knows nothing of other nodes. */
+    public ClusterView(Topology topology, SortedMap<NodeId, Liveness> liveness) {
+        this(topology, liveness, new TreeSet<>(), new TreeMap<>(), new TreeMap<>());
+    }
+
+    /** A view with a {@linkplain #isCurrent current} ring. */
+    public ClusterView(
+            Topology topology,
+            SortedMap<NodeId, Liveness> liveness,
+            SortedSet<NodeId> nonMembers,
+            SortedMap<NodeId, Integer> olderFormats,
+            SortedMap<NodeId, Long> runIds) {
+        this(topology, liveness, nonMembers, olderFormats, runIds, true);
+    }
+
+    /**
+     * @param liveness the state of every member of the ring, this node included; a missing one counts as down
+     * @param nonMembers known nodes that are in neither ring
+     * @param olderFormats nodes with an older program, with the newest message format that they understand
+     * @param runIds of all known nodes: see {@link #runId}
+     * @param current see {@link #isCurrent}
+     */
+    public ClusterView(
+            Topology topology,
+            SortedMap<NodeId, Liveness> liveness,
+            SortedSet<NodeId> nonMembers,
+            SortedMap<NodeId, Integer> olderFormats,
+            SortedMap<NodeId, Long> runIds,
+            boolean current) {
+        this.current = current;
+        this.olderFormats = Collections.unmodifiableSortedMap(new TreeMap<>(olderFormats));
+        this.runIds = Collections.unmodifiableSortedMap(new TreeMap<>(runIds));
+        this.newestFormatOfAll = runIds.keySet().containsAll(topology.members())
+                ? olderFormats.values().stream().min(Integer::compare).orElse(Integer.MAX_VALUE)
+                : Integer.MIN_VALUE;
+        this.topology = topology;
+        this.ring = topology.readRing();
+        this.liveness = Collections.unmodifiableSortedMap(new TreeMap<>(liveness));
+        this.serving = new LinkedHashSet<>(topology.requiredMembers());
+        this.readsAskSuspects = isMinority(Liveness::isReadable);
+        this.writesAskSuspects = isMinority(Liveness::isWritable);
+        this.nonMembers = Collections.unmodifiableSortedSet(new TreeSet<>(nonMembers));
+        this.reads = new PreferenceList[ring.partitions()];
+        this.writes = new PreferenceList[ring.partitions()];
+    }
+
+    public Topology topology() {
+        return topology;
+    }
+
+    /** Returns the ring whose owners reads ask. */
+    public Ring ring() {
+        return ring;
+    }
+
+    /** Returns the state of every member of the ring; unmodifiable. */
+    public SortedMap<NodeId, Liveness> liveness() {
+        return liveness;
+    }
+
+    /** Whether messages of {@code node} are accepted: see {@link Topology#serves}. */
+    public boolean serves(NodeId node) {
+        return serving.contains(node);
+    }
+
+    /**
+     * Whether {@code self}, whose view this is, takes clients' requests. A joining node waits until every other member
+     * knows of it, because until then they ignore its messages.
+     */
+    public boolean takesRequests(NodeId self) {
+        if (!serves(self) || topology.settled().members().containsKey(self)) {
+            return serves(self);
+        }
+        Phase phase = topology.phase();
+        return topology.transferring() || (phase != null && phase.isAtLeast(Phase.RECEIVED));
+    }
+
+    /**
+     * Returns the known nodes that are in neither ring: they have not joined yet, or have left and may still keep hints
+     * for members. In order of id.
+     */
+    public SortedSet<NodeId> nonMembers() {
+        return nonMembers;
+    }
+
+    /** Returns the nodes with an older program, with the newest message format that they understand. */
+    public SortedMap<NodeId, Integer> olderFormats() {
+        return olderFormats;
+    }
+
+    /** Returns the nodes that do not understand messages of {@code format}. */
+    public SortedSet<NodeId> nodesNotUnderstanding(int format) {
+        SortedSet<NodeId> nodesNotUnderstanding = new TreeSet<>();
+        olderFormats.forEach((node, newest) -> {
+            if (newest < format) {
+                nodesNotUnderstanding.add(node);
+            }
+        });
+        return nodesNotUnderstanding;
+    }
+
+    /** Whether {@code node} understands messages of {@code format}, as far as is known. */
+    public boolean understands(NodeId node, int format) {
+        Integer newest = olderFormats.get(node);
+        return newest == null || newest >= format;
+    }
+
+    /**
+     * Whether every member is known to understand messages of {@code format}. A member that this node has not heard of
+     * since it started may run an older program.
+     */
+    public boolean isUnderstoodByAll(int format) {
+        return format <= newestFormatOfAll;
+    }
+
+    /** Returns the newest format of messages that every member is known to understand. */
+    public int newestFormatOfAll() {
+        return newestFormatOfAll;
+    }
+
+    /**
+     * Whether the ring that reads use may be the cluster's current one: a majority of its members, this node included,
+     * has used it since this node started, and no member has reported a later one. A node that was away may have been
+     * removed, alone or with others, and other nodes may own its partitions. Until it knows better, it coordinates no
+     * strict request.
+     */
+    public boolean isCurrent() {
+        return current;
+    }
+
+    /** Returns {@link #runId} for all known nodes. */
+    public SortedMap<NodeId, Long> runIds() {
+        return runIds;
+    }
+
+    /** Returns the id of the current run of {@code node}; 0 if this node has not heard of it since it started. */
+    public long runId(NodeId node) {
+        return runIds.getOrDefault(node, 0L);
+    }
+
+    /** Whether fewer members can be used than the default quorum needs, which is a majority of N. */
+    private boolean isMinority(Predicate<Liveness> canBeUsed) {
+        long usable = serving.stream()
+                .map(node -> liveness.getOrDefault(node, Liveness.DOWN))
+                .filter(canBeUsed)
+                .count();
+        return usable <= ring.replicas() / 2;
+    }
+
+    /**
+     * Whether reads may ask {@code node}. False for a node that an operator has declared gone. A suspect is asked only
+     * if too few others are up: it may have paused for a moment, and without it most requests would be refused.
+     */
+    public boolean isReadable(NodeId node) {
+        Liveness known = liveness.get(node);
+        return known != null
+                && (known.isReadable() || (readsAskSuspects && known.state() == Liveness.State.SUSPECT))
+                && serving.contains(node);
+    }
+
+    /** Whether writes may go to {@code node}. Otherwise as {@link #isReadable}. */
+    public boolean isWritable(NodeId node) {
+        Liveness known = liveness.get(node);
+        return known != null
+                && (known.isWritable()
+                        || (writesAskSuspects && known.state() == Liveness.State.SUSPECT && known.writable()))
+                && serving.contains(node);
+    }
+
+    /** Returns the first of a partition's settled owners that can write now; null if none can. */
+    public @Nullable NodeId firstWritableOwner(int partition) {
+        return topology.settled().owners(partition).stream()
+                .filter(this::isWritable)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Returns the owners in the ring that reads use, and their fallbacks. */
+    public PreferenceList forReads(int partition) {
+        PreferenceList list = reads[partition];
+        if (list == null) {
+            list = PreferenceList.of(ring, partition, walk(partition), this::isReadable);
+            reads[partition] = list;
+        }
+        return list;
+    }
+
+    /** Returns the owners in both rings, those of the settled one first, and their fallbacks. */
+    public PreferenceList forWrites(int partition) {
+        PreferenceList list = writes[partition];
+        if (list == null) {
+            list = new WriteFallbacks(topology, partition, this::isWritable).list(walk(partition));
+            writes[partition] = list;
+        }
+        return list;
+    }
+
+    /** Returns the members of both rings in order of preference, beginning with the ring that reads use. */
+    public List<NodeId> walk(int partition) {
+        if (topology.target() == null) {
+            return ring.walk(partition);
+        }
+        LinkedHashSet<NodeId> order = new LinkedHashSet<>(ring.walk(partition));
+        order.addAll(topology.settled().walk(partition));
+        order.addAll(topology.latest().walk(partition));
+        return List.copyOf(order);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof ClusterView view
+                && topology.equals(view.topology)
+                && liveness.equals(view.liveness)
+                && nonMembers.equals(view.nonMembers)
+                && olderFormats.equals(view.olderFormats)
+                && runIds.equals(view.runIds)
+                && current == view.current;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * topology.hashCode() + liveness.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return "ClusterView[topology=" + topology + ", liveness=" + liveness + "]";
+    }
+}

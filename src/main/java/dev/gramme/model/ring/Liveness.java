@@ -1,0 +1,27 @@
+package dev.gramme.model.ring;
+
+/**
+ * The state of a member according to the failure detector. It decides where requests are routed, and never changes the
+ * ring.
+ *
+ * @param writable whether the member's disk accepts writes. If not, reads still go to it, and fallbacks take its writes
+ */
+public record Liveness(State state, boolean writable) {
+    /** The states of SWIM. A suspect is asked only if too few members are up, and one that is down not at all. */
+    public enum State {
+        UP,
+        SUSPECT,
+        DOWN
+    }
+
+    public static final Liveness UP = new Liveness(State.UP, true);
+    public static final Liveness DOWN = new Liveness(State.DOWN, true);
+
+    public boolean isReadable() {
+        return state == State.UP;
+    }
+
+    public boolean isWritable() {
+        return state == State.UP && writable;
+    }
+}

@@ -1,0 +1,80 @@
+package dev.gramme.model.ring;
+
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A committed change of the ring whose transition has not ended. Of two proposals, the higher one holds.
+ *
+ * <p>If a member dies for good when the change can't be withdrawn any more, it is excluded from the change: see {@link
+ * #without}. It is still the same change, and exclusions of two copies are combined, so they only grow. But the id
+ * changes. So a member that reports its phase under the new id is known to ignore the excluded ones.
+ *
+ * @param number higher than any that its proposer had seen
+ * @param proposer the node at which it was committed
+ * @param base the version of the settled ring that it changes
+ * @param target the proposed ring, of version {@code base + 1}; null for the withdrawal of an earlier proposal
+ * @param excluded members that an operator has declared gone for good (removed by force, or replaced). Nobody waits for
+ *     them, and their messages are ignored
+ */
+public record Proposal(
+        long number, NodeId proposer, long base, @Nullable Ring target, SortedSet<NodeId> excluded)
+        implements Comparable<Proposal> {
+
+    /**
+     * Identifies a proposal with everything in it.
+     *
+     * @param hash of the proposed ring and the excluded members; 0 for a withdrawal
+     */
+    public record Id(long number, NodeId proposer, long hash) implements Comparable<Id> {
+        private static final Comparator<Id> BY_CHANGE =
+                Comparator.comparingLong(Id::number).thenComparing(Id::proposer);
+        private static final Comparator<Id> ORDER = BY_CHANGE.thenComparing(Id::hash, Long::compareUnsigned);
+
+        /** Whether both are the same change to the same ring, possibly with different exclusions. */
+        public boolean isSameChange(Id other) {
+            return BY_CHANGE.compare(this, other) == 0;
+        }
+
+        /** Whether this is a later change than {@code other}, not the same one with different exclusions. */
+        public boolean supersedes(Id other) {
+            return BY_CHANGE.compare(this, other) > 0;
+        }
+
+        @Override
+        public int compareTo(Id other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
+    public Proposal {
+        excluded = Collections.unmodifiableSortedSet(new TreeSet<>(excluded));
+        if (target != null && target.version() != base + 1) {
+            throw new IllegalArgumentException(
+                    "a proposal on ring " + base + " for ring " + target.version() + ", not " + (base + 1));
+        }
+    }
+
+    public Id id() {
+        return new Id(number, proposer, target == null ? 0 : RingHash.of(target, excluded));
+    }
+
+    /** Returns the same change with these members excluded too. */
+    public Proposal without(SortedSet<NodeId> gone) {
+        SortedSet<NodeId> all = new TreeSet<>(excluded);
+        all.addAll(gone);
+        return new Proposal(number, proposer, base, target, all);
+    }
+
+    public boolean isWithdrawal() {
+        return target == null;
+    }
+
+    @Override
+    public int compareTo(Proposal other) {
+        return id().compareTo(other.id());
+    }
+}

@@ -1,0 +1,174 @@
+package dev.gramme.model.ring;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+
+/**
+ * The owners of each partition, in order of preference. Immutable. {@link dev.gramme.model.ring.claim.Claim} chooses
+ * them.
+ */
+public final class Ring {
+    public static final int DEFAULT_PARTITIONS = 256;
+    public static final int MAX_PARTITIONS = 65_536;
+    public static final int DEFAULT_REPLICAS = 3;
+    public static final int MAX_MEMBERS = 1_000;
+
+    private final long version;
+    private final int replicas;
+    private final SortedMap<NodeId, RingMember> members;
+    private final SortedSet<NodeId> memberIds;
+    private final List<List<NodeId>> owners;
+    private final SortedMap<NodeId, Integer> ownedPartitions = new TreeMap<>();
+    private final long hash;
+
+    /**
+     * @param version counts the changes of the cluster's ring, from 1
+     * @param replicas N, the same for the whole cluster
+     * @param members by id
+     * @param owners Q lists of min(N, members) different ids, the most preferred first
+     * @throws IllegalArgumentException if an owner is not a member, or appears twice in one list
+     */
+    public Ring(long version, int replicas, SortedMap<NodeId, RingMember> members, List<List<NodeId>> owners) {
+        this.version = version;
+        this.replicas = replicas;
+        TreeMap<NodeId, RingMember> byId = new TreeMap<>(members);
+        this.members = Collections.unmodifiableSortedMap(byId);
+        this.memberIds = Collections.unmodifiableSortedSet(byId.navigableKeySet());
+        Map<NodeId, Integer> indexes = new HashMap<>();
+        for (NodeId member : members.keySet()) {
+            indexes.put(member, indexes.size());
+        }
+        int[] counted = new int[indexes.size()];
+        // The last partition, counted from 1, in which each member was found as an owner.
+        int[] last = new int[indexes.size()];
+        List<List<NodeId>> copy = new ArrayList<>(owners.size());
+        for (List<NodeId> list : owners) {
+            copy.add(List.copyOf(list));
+            for (NodeId owner : list) {
+                Integer index = indexes.get(owner);
+                if (index == null) {
+                    throw new IllegalArgumentException(
+                            "owner " + owner + " of partition " + (copy.size() - 1) + " is not a member");
+                }
+                if (last[index] == copy.size()) {
+                    throw new IllegalArgumentException(
+                            "owner " + owner + " appears twice in partition " + (copy.size() - 1));
+                }
+                last[index] = copy.size();
+                counted[index]++;
+            }
+        }
+        for (NodeId member : members.keySet()) {
+            ownedPartitions.put(member, counted[ownedPartitions.size()]);
+        }
+        this.owners = Collections.unmodifiableList(copy);
+        this.hash = RingHash.of(this);
+    }
+
+    /** Returns the ring of a node that knows none yet: version 0, without members and owners. */
+    public static Ring empty(int partitions, int replicas) {
+        return new Ring(0, replicas, new TreeMap<>(), Collections.nCopies(partitions, List.of()));
+    }
+
+    public long version() {
+        return version;
+    }
+
+    /** Returns N. A partition has fewer owners while there are fewer members. */
+    public int replicas() {
+        return replicas;
+    }
+
+    /** By id; unmodifiable. */
+    public SortedMap<NodeId, RingMember> members() {
+        return members;
+    }
+
+    /** The keys of {@link #members}; unmodifiable. */
+    public SortedSet<NodeId> memberIds() {
+        return memberIds;
+    }
+
+    /** Returns one list for each partition; unmodifiable. */
+    public List<List<NodeId>> owners() {
+        return owners;
+    }
+
+    /** Q. */
+    public int partitions() {
+        return owners.size();
+    }
+
+    public int partitionOf(Key key) {
+        return key.token().partition(partitions());
+    }
+
+    public List<NodeId> owners(int partition) {
+        return owners.get(partition);
+    }
+
+    public boolean owns(NodeId node, int partition) {
+        return owners.get(partition).contains(node);
+    }
+
+    /** Returns the number of partitions that {@code node} owns; 0 if it is not a member. */
+    public int ownedPartitions(NodeId node) {
+        return ownedPartitions.getOrDefault(node, 0);
+    }
+
+    /** A fingerprint of the whole ring, the same on every node. It tells two rings of the same version apart. */
+    public long hash() {
+        return hash;
+    }
+
+    /**
+     * Identifies the cluster whose first ring this is. All later rings of the cluster keep this number, and another
+     * cluster hardly ever has the same. Nodes that start with the same list of members compute the same number. It is
+     * never 0, which means "not known".
+     */
+    public long lineageIfFirst() {
+        return hash == 0 ? 1 : hash;
+    }
+
+    /**
+     * Returns all members in order of preference for {@code partition}: its owners, then the others in the order in
+     * which they own the next partitions clockwise (DeCandia et al. 2007, 4.3), then members that own nothing, by id.
+     */
+    public List<NodeId> walk(int partition) {
+        // The insertion order is the result. A list with membership tests would take quadratic time in the members.
+        LinkedHashSet<NodeId> order = new LinkedHashSet<>(owners.get(partition));
+        for (int step = 1; step < partitions() && order.size() < members.size(); step++) {
+            order.addAll(owners.get((partition + step) % partitions()));
+        }
+        order.addAll(members.keySet());
+        return List.copyOf(order);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Ring ring
+                && hash == ring.hash
+                && version == ring.version
+                && replicas == ring.replicas
+                && members.equals(ring.members)
+                && owners.equals(ring.owners);
+    }
+
+    @Override
+    public int hashCode() {
+        return Long.hashCode(hash);
+    }
+
+    @Override
+    public String toString() {
+        return "Ring[version=" + version + ", replicas=" + replicas + ", members=" + members.keySet() + ", partitions="
+                + partitions() + "]";
+    }
+}

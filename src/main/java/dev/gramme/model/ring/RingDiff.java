@@ -1,0 +1,49 @@
+package dev.gramme.model.ring;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The difference between two rings: the places (copies of partitions) that nodes have in {@code to} and did not have in
+ * {@code from}.
+ *
+ * @param gained in order of partition; unmodifiable
+ */
+public record RingDiff(Ring from, Ring to, List<Gain> gained) {
+
+    /** @param node the new owner of the partition */
+    public record Gain(int partition, NodeId node) {}
+
+    public RingDiff {
+        gained = List.copyOf(gained);
+    }
+
+    /** @throws IllegalArgumentException if the rings differ in their number of partitions */
+    public static RingDiff between(Ring from, Ring to) {
+        if (from.partitions() != to.partitions()) {
+            throw new IllegalArgumentException(
+                    "rings of " + from.partitions() + " and " + to.partitions() + " partitions cannot be compared");
+        }
+        List<Gain> gained = new ArrayList<>();
+        for (int p = 0; p < to.partitions(); p++) {
+            for (NodeId node : to.owners(p)) {
+                if (!from.owns(node, p)) {
+                    gained.add(new Gain(p, node));
+                }
+            }
+        }
+        return new RingDiff(from, to, gained);
+    }
+
+    /**
+     * Returns the sum of what the nodes gain: no ring with these shares moves less. If zones must be kept apart, a
+     * place can't always go directly to a node that gains one, and the true minimum may be higher.
+     */
+    public int leastPossible() {
+        int least = 0;
+        for (NodeId node : to.memberIds()) {
+            least += Math.max(0, to.ownedPartitions(node) - from.ownedPartitions(node));
+        }
+        return least;
+    }
+}

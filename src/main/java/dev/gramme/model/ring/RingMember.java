@@ -1,0 +1,20 @@
+package dev.gramme.model.ring;
+
+/**
+ * A member of the ring, as the claim sees it.
+ *
+ * @param zone its failure domain, such as a rack or an availability zone
+ * @param weight its capacity relative to the other members, 1 to 1000
+ */
+public record RingMember(NodeId id, String zone, int weight) {
+    public static final int DEFAULT_WEIGHT = 100;
+    public static final int MAX_WEIGHT = 1000;
+    /** Stands in a configured list of members for a zone that only the member itself knows. No zone has this name. */
+    public static final String UNKNOWN_ZONE = "?";
+
+    public RingMember {
+        if (weight < 1 || weight > MAX_WEIGHT) {
+            throw new IllegalArgumentException("weight of " + id + " must be 1 to " + MAX_WEIGHT + ", not " + weight);
+        }
+    }
+}

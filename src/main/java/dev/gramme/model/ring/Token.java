@@ -1,0 +1,56 @@
+package dev.gramme.model.ring;
+
+import dev.gramme.model.version.Bytes;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/**
+ * A position on the hash ring: the 128-bit MD5 hash of a bucket and a key (DeCandia et al. 2007, 4.1). MD5 only spreads
+ * the keys; it protects nothing.
+ */
+public record Token(long high, long low) {
+    /** A copy of it costs much less than a search among the security providers. */
+    private static final MessageDigest UNUSED_MD5 = md5();
+
+    /** Hashes the bucket's name, a zero byte, which no bucket name contains, and the bytes of the key. */
+    static Token of(String bucket, Bytes name) {
+        MessageDigest md5 = copyOf(UNUSED_MD5);
+        md5.update(bucket.getBytes(StandardCharsets.UTF_8));
+        md5.update((byte) 0);
+        ByteBuffer digest = ByteBuffer.wrap(md5.digest(name.array()));
+        return new Token(digest.getLong(), digest.getLong());
+    }
+
+    /** Returns the partition of this token among {@code partitions} equal ones. */
+    public int partition(int partitions) {
+        return (int) Math.unsignedMultiplyHigh(high, partitions);
+    }
+
+    /** Returns a token in the partition of {@code other}, as far into it as this one lies into the ring. */
+    Token inPartitionOf(Token other, int partitions) {
+        long partition = other.partition(partitions);
+        // 2^64 = partitions * width + rest
+        long width = Long.divideUnsigned(-1, partitions);
+        long rest = Long.remainderUnsigned(-1, partitions) + 1;
+        long first = partition * width + Math.ceilDiv(partition * rest, partitions);
+        return new Token(first + Math.unsignedMultiplyHigh(high, width), low);
+    }
+
+    private static MessageDigest copyOf(MessageDigest digest) {
+        try {
+            return (MessageDigest) digest.clone();
+        } catch (CloneNotSupportedException e) {
+            throw new IllegalStateException("this Java platform's MD5 can't be cloned", e);
+        }
+    }
+
+    private static MessageDigest md5() {
+        try {
+            return MessageDigest.getInstance("MD5");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has MD5", e);
+        }
+    }
+}

@@ -1,0 +1,237 @@
+package dev.gramme.model.ring;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rings that one node uses at one moment: the settled ring and, during a transition, the proposed one, with this
+ * node's progress. Immutable.
+ *
+ * <p>During a transition a write needs W owners of both rings. A read asks the settled owners until {@link
+ * Phase#READY}, and the new owners from then on. Both kinds of reads find what writes in both phases have stored, so no
+ * acknowledged write is unreadable at any moment.
+ *
+ * @param epoch counts the topologies that this node has used since its start, so that a loop can report how far it has
+ *     got
+ * @param proposal null outside a transition; a withdrawal is not a proposal here
+ * @param phase this node's phase in the transition; null if there is none
+ * @param transferring whether all members that the proposal needs are prepared, so that this node may fetch the
+ *     partitions that it gains
+ * @param received the gained partitions that are already complete here; must not be modified
+ * @param isPhaseForgotten whether this node adopted the proposal with an empty disk, and may have been further before
+ */
+public record Topology(
+        long epoch,
+        Ring settled,
+        @Nullable Proposal proposal,
+        @Nullable Phase phase,
+        boolean transferring,
+        BitSet received,
+        boolean isPhaseForgotten) {
+    /** The topology of a node that has kept its disk. */
+    public Topology(
+            long epoch,
+            Ring settled,
+            @Nullable Proposal proposal,
+            @Nullable Phase phase,
+            boolean transferring,
+            BitSet received) {
+        this(epoch, settled, proposal, phase, transferring, received, false);
+    }
+
+    public static Topology settled(Ring ring) {
+        return new Topology(0, ring, null, null, false, new BitSet());
+    }
+
+    /** Returns the proposed ring; null outside a transition. */
+    public @Nullable Ring target() {
+        return proposal == null ? null : proposal.target();
+    }
+
+    /** Returns the ring whose owners reads ask. */
+    public Ring readRing() {
+        Ring target = target();
+        return target != null && phase == Phase.READY ? target : settled;
+    }
+
+    /** Returns the proposed ring during a transition, otherwise the settled one. */
+    public Ring latest() {
+        Ring target = target();
+        return target == null ? settled : target;
+    }
+
+    /** Whether the transition moves the partition, and may have ended at other nodes already. */
+    public boolean mayHaveMoved(int partition) {
+        return (phase == Phase.READY || isPhaseForgotten) && quorums(partition).size() > 1;
+    }
+
+    /** Whether {@code node} owns the partition in either ring. */
+    public boolean owns(NodeId node, int partition) {
+        Ring target = target();
+        return settled.owns(node, partition) || (target != null && target.owns(node, partition));
+    }
+
+    /**
+     * Whether {@code node}, whose topology this is, may answer for the partition to a node that reads by the ring with
+     * this {@code version}. It must own the partition in that very ring and hold all that its owners do.
+     *
+     * <p>The phases of two members are never more than one apart. A member that was removed by force in the meantime
+     * may be further behind, and does not know it.
+     */
+    public boolean mayAnswerFor(NodeId node, int partition, long version) {
+        Ring target = target();
+        if (target != null && version == target.version()) {
+            return phase != null && phase.isAtLeast(Phase.LOCKED) && target.owns(node, partition);
+        }
+        return version == settled.version() && settled.owns(node, partition);
+    }
+
+    /** Returns the owners in either ring, those of the settled one first. */
+    public List<NodeId> owners(int partition) {
+        Ring target = target();
+        if (target == null) {
+            return settled.owners(partition);
+        }
+        List<NodeId> owners = new ArrayList<>(settled.owners(partition));
+        for (NodeId owner : target.owners(partition)) {
+            if (!owners.contains(owner)) {
+                owners.add(owner);
+            }
+        }
+        return owners;
+    }
+
+    /**
+     * Returns the sets of owners of which a write needs W each, or all of a smaller set. There is one set unless a
+     * transition moves this partition.
+     */
+    public List<List<NodeId>> quorums(int partition) {
+        Ring target = target();
+        List<NodeId> before = settled.owners(partition);
+        if (target == null || target.owners(partition).equals(before)) {
+            return List.of(before);
+        }
+        return List.of(before, target.owners(partition));
+    }
+
+    /**
+     * Returns the owners from which {@code joiningNode} copies {@code partition}: the owner whose place it takes, or
+     * all remaining settled owners if that one is excluded.
+     *
+     * <p>A new owner takes the place of one former owner, so whatever any W owners hold, the W owners in the same
+     * places hold afterwards. The list is empty if the node does not gain the partition, or if nobody held it.
+     */
+    public List<NodeId> sources(int partition, NodeId joiningNode) {
+        Ring target = target();
+        if (target == null
+                || proposal == null
+                || settled.owns(joiningNode, partition)
+                || !target.owns(joiningNode, partition)) {
+            return List.of();
+        }
+        NodeId predecessor = predecessor(partition, joiningNode, target);
+        if (predecessor != null && !proposal.excluded().contains(predecessor)) {
+            return List.of(predecessor);
+        }
+        return remainingOwners(partition);
+    }
+
+    /** Returns the settled owners of the partition that the transition does not exclude. */
+    public List<NodeId> remainingOwners(int partition) {
+        List<NodeId> remainingOwners = new ArrayList<>(settled.owners(partition));
+        if (proposal != null) {
+            remainingOwners.removeAll(proposal.excluded());
+        }
+        return remainingOwners;
+    }
+
+    /**
+     * Returns the owners from which {@code joiningNode} copies {@code partition} if its only source can't read its
+     * copy: all other settled owners together. The list is empty if they are its sources already, or if one of them is
+     * excluded, because nobody knows what only the two lost ones held.
+     *
+     * <p>A write that W of the old owners acknowledged, with W of 2 or more, is also on one of the others. So the new
+     * owner gets it, takes the place of the owner that can't read, and W of the new owners hold the write. A write with
+     * W = 1 that only the broken owner had is lost with its file, now or when that file is rebuilt from the same
+     * owners.
+     */
+    public List<NodeId> otherSources(int partition, NodeId joiningNode) {
+        List<NodeId> sources = sources(partition, joiningNode);
+        if (sources.size() != 1
+                || (proposal != null && proposal.excluded().stream().anyMatch(n -> settled.owns(n, partition)))) {
+            return List.of();
+        }
+        List<NodeId> others = new ArrayList<>(settled.owners(partition));
+        others.removeAll(sources);
+        return others;
+    }
+
+    /**
+     * Returns the node that takes the place of {@code leaver} in {@code partition}; null if it stays an owner or has no
+     * successor.
+     */
+    public @Nullable NodeId successor(int partition, NodeId leaver) {
+        Ring target = target();
+        if (target == null || target.owns(leaver, partition)) {
+            return null;
+        }
+        for (NodeId joiningNode : target.owners(partition)) {
+            if (!settled.owns(joiningNode, partition) && leaver.equals(predecessor(partition, joiningNode, target))) {
+                return joiningNode;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the former owner whose place a new owner takes: the i-th new owner replaces the i-th one that leaves. */
+    private @Nullable NodeId predecessor(int partition, NodeId joiningNode, Ring target) {
+        int place = 0;
+        for (NodeId owner : target.owners(partition)) {
+            if (owner.equals(joiningNode)) {
+                break;
+            }
+            place += settled.owns(owner, partition) ? 0 : 1;
+        }
+        for (NodeId owner : settled.owners(partition)) {
+            if (!target.owns(owner, partition) && place-- == 0) {
+                return owner;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the members of both rings in order of id. */
+    public SortedSet<NodeId> members() {
+        if (proposal == null) {
+            return settled.memberIds();
+        }
+        SortedSet<NodeId> members = new TreeSet<>(settled.memberIds());
+        members.addAll(latest().memberIds());
+        return Collections.unmodifiableSortedSet(members);
+    }
+
+    /** Returns the members that each phase waits for. */
+    public SortedSet<NodeId> requiredMembers() {
+        if (proposal == null) {
+            return members();
+        }
+        SortedSet<NodeId> requiredMembers = new TreeSet<>(members());
+        requiredMembers.removeAll(proposal.excluded());
+        return Collections.unmodifiableSortedSet(requiredMembers);
+    }
+
+    /**
+     * Whether {@code node} may take clients' requests, and whether other nodes accept its messages: it is a member of
+     * either ring, and not excluded.
+     */
+    public boolean serves(NodeId node) {
+        boolean member =
+                settled.members().containsKey(node) || latest().members().containsKey(node);
+        return member && (proposal == null || !proposal.excluded().contains(node));
+    }
+}

@@ -1,0 +1,26 @@
+/**
+ * The hash ring: tokens, partitions, their owners, and preference lists.
+ *
+ * <p>Partitioning and placement are separate (DeCandia et al. 2007, 6.2, strategy 3):
+ *
+ * <ul>
+ *   <li>A key's {@link Token}, its MD5 hash, decides which of Q equal partitions it belongs to. That
+ *       never changes.
+ *   <li>A {@link Ring} names the owners of each partition. It is immutable: a change of the members
+ *       makes the next ring, which the {@linkplain dev.gramme.model.ring.claim claim} computes.
+ * </ul>
+ *
+ * <p>A {@link PreferenceList} names the nodes to ask for a partition: its first N healthy nodes
+ * clockwise (4.6), each marked as owner or fallback, as in Riak's {@code riak_core_apl}.
+ *
+ * <p>While the ring changes, the {@linkplain Proposal proposed} ring exists beside the settled one. A
+ * {@link Topology} holds both, and says which one reads and writes use in each {@linkplain
+ * Phase phase}. {@code WriteFallbacks} chooses nodes by both rings for each write.
+ *
+ * <p>A {@link ClusterView} adds what the node knows of its members, and caches the preference lists for
+ * all requests until something changes.
+ */
+@NullMarked
+package dev.gramme.model.ring;
+
+import org.jspecify.annotations.NullMarked;

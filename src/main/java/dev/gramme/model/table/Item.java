@@ -1,0 +1,74 @@
+package dev.gramme.model.table;
+
+import dev.gramme.model.version.Bytes;
+import java.lang.reflect.Type;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Attributes by their names: an item, its key, or a map within it. Nobody changes {@code attributes}. */
+public record Item(Map<String, Value> attributes) implements Value {
+    public static final Item EMPTY = new Item(Map.of());
+    public static final int MAX_BYTES = 400 * 1_024;
+    public static final int MAX_DEPTH = 32;
+
+    public @Nullable Value get(String name) {
+        return attributes.get(name);
+    }
+
+    /** @param value null to remove the attribute */
+    public Item with(String name, @Nullable Value value) {
+        Map<String, Value> changed = new LinkedHashMap<>(attributes);
+        changed.compute(name, (same, before) -> value);
+        return new Item(changed);
+    }
+
+    /** Returns those of these attributes that the item has. */
+    public Item only(Collection<String> names) {
+        Map<String, Value> kept = new LinkedHashMap<>();
+        names.forEach(name -> kept.computeIfAbsent(name, attributes::get));
+        return new Item(kept);
+    }
+
+    @Override
+    public Type type() {
+        return Type.M;
+    }
+
+    /** The size as a map within an item. */
+    @Override
+    public int sizeBytes() {
+        return CONTAINER_BYTES + ELEMENT_BYTES * attributes.size() + itemBytes();
+    }
+
+    /** The size as a whole item. */
+    public int itemBytes() {
+        int bytes = 0;
+        for (Map.Entry<String, Value> attribute : attributes.entrySet()) {
+            bytes +=
+                    Bytes.utf8(attribute.getKey()).size() + attribute.getValue().sizeBytes();
+        }
+        return bytes;
+    }
+
+    /** @throws Refusal if lists and maps lie too deep within each other */
+    public void checkDepth() {
+        if (depth(this) > MAX_DEPTH) {
+            throw Refusal.invalid(
+                    "Nesting Levels have exceeded supported limits: Attributes in the item have nested levels beyond supported limit");
+        }
+    }
+
+    private static int depth(Value value) {
+        Collection<Value> within = value instanceof Item map
+                ? map.attributes.values()
+                : value instanceof ListOf list ? list.elements() : List.of();
+        int deepest = 0;
+        for (Value each : within) {
+            deepest = Math.max(deepest, 1 + depth(each));
+        }
+        return deepest;
+    }
+}

@@ -1,0 +1,80 @@
+package dev.gramme.model.table;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import org.jspecify.annotations.Nullable;
+
+/** An error as DynamoDB reports it. Programs read its type, and some its message, so both are worded as AWS does. */
+public final class Refusal extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+    private static final String OWN = "com.amazonaws.dynamodb.v20120810#";
+    private static final String OF_SERVICES = "com.amazon.coral.service#";
+
+    /** The types of errors, with their HTTP status. */
+    public enum Kind {
+        VALIDATION(400, "com.amazon.coral.validate#ValidationException"),
+        SERIALIZATION(400, OF_SERVICES + "SerializationException"),
+        UNKNOWN_OPERATION(400, OF_SERVICES + "UnknownOperationException"),
+        MISSING_TOKEN(400, OF_SERVICES + "MissingAuthenticationTokenException"),
+        INCOMPLETE_SIGNATURE(400, OF_SERVICES + "IncompleteSignatureException"),
+        INVALID_SIGNATURE(400, OF_SERVICES + "InvalidSignatureException"),
+        UNRECOGNIZED_CLIENT(400, OF_SERVICES + "UnrecognizedClientException"),
+        ACCESS_DENIED(400, OF_SERVICES + "AccessDeniedException"),
+        THROTTLING(400, "com.amazon.coral.availability#ThrottlingException"),
+        NOT_FOUND(400, OWN + "ResourceNotFoundException"),
+        IN_USE(400, OWN + "ResourceInUseException"),
+        LIMIT_EXCEEDED(400, OWN + "LimitExceededException"),
+        CONDITION_FAILED(400, OWN + "ConditionalCheckFailedException"),
+        TOO_LARGE(413, OF_SERVICES + "RequestEntityTooLargeException"),
+        INTERNAL(500, OWN + "InternalServerError"),
+        UNAVAILABLE(503, OF_SERVICES + "ServiceUnavailable");
+
+        public final int status;
+        public final String type;
+
+        Kind(int status, String type) {
+            this.status = status;
+            this.type = type;
+        }
+    }
+
+    private final Kind kind;
+    private final transient @Nullable Item item;
+
+    public Refusal(Kind kind, String message) {
+        this(kind, message, null);
+    }
+
+    /** @param item for which a condition has failed, if the client wants to see it */
+    public Refusal(Kind kind, String message, @Nullable Item item) {
+        super(message, null, false, false);
+        this.kind = kind;
+        this.item = item;
+    }
+
+    public static Refusal invalid(String message) {
+        return new Refusal(Kind.VALIDATION, message);
+    }
+
+    public static Refusal invalidParameter(String message) {
+        return invalid("One or more parameter values were invalid: " + message);
+    }
+
+    /** Refuses JSON of another shape than the API has at this place. */
+    public static Refusal unexpected(JsonNode json, String wanted) {
+        String message = switch (json.getNodeType()) {
+            case ARRAY -> "Start of list found where not expected";
+            case OBJECT -> "Start of structure or map found where not expected";
+            case BOOLEAN -> (json.asBoolean() ? "TRUE" : "FALSE") + "_VALUE cannot be converted to " + wanted;
+            default -> json.getNodeType() + "_VALUE cannot be converted to " + wanted;
+        };
+        return new Refusal(Kind.SERIALIZATION, message);
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    public @Nullable Item item() {
+        return item;
+    }
+}

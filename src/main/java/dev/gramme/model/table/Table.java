@@ -1,0 +1,130 @@
+package dev.gramme.model.table;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.version.Bytes;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A table, as its definition describes it.
+ *
+ * @param definition an object with the {@code Table} as DescribeTable shows it, the {@code Tags} by their keys, and
+ *     maybe the {@code TimeToLiveAttribute}. Nobody changes it
+ */
+public record Table(String name, KeySchema key, List<TableIndex> indexes, ObjectNode definition) {
+    public static final String ALWAYS_WRITABLE = "gramme:always-writable";
+    public static final String DESCRIPTION = "Table";
+    public static final String TAGS = "Tags";
+    public static final String TIME_TO_LIVE = "TimeToLiveAttribute";
+    public static final String GLOBAL_INDEXES = "GlobalSecondaryIndexes";
+    public static final String LOCAL_INDEXES = "LocalSecondaryIndexes";
+
+    /** The longest key that nodes allow by default. A longer partition key ends with its hash. */
+    private static final int MAX_NAME_BYTES = 1_024;
+
+    public static Table of(ObjectNode definition) {
+        JsonNode description = definition.path(DESCRIPTION);
+        JsonNode types = description.path("AttributeDefinitions");
+        KeySchema key = KeySchema.of(description.path("KeySchema"), types);
+        List<TableIndex> indexes = new ArrayList<>();
+        description.path(LOCAL_INDEXES).forEach(index -> indexes.add(TableIndex.of(index, false, key, types)));
+        description.path(GLOBAL_INDEXES).forEach(index -> indexes.add(TableIndex.of(index, true, key, types)));
+        return new Table(description.path("TableName").asText(), key, indexes, definition);
+    }
+
+    /** Returns null if the text does not define a table that may lie in this bucket. */
+    public static @Nullable Table parse(String bucket, String text) {
+        try {
+            Table table = StoredItems.parse(Bytes.utf8(text)) instanceof ObjectNode definition ? of(definition) : null;
+            return table != null && bucket.startsWith(TableBuckets.prefix(table.name)) ? table : null;
+        } catch (IllegalArgumentException | NoSuchElementException writtenByHand) {
+            return null;
+        }
+    }
+
+    public boolean isAlwaysWritable() {
+        return definition.path(TAGS).path(ALWAYS_WRITABLE).asText().equals("true");
+    }
+
+    /** The attribute that says when an item expires; null if items do not. */
+    public @Nullable String timeToLive() {
+        return definition.path(TIME_TO_LIVE).textValue();
+    }
+
+    public @Nullable TableIndex index(String indexName) {
+        return indexes.stream()
+                .filter(index -> index.name().equals(indexName))
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** @throws Refusal unless these attributes are exactly a key of this table */
+    public void checkKey(Item asked) {
+        if (!key.isIn(asked) || asked.attributes().size() != key.names().size()) {
+            throw Refusal.invalid("The provided key element does not match the schema");
+        }
+        key.checkValues(asked);
+    }
+
+    /** @throws Refusal unless the table can store this item */
+    public void checkItem(Item item) {
+        for (KeySchema.Attribute attribute : key.attributes()) {
+            Value value = item.get(attribute.name());
+            if (value == null) {
+                throw Refusal.invalidParameter("Missing the key " + attribute.name() + " in the item");
+            }
+            if (value.type() != attribute.type()) {
+                throw Refusal.invalidParameter("Type mismatch for key " + attribute.name() + " expected: "
+                        + attribute.type() + " actual: " + value.type());
+            }
+        }
+        key.checkValues(item);
+        indexes.forEach(index -> index.check(item, false));
+        if (item.itemBytes() > Item.MAX_BYTES) {
+            throw Refusal.invalid("Item size has exceeded the maximum allowed size");
+        }
+    }
+
+    /**
+     * @param changed the attributes that the update names. Others may be from before an index that can't take them
+     * @throws Refusal unless the table can store this result of an update
+     */
+    public void checkUpdated(Item item, Set<String> changed) {
+        Item news = item.only(changed);
+        indexes.forEach(index -> index.check(news, true));
+        item.checkDepth();
+        if (item.itemBytes() > Item.MAX_BYTES) {
+            throw Refusal.invalid("Item size to update has exceeded the maximum allowed size");
+        }
+    }
+
+    /** Returns the name in the bucket of an item that has the table's key. */
+    public FullName nameOf(Item item) {
+        KeySchema.Attribute range = key.range();
+        return new FullName(
+                nameOf(Objects.requireNonNull(key.hash().of(item))),
+                range == null
+                        ? Bytes.EMPTY
+                        : Objects.requireNonNull(range.of(item)).ordered());
+    }
+
+    /** Returns the key in the bucket of the items with this partition key. */
+    public static Bytes nameOf(Value.Scalar hash) {
+        Bytes name = hash instanceof Value.Decimal ? Bytes.utf8(hash.text()) : hash.ordered();
+        if (name.size() < MAX_NAME_BYTES) {
+            return name;
+        }
+        byte[] digest = name.sha256().array();
+        return Bytes.of(ByteBuffer.allocate(MAX_NAME_BYTES)
+                .put(name.array(), 0, MAX_NAME_BYTES - digest.length)
+                .put(digest)
+                .array());
+    }
+}

@@ -1,0 +1,63 @@
+package dev.gramme.model.table;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.model.bucket.Index;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A secondary index of a table. The bucket has an index of the same attributes.
+ *
+ * @param projected the attributes that a query returns, keys included; null for all
+ */
+public record TableIndex(
+        String name,
+        boolean isGlobal,
+        KeySchema key,
+        @Nullable Set<String> projected) {
+    /** @param description of the index, within that of a table with this key and these definitions */
+    static TableIndex of(JsonNode description, boolean isGlobal, KeySchema ofTable, JsonNode definitions) {
+        KeySchema key = KeySchema.of(description.path("KeySchema"), definitions);
+        JsonNode projection = description.path("Projection");
+        Set<String> projected = new LinkedHashSet<>(ofTable.names());
+        projected.addAll(key.names());
+        projection.path("NonKeyAttributes").forEach(name -> projected.add(name.asText()));
+        boolean isAll = projection.path("ProjectionType").asText().equals("ALL");
+        return new TableIndex(description.path("IndexName").asText(), isGlobal, key, isAll ? null : projected);
+    }
+
+    /** Returns the bucket's index, as it is asked for. Its name is a hash, because DynamoDB allows longer ones. */
+    public Index inBucket() {
+        return Index.of(
+                TableBuckets.hash(name),
+                key.attributes().stream()
+                        .map(attribute -> StoredItems.pointer(attribute.name()) + '/' + attribute.type())
+                        .toList());
+    }
+
+    public Item project(Item item) {
+        return projected == null ? item : item.only(projected);
+    }
+
+    /** @throws Refusal if the item has an attribute of this index's key that the index can't take */
+    void check(Item item, boolean isUpdate) {
+        for (KeySchema.Attribute attribute : key.attributes()) {
+            Value value = item.get(attribute.name());
+            if (value != null && value.type() != attribute.type()) {
+                throw Refusal.invalidParameter("Type mismatch for Index Key " + attribute.name() + " Expected: "
+                        + attribute.type() + " Actual: " + value.type() + " IndexName: " + name);
+            }
+            if (value != null && value.sizeBytes() == 0) {
+                throw Refusal.invalid("One or more parameter values are not valid. "
+                        + (isUpdate
+                                ? "The update expression attempted to update a secondary index key to a value that is not supported. "
+                                        + KeySchema.isEmpty(value)
+                                : "A value specified for a secondary index key is not supported. "
+                                        + KeySchema.isEmpty(value) + " IndexName: " + name + ", IndexKey: "
+                                        + attribute.name()));
+            }
+        }
+        key.checkValues(item);
+    }
+}

@@ -1,0 +1,155 @@
+package dev.gramme.model.table;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.model.version.Bytes;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Reads and writes values as DynamoDB's API has them, such as {@code {"N":"1.5"}}. Reading throws a {@link Refusal}.
+ */
+public final class WireItems {
+    private WireItems() {}
+
+    public static Item item(JsonNode json) {
+        Item item = map(json);
+        if (item.get("") != null) {
+            throw Refusal.invalidParameter("Empty attribute name");
+        }
+        item.checkDepth();
+        return item;
+    }
+
+    private static Item map(JsonNode json) {
+        if (!json.isObject()) {
+            throw Refusal.unexpected(json, "Map");
+        }
+        Map<String, Value> attributes = new LinkedHashMap<>();
+        json.properties().forEach(field -> attributes.put(field.getKey(), value(field.getValue())));
+        return new Item(attributes);
+    }
+
+    public static Value value(JsonNode json) {
+        if (!json.isObject() && !json.isNull()) {
+            throw Refusal.unexpected(json, "AttributeValue");
+        }
+        Value.Type found = null;
+        for (Map.Entry<String, JsonNode> field : json.properties()) {
+            Value.Type type = field.getValue().isNull() ? null : Value.Type.named(field.getKey());
+            if (type != null && found != null) {
+                throw Refusal.invalid(
+                        "Supplied AttributeValue has more than one datatypes set, must contain exactly one of the supported datatypes");
+            }
+            found = type == null ? found : type;
+        }
+        if (found == null) {
+            throw Refusal.invalid(
+                    "Supplied AttributeValue is empty, must contain exactly one of the supported datatypes");
+        }
+        return value(found, json.get(found.name()));
+    }
+
+    private static Value value(Value.Type type, JsonNode json) {
+        return switch (type) {
+            case S, N, B -> scalar(type, json);
+            case BOOL -> new Value.Bool(flag(json));
+            case NULL -> {
+                if (!flag(json)) {
+                    throw Refusal.invalidParameter("Null attribute value types must have the value of true");
+                }
+                yield new Value.Null();
+            }
+            case L -> new Value.ListOf(elements(json).map(WireItems::value).toList());
+            case M -> map(json);
+            case SS, NS, BS -> set(type, json);
+        };
+    }
+
+    private static boolean flag(JsonNode json) {
+        if (!json.isBoolean()) {
+            throw Refusal.unexpected(json, "Boolean");
+        }
+        return json.booleanValue();
+    }
+
+    private static Stream<JsonNode> elements(JsonNode json) {
+        if (!json.isArray()) {
+            throw Refusal.unexpected(json, "List");
+        }
+        return json.valueStream();
+    }
+
+    private static Value.Scalar scalar(Value.Type type, JsonNode json) {
+        if (!json.isTextual()) {
+            throw Refusal.unexpected(json, "String");
+        }
+        String text = json.textValue();
+        if (type != Value.Type.B) {
+            return type == Value.Type.S ? new Value.Text(text) : Value.Decimal.parse(text);
+        }
+        if (text.length() % 4 != 0) {
+            throw new Refusal(
+                    Refusal.Kind.SERIALIZATION,
+                    "Base64 encoded length is expected a multiple of 4 bytes but found: " + text.length());
+        }
+        try {
+            return new Value.Binary(Bytes.of(Base64.getDecoder().decode(text)));
+        } catch (IllegalArgumentException e) {
+            throw new Refusal(Refusal.Kind.SERIALIZATION, "Invalid Base64 character");
+        }
+    }
+
+    private static Value set(Value.Type type, JsonNode json) {
+        List<Value.Scalar> all = elements(json)
+                .map(element -> scalar(type.ofElements(), element))
+                .toList();
+        if (all.isEmpty()) {
+            throw Refusal.invalidParameter(
+                    type == Value.Type.BS
+                            ? "Binary sets should not be empty"
+                            : "An " + (type == Value.Type.SS ? "string" : "number") + " set  may not be empty");
+        }
+        Set<Value.Scalar> different = new LinkedHashSet<>(all);
+        if (different.size() == all.size()) {
+            return new Value.SetOf(type, different);
+        }
+        String collection =
+                "Input collection " + all.stream().map(Value.Scalar::text).toList();
+        throw type == Value.Type.NS
+                ? Refusal.invalid("Input collection contains duplicates")
+                : Refusal.invalidParameter(
+                        collection + (type == Value.Type.BS ? "of type BS" : "") + " contains duplicates.");
+    }
+
+    public static ObjectNode json(Item item) {
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        item.attributes().forEach((name, value) -> write(value, json.putObject(name)));
+        return json;
+    }
+
+    private static void write(Value value, ObjectNode into) {
+        String type = value.type().name();
+        switch (value) {
+            case Value.Scalar scalar -> into.put(type, scalar.text());
+            case Value.Bool bool -> into.put(type, bool.isTrue());
+            case Value.Null none -> into.put(type, true);
+            case Item map -> into.set(type, json(map));
+            case Value.ListOf list -> {
+                ArrayNode elements = into.putArray(type);
+                list.elements().forEach(element -> write(element, elements.addObject()));
+            }
+            case Value.SetOf set -> {
+                ArrayNode elements = into.putArray(type);
+                set.elements().forEach(element -> elements.add(element.text()));
+            }
+        }
+    }
+}

@@ -1,0 +1,28 @@
+package dev.gramme.model.version;
+
+/**
+ * Numbers the actors that a node takes one after the other. A run that can't go on with the node's last actor begins
+ * with a random one. If the node must take a new actor while it runs, it takes a slightly higher number. So anybody can
+ * tell that the two belong to one node, and which came first: two random actors are hardly ever that close.
+ *
+ * <p>The step is random too. A node that runs on an old snapshot of its disk thus takes other actors than it took after
+ * the snapshot, and never gives the same dot again.
+ */
+public final class ActorLine {
+    private static final int STEP_BITS = 28;
+    /** Enough for some thousand steps. Versions from further back are so old that their times tell enough. */
+    private static final long MAX_DISTANCE = 1L << 40;
+
+    private ActorLine() {}
+
+    /** Returns the actor that follows {@code actor} at the same node. */
+    public static long next(long actor, long random) {
+        return actor + 1 + (random >>> (Long.SIZE - STEP_BITS));
+    }
+
+    /** Whether {@code later} followed {@code earlier} at the same node, directly or not. */
+    public static boolean isLater(long later, long earlier) {
+        long distance = later - earlier;
+        return distance > 0 && distance <= MAX_DISTANCE;
+    }
+}

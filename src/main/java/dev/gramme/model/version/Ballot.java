@@ -1,0 +1,39 @@
+package dev.gramme.model.version;
+
+/**
+ * Names one proposal for a key of a strong bucket. Owners prefer the higher of two. See the package {@code strong}.
+ *
+ * @param time a reading of a {@link HybridLogicalClock}. A wrong clock only costs a round
+ * @param actor of the proposer, so that no two proposers have the same ballot
+ * @param step 0 while the proposer asks for promises; then 1 for its first state, 2 for the next one, and so on
+ */
+public record Ballot(long time, long actor, long step) implements Comparable<Ballot> {
+    /** Lower than the ballot of any proposal. */
+    public static final Ballot NONE = new Ballot(0, 0, 0);
+
+    public Ballot next() {
+        return new Ballot(time, actor, step + 1);
+    }
+
+    public boolean isAbove(Ballot other) {
+        return compareTo(other) > 0;
+    }
+
+    public Ballot max(Ballot other) {
+        return other.isAbove(this) ? other : this;
+    }
+
+    @Override
+    public int compareTo(Ballot other) {
+        int order = Long.compare(time, other.time);
+        if (order == 0) {
+            order = Long.compareUnsigned(actor, other.actor);
+        }
+        return order != 0 ? order : Long.compare(step, other.step);
+    }
+
+    @Override
+    public String toString() {
+        return time + "/" + Long.toHexString(actor) + "/" + step;
+    }
+}

@@ -1,0 +1,100 @@
+package dev.gramme.model.version;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** An immutable byte string, ordered as unsigned bytes. */
+public final class Bytes implements Comparable<Bytes> {
+    public static final Bytes EMPTY = new Bytes(new byte[0]);
+
+    private final byte[] array;
+
+    private Bytes(byte[] array) {
+        this.array = array;
+    }
+
+    /** Takes ownership of {@code array}: the caller must not change it afterwards. */
+    public static Bytes of(byte[] array) {
+        return array.length == 0 ? EMPTY : new Bytes(array);
+    }
+
+    public static Bytes utf8(String text) {
+        return of(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    public int size() {
+        return array.length;
+    }
+
+    public boolean isEmpty() {
+        return array.length == 0;
+    }
+
+    /**
+     * Returns the array itself, for reading only. Copying every value on its way out would cost more than it protects.
+     */
+    public byte[] array() {
+        return array;
+    }
+
+    /**
+     * Returns the bytes as text for people. Bytes that are not UTF-8 become U+FFFD, so the text can't be converted
+     * back.
+     */
+    public String text() {
+        return new String(array, StandardCharsets.UTF_8);
+    }
+
+    public Bytes sha256() {
+        try {
+            return new Bytes(MessageDigest.getInstance("SHA-256").digest(array));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+
+    public boolean startsWith(Bytes prefix) {
+        int size = prefix.array.length;
+        return size <= array.length && Arrays.equals(array, 0, size, prefix.array, 0, size);
+    }
+
+    /** Returns these bytes with a zero behind them. No other bytes lie between the two. */
+    public Bytes next() {
+        return new Bytes(Arrays.copyOf(array, array.length + 1));
+    }
+
+    /** Returns the first bytes behind all that begin with these; null if there are none. */
+    public @Nullable Bytes afterPrefix() {
+        for (int size = array.length; size > 0; size--) {
+            if (array[size - 1] != (byte) 0xFF) {
+                byte[] after = Arrays.copyOf(array, size);
+                after[size - 1]++;
+                return new Bytes(after);
+            }
+        }
+        return null;
+    }
+
+    @Override
+    public int compareTo(Bytes other) {
+        return Arrays.compareUnsigned(array, other.array);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Bytes bytes && Arrays.equals(array, bytes.array);
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(array);
+    }
+
+    @Override
+    public String toString() {
+        return text();
+    }
+}

@@ -1,0 +1,73 @@
+package dev.gramme.model.version;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Applies a bucket's conflict policy to concurrent versions. The context still covers a dropped version, and the state
+ * still contains the one that overrode it.
+ *
+ * <p><b>Siblings are kept.</b> A version is dropped if its write is known to be replaced, unless it is the last one.
+ * Two versions of one write both stay until the write is replaced. So a version that a state has seen and no longer
+ * holds was replaced, and {@link VersionSet#mergeAndRemember} may remember it.
+ *
+ * <p><b>The last write wins.</b> Only the latest version stays. The other writes are remembered as replaced, so a retry
+ * creates no new version and undoes nothing. The entry contains only the time and dot of the dropped version, so that
+ * replicas that merge in different orders end with equal states. A version still counts if its write is known to be
+ * replaced: it may have overridden others, which would be lost with it.
+ *
+ * <p>Replicas that drop versions at different times still converge under {@link VersionSet#merge}, and never drop each
+ * other's last version. If the last write wins, every dropped version was overridden by a later one, and {@link
+ * Version#isLaterThan} is one total order. So no replica drops the latest version that no write has replaced.
+ */
+final class ConflictRules {
+    private ConflictRules() {}
+
+    /** @param state with at least one sibling */
+    static VersionSet keepLatest(VersionSet state) {
+        List<Version> siblings = state.siblings();
+        Version winner = siblings.getFirst();
+        for (Version sibling : siblings) {
+            winner = sibling.isLaterThan(winner) ? sibling : winner;
+        }
+        ReplacedWrites overridden = state.replaced();
+        for (Version sibling : siblings) {
+            if (!sibling.dot().equals(winner.dot())
+                    && !sibling.content().idempotencyKey().isEmpty()) {
+                overridden = overridden.with(ReplacedWrite.of(sibling, sibling.time()));
+            }
+        }
+        // Another version of the winner's write may have been overridden or replaced. The write itself is still there.
+        overridden = overridden.without(winner.content().idempotencyKey());
+        return siblings.size() == 1 && overridden.equals(state.replaced())
+                ? state
+                : new VersionSet(state.context(), List.of(winner), overridden);
+    }
+
+    /**
+     * Drops versions whose write is known to be replaced. If none would be left, because one key was used for two
+     * writes, all stay.
+     */
+    static VersionSet dropReplaced(VersionSet state) {
+        if (state.siblings().size() < 2 || state.replaced().isEmpty()) {
+            return state;
+        }
+        List<Version> kept = new ArrayList<>(state.siblings());
+        kept.removeIf(version -> state.replaced().find(version.content().idempotencyKey()) != null);
+        return kept.isEmpty() ? state : with(state, kept);
+    }
+
+    static VersionSet dropOlderRetries(VersionSet state) {
+        if (state.siblings().size() < 2) {
+            return state;
+        }
+        List<Version> kept = new ArrayList<>(state.siblings());
+        kept.removeIf(version -> state.siblings().stream()
+                .anyMatch(other -> VersionSet.isSameWrite(other, version) && other.isLaterThan(version)));
+        return with(state, kept);
+    }
+
+    private static VersionSet with(VersionSet state, List<Version> kept) {
+        return kept.size() == state.siblings().size() ? state : new VersionSet(state.context(), kept, state.replaced());
+    }
+}

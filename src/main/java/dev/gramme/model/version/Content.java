@@ -1,0 +1,157 @@
+package dev.gramme.model.version;
+
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.zip.CRC32C;
+
+/**
+ * The content of a client's write: a value with its type and metadata, or a delete.
+ *
+ * @param tombstone whether this is a delete; then the value is empty, unless the key held a document. That of a deleted
+ *     document is what the delete has seen
+ * @param contentType as the client sent it; empty for a tombstone without a value
+ * @param metadata the user's metadata, with names in lower case; unmodifiable
+ * @param idempotencyKey at most {@link #MAX_IDEMPOTENCY_KEY_BYTES}; empty if the client sent none
+ * @param expiresMillis the wall-clock time, in milliseconds since the epoch, from which the value is hidden from
+ *     readers; 0 for never. The node that creates the version sets it once, so that all replicas agree. A tombstone
+ *     does not expire
+ */
+public record Content(
+        boolean tombstone,
+        Bytes value,
+        String contentType,
+        SortedMap<String, String> metadata,
+        Bytes idempotencyKey,
+        long expiresMillis)
+        implements Comparable<Content> {
+    private static final Comparator<Content> ORDER = Comparator.comparing(Content::tombstone)
+            .thenComparing(content -> content.value)
+            .thenComparing(Content::contentType)
+            .thenComparing(content -> content.metadata.keySet(), Content::compareInOrder)
+            .thenComparing(content -> content.metadata.values(), Content::compareInOrder)
+            .thenComparing(Content::idempotencyKey)
+            .thenComparingLong(Content::expiresMillis);
+
+    public static final int MAX_IDEMPOTENCY_KEY_BYTES = 255;
+
+    /**
+     * The name of the metadata that holds the content coding, such as gzip. A user's metadata never has an empty name,
+     * because header names are not empty. So members that do not know this entry keep it and return it with the rest.
+     */
+    public static final String ENCODING = "";
+
+    private static final String RESERVED = "application/vnd.gramme.";
+
+    /** The content type of an encoded document that merges itself. */
+    public static final String DOCUMENT = "application/vnd.gramme.document";
+
+    /** The content type of an encoded change of such a document, on its way to the node that carries it out. */
+    public static final String CHANGE = "application/vnd.gramme.change";
+
+    public Content {
+        if (tombstone && !value.isEmpty() && contentType.isEmpty()) {
+            throw new IllegalArgumentException("a tombstone has no value");
+        }
+        if (expiresMillis < 0 || tombstone && expiresMillis != 0) {
+            throw new IllegalArgumentException(
+                    "a value expires at a time after 1970, a tombstone never: not at " + expiresMillis);
+        }
+        metadata = metadata.isEmpty()
+                ? Collections.emptySortedMap()
+                : Collections.unmodifiableSortedMap(new TreeMap<>(metadata));
+    }
+
+    /** Content that never expires. */
+    public Content(
+            boolean tombstone,
+            Bytes value,
+            String contentType,
+            SortedMap<String, String> metadata,
+            Bytes idempotencyKey) {
+        this(tombstone, value, contentType, metadata, idempotencyKey, 0);
+    }
+
+    public static Content value(Bytes value, String contentType) {
+        return new Content(false, value, contentType, new TreeMap<>(), Bytes.EMPTY);
+    }
+
+    public static Content delete() {
+        return new Content(true, Bytes.EMPTY, "", new TreeMap<>(), Bytes.EMPTY);
+    }
+
+    /** Whether this is a {@link #DOCUMENT} or a {@link #CHANGE} of one, and not a client's value. */
+    public boolean isOfDocument() {
+        return contentType.equals(DOCUMENT) || contentType.equals(CHANGE);
+    }
+
+    /** Whether a client's content type is one of {@link #isOfDocument}, in any spelling. */
+    public static boolean isReserved(String contentType) {
+        if (!contentType.regionMatches(true, 0, RESERVED, 0, RESERVED.length())) {
+            return false;
+        }
+        String type = contentType.split(";", 2)[0].strip();
+        return type.equalsIgnoreCase(DOCUMENT) || type.equalsIgnoreCase(CHANGE);
+    }
+
+    /** Returns the content codings of the value in the order in which they were applied; empty if there are none. */
+    public String encoding() {
+        return metadata.getOrDefault(ENCODING, "");
+    }
+
+    /** Returns only the user's part of {@link #metadata}. */
+    public SortedMap<String, String> userMetadata() {
+        // All names after the empty one, which comes first.
+        return metadata.tailMap("\0");
+    }
+
+    public Content withIdempotencyKey(Bytes key) {
+        return new Content(tombstone, value, contentType, metadata, key, expiresMillis);
+    }
+
+    /** @param millis 0 for never */
+    public Content withExpiry(long millis) {
+        return millis == expiresMillis
+                ? this
+                : new Content(tombstone, value, contentType, metadata, idempotencyKey, millis);
+    }
+
+    /** Returns 32 bits that differ for most other values and for a delete; never 0. */
+    int valueDigest() {
+        CRC32C crc = new CRC32C();
+        crc.update(tombstone ? 1 : 0);
+        crc.update(value.array());
+        int digest = (int) crc.getValue();
+        return digest == 0 ? 1 : digest;
+    }
+
+    /** Whether both have the same value, or both are deletes. Type and metadata do not matter. */
+    public boolean hasSameValue(Content other) {
+        return tombstone == other.tombstone && value.equals(other.value);
+    }
+
+    private static int compareInOrder(Collection<String> a, Collection<String> b) {
+        Iterator<String> others = b.iterator();
+        for (String one : a) {
+            int order = others.hasNext() ? one.compareTo(others.next()) : 1;
+            if (order != 0) {
+                return order;
+            }
+        }
+        return others.hasNext() ? -1 : 0;
+    }
+
+    /** An arbitrary total order that is the same on every node. */
+    @Override
+    public int compareTo(Content other) {
+        return ORDER.compare(this, other);
+    }
+
+    /** Whether the value has expired at {@code wallMillis}. */
+    public boolean isExpired(long wallMillis) {
+        return expiresMillis != 0 && expiresMillis <= wallMillis;
+    }
+}

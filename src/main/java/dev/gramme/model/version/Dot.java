@@ -1,0 +1,39 @@
+package dev.gramme.model.version;
+
+/**
+ * The name of one write: the {@code counter}-th write of {@code actor} (Preguiça et al. 2010). A dot is never minted
+ * twice.
+ *
+ * @param actor a random 64-bit id; a node takes a new one when it may have forgotten writes (see the package
+ *     description)
+ * @param counter from 1, one sequence per actor over all keys
+ */
+public record Dot(long actor, long counter) implements Comparable<Dot> {
+    public Dot {
+        if (counter < 1) {
+            throw new IllegalArgumentException("a dot's counter starts at 1, not " + counter);
+        }
+    }
+
+    @Override
+    public int compareTo(Dot other) {
+        int byActor = Long.compareUnsigned(actor, other.actor);
+        return byActor != 0 ? byActor : Long.compare(counter, other.counter);
+    }
+
+    /** Written out, because the generated method is slow until the JVM has compiled it fully. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Dot dot && actor == dot.actor && counter == dot.counter;
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * Long.hashCode(actor) + Long.hashCode(counter);
+    }
+
+    @Override
+    public String toString() {
+        return Long.toHexString(actor) + ":" + counter;
+    }
+}

@@ -1,0 +1,40 @@
+package dev.gramme.model.version;
+
+/**
+ * All dots of one actor for one key from {@code first} to {@code last}. The counters between them may also belong to
+ * other keys.
+ */
+public record DotRange(long actor, long first, long last) implements Comparable<DotRange> {
+    /** Longer ranges are not stored dot by dot. */
+    private static final long MAX_LISTED = 16;
+
+    public DotRange {
+        if (first < 1 || last < first) {
+            throw new IllegalArgumentException("no range of dots: " + first + " to " + last);
+        }
+    }
+
+    static DotRange of(Dot dot) {
+        return new DotRange(dot.actor(), dot.counter(), dot.counter());
+    }
+
+    /** Whether the range is too long to name each of its dots. */
+    public boolean isLong() {
+        return last - first >= MAX_LISTED;
+    }
+
+    boolean contains(DotRange other) {
+        return other.actor == actor && first <= other.first && other.last <= last;
+    }
+
+    @Override
+    public int compareTo(DotRange other) {
+        int byActor = Long.compareUnsigned(actor, other.actor);
+        return byActor != 0 ? byActor : Long.compare(first, other.first);
+    }
+
+    @Override
+    public String toString() {
+        return Long.toHexString(actor) + ":" + first + (last == first ? "" : "-" + last);
+    }
+}

@@ -1,0 +1,36 @@
+package dev.gramme.model.version;
+
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+
+/** Writes numbers as bytes that compare as the numbers do. Equal numbers have equal bytes. */
+public final class OrderedNumbers {
+    /** The first byte is the sign. */
+    public static final byte NEGATIVE = 1;
+
+    public static final byte POSITIVE = 3;
+
+    private static final byte ZERO = 2;
+
+    private OrderedNumbers() {}
+
+    /** Returns the sign, the exponent and the digits; for a negative number the last two inverted. */
+    public static Bytes of(BigDecimal any) {
+        if (any.signum() == 0) {
+            return Bytes.of(new byte[] {ZERO});
+        }
+        BigDecimal number = any.stripTrailingZeros();
+        byte[] digits = Bytes.utf8(number.unscaledValue().abs().toString()).array();
+        ByteBuffer out =
+                ByteBuffer.allocate(digits.length + Integer.BYTES + 2).put(number.signum() < 0 ? NEGATIVE : POSITIVE);
+        // The last byte is lower than any digit, so that 0.12 comes before 0.123, and -0.12 after -0.123.
+        byte[] bytes = out.putInt((number.precision() - number.scale()) ^ Integer.MIN_VALUE)
+                .put(digits)
+                .put((byte) '.')
+                .array();
+        for (int i = 1; number.signum() < 0 && i < bytes.length; i++) {
+            bytes[i] = (byte) ~bytes[i];
+        }
+        return Bytes.of(bytes);
+    }
+}

@@ -1,0 +1,277 @@
+package dev.gramme.model.version;
+
+import java.util.Arrays;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The recently replaced writes of one key. There is at most one entry for each write, and only the newest {@value
+ * #MAX_REPLACED} are kept, and of these only those that are at most {@link #REPLACED_WINDOW_MILLIS} older than the
+ * newest. Immutable.
+ *
+ * <p>A join-semilattice under {@link #union}. The result depends only on the entries that were ever added: an entry
+ * that a limit removes from a part of them would also be removed from the whole.
+ *
+ * <p>A key that is often written has as many entries as the limit allows, and each write copies them on every replica.
+ * So they are one array of numbers, not objects.
+ */
+public final class ReplacedWrites {
+    public static final int MAX_REPLACED = 32;
+    /**
+     * A day. It must be far longer than clocks may differ ({@link HybridLogicalClock#MAX_DRIFT_MILLIS}); otherwise one
+     * fast clock would make all nodes forget.
+     */
+    public static final long REPLACED_WINDOW_MILLIS = 86_400_000;
+
+    public static final ReplacedWrites NONE = new ReplacedWrites(new long[0]);
+
+    /** Hash of the idempotency key, time, actor and counter of the dot, digest of the value. */
+    private static final int FIELDS = 5;
+
+    /** The first field of all entries, the oldest first; then the second field of all entries, and so on. */
+    private final long[] columns;
+
+    private final int size;
+
+    private ReplacedWrites(long[] columns) {
+        this.columns = columns;
+        this.size = columns.length / FIELDS;
+    }
+
+    /** Collects a known number of entries, the oldest first. */
+    public static final class Builder {
+        private final long[] columns;
+        private final int size;
+        private int next;
+
+        public Builder(int size) {
+            this.columns = new long[size * FIELDS];
+            this.size = size;
+        }
+
+        public void add(long keyHash, long time, long actor, long counter, int valueDigest) {
+            columns[next] = keyHash;
+            columns[size + next] = time;
+            columns[2 * size + next] = actor;
+            columns[3 * size + next] = counter;
+            columns[4 * size + next] = valueDigest;
+            next++;
+        }
+
+        /** @return null if the entries are not in order, not of different writes, or beyond one of the two limits */
+        public @Nullable ReplacedWrites build() {
+            ReplacedWrites built = new ReplacedWrites(columns);
+            return built.isBounded() ? built : null;
+        }
+    }
+
+    private boolean isBounded() {
+        for (int i = 1; i < size; i++) {
+            if (compare(i - 1, this, i) >= 0 || hasKeyFrom(i, keyHash(i - 1))) {
+                return false;
+            }
+        }
+        return size <= MAX_REPLACED && (size == 0 || !isTooOld(time(0), time(size - 1)));
+    }
+
+    private static boolean isTooOld(long time, long newest) {
+        // Unsigned, because the difference of two ordered longs may not fit a signed one.
+        return Long.compareUnsigned(newest - time, REPLACED_WINDOW_MILLIS << HybridLogicalClock.LOGICAL_BITS) > 0;
+    }
+
+    public int size() {
+        return size;
+    }
+
+    public boolean isEmpty() {
+        return size == 0;
+    }
+
+    public long keyHash(int index) {
+        return columns[index];
+    }
+
+    public long time(int index) {
+        return columns[size + index];
+    }
+
+    public long actor(int index) {
+        return columns[2 * size + index];
+    }
+
+    public long counter(int index) {
+        return columns[3 * size + index];
+    }
+
+    public int valueDigest(int index) {
+        return (int) columns[4 * size + index];
+    }
+
+    /** Returns the entry at {@code index}; the oldest is at 0. */
+    public ReplacedWrite get(int index) {
+        return new ReplacedWrite(
+                keyHash(index), time(index), new Dot(actor(index), counter(index)), valueDigest(index));
+    }
+
+    /** Returns the entry for this idempotency key; null if there is none, or if the key is empty. */
+    public @Nullable ReplacedWrite find(Bytes idempotencyKey) {
+        int index = indexOf(idempotencyKey);
+        return index < 0 ? null : get(index);
+    }
+
+    private int indexOf(Bytes idempotencyKey) {
+        if (size == 0 || idempotencyKey.isEmpty()) {
+            return -1;
+        }
+        long keyHash = ReplacedWrite.hash(idempotencyKey);
+        for (int i = 0; i < size; i++) {
+            if (keyHash(i) == keyHash) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    /**
+     * Returns the union within the limits. Commutative, associative and idempotent. If one of the two is already the
+     * union, it is returned itself.
+     */
+    public ReplacedWrites union(ReplacedWrites other) {
+        if (isEmpty()) {
+            return other;
+        }
+        return isUnionWith(other) ? this : other.isUnionWith(this) ? other : merged(other);
+    }
+
+    /**
+     * Whether {@code other} adds nothing to these entries, of which there is at least one. Mostly the state that a
+     * coordinator sends has all entries of its receiver and a newer one, so nothing must be copied.
+     */
+    private boolean isUnionWith(ReplacedWrites other) {
+        int mine = size - 1;
+        for (int theirs = other.size - 1; theirs >= 0; theirs--) {
+            while (mine >= 0 && compare(mine, other, theirs) >= 0) {
+                mine--;
+            }
+            if (!hasKeyFrom(mine + 1, other.keyHash(theirs))) {
+                return mine < 0 && (size == MAX_REPLACED || isTooOld(other.time(theirs), time(size - 1)));
+            }
+        }
+        return true;
+    }
+
+    private ReplacedWrites merged(ReplacedWrites other) {
+        int most = Math.min(MAX_REPLACED, size + other.size);
+        long[] merged = new long[most * FIELDS];
+        int first = most; // Entries are added from the newest to the oldest.
+        int mine = size - 1;
+        int theirs = other.size - 1;
+        long newest = Math.max(time(mine), other.time(theirs));
+        while (first > 0 && (mine >= 0 || theirs >= 0)) {
+            boolean isMine = theirs < 0 || (mine >= 0 && compare(mine, other, theirs) >= 0);
+            ReplacedWrites source = isMine ? this : other;
+            int index = isMine ? mine-- : theirs--;
+            if (isTooOld(source.time(index), newest)) {
+                break;
+            }
+            boolean isAdded = isMine
+                    ? other.hasKeyFrom(theirs + 1, source.keyHash(index))
+                    : hasKeyFrom(mine + 1, source.keyHash(index));
+            if (!isAdded) {
+                copy(source.columns, index, merged, --first);
+            }
+        }
+        return new ReplacedWrites(merged).from(first);
+    }
+
+    /** Orders entries by time; the other fields only make the order total. */
+    private int compare(int index, ReplacedWrites other, int otherIndex) {
+        int order = Long.compare(time(index), other.time(otherIndex));
+        if (order == 0) {
+            order = Long.compare(keyHash(index), other.keyHash(otherIndex));
+        }
+        if (order == 0) {
+            order = Long.compareUnsigned(actor(index), other.actor(otherIndex));
+        }
+        if (order == 0) {
+            order = Long.compare(counter(index), other.counter(otherIndex));
+        }
+        return order != 0 ? order : Integer.compareUnsigned(valueDigest(index), other.valueDigest(otherIndex));
+    }
+
+    /** Whether an entry at {@code first} or after it is for this idempotency key. */
+    private boolean hasKeyFrom(int first, long keyHash) {
+        for (int i = first; i < size; i++) {
+            if (keyHash(i) == keyHash) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static void copy(long[] from, int index, long[] to, int toIndex) {
+        int fromSize = from.length / FIELDS;
+        int toSize = to.length / FIELDS;
+        for (int field = 0; field < FIELDS; field++) {
+            to[field * toSize + toIndex] = from[field * fromSize + index];
+        }
+    }
+
+    private ReplacedWrites from(int first) {
+        return first == 0 ? this : filtered(index -> index >= first);
+    }
+
+    private ReplacedWrites filtered(IntPredicate isKept) {
+        int[] kept = IntStream.range(0, size).filter(isKept).toArray();
+        if (kept.length == size) {
+            return this;
+        }
+        long[] fewer = new long[kept.length * FIELDS];
+        for (int i = 0; i < kept.length; i++) {
+            copy(columns, kept[i], fewer, i);
+        }
+        return new ReplacedWrites(fewer);
+    }
+
+    public ReplacedWrites with(ReplacedWrite entry) {
+        long[] one = {
+            entry.keyHash(), entry.time(), entry.dot().actor(), entry.dot().counter(), entry.valueDigest()
+        };
+        return union(new ReplacedWrites(one));
+    }
+
+    /** Returns the same entries without the digests of values, which members with an older program do not know. */
+    public ReplacedWrites withoutValueDigests() {
+        long[] without = columns.clone();
+        Arrays.fill(without, (FIELDS - 1) * size, without.length, 0);
+        return new ReplacedWrites(without);
+    }
+
+    /** Returns the entries whose dots the context's vector covers. A state can be encoded only with these. */
+    ReplacedWrites coveredBy(CausalContext context) {
+        return filtered(index -> context.contiguousCounterOf(actor(index)) >= counter(index));
+    }
+
+    /** Returns all entries except the one for this idempotency key. */
+    ReplacedWrites without(Bytes idempotencyKey) {
+        int found = indexOf(idempotencyKey);
+        return found < 0 ? this : filtered(index -> index != found);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof ReplacedWrites writes && Arrays.equals(columns, writes.columns);
+    }
+
+    @Override
+    public int hashCode() {
+        return Arrays.hashCode(columns);
+    }
+
+    @Override
+    public String toString() {
+        return "ReplacedWrites[entries="
+                + IntStream.range(0, size).mapToObj(this::get).toList() + "]";
+    }
+}

@@ -1,0 +1,35 @@
+package dev.gramme.model.version;
+
+/** Whether readers see a key, as far as the state of one replica tells. */
+public enum Visibility {
+    /**
+     * All siblings are values. If that is so at several replicas, it is so for their merged state too, because a merge
+     * keeps some of these siblings and adds none.
+     */
+    VISIBLE,
+    /** No sibling is a value: the key was deleted, or its value has expired. */
+    HIDDEN,
+    /** Some siblings are values and some are not; or the answer depends on the time. */
+    UNCERTAIN;
+
+    /** The answer for all times. It is uncertain for values that expire. */
+    public static Visibility of(VersionSet state) {
+        return of(state, 0);
+    }
+
+    /** @param wallMillis now; 0 for the answer that holds at all times */
+    public static Visibility of(VersionSet state, long wallMillis) {
+        boolean isAnyValue = false;
+        boolean isAnyOther = false;
+        for (Version sibling : state.siblings()) {
+            Content content = sibling.content();
+            if (wallMillis == 0 && content.expiresMillis() != 0) {
+                return UNCERTAIN;
+            }
+            boolean isValue = !content.tombstone() && !content.isExpired(wallMillis);
+            isAnyValue |= isValue;
+            isAnyOther |= !isValue;
+        }
+        return !isAnyValue ? HIDDEN : isAnyOther ? UNCERTAIN : VISIBLE;
+    }
+}

@@ -1,0 +1,43 @@
+package dev.gramme.protocol.antientropy;
+
+import dev.gramme.protocol.core.Outbox;
+import dev.gramme.protocol.core.WriteWaiter;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The writes of this node for which one exchange waits. */
+final class AwaitedWrites {
+    private final WriteWaiter waiter;
+    private final Set<Long> tokens = new HashSet<>();
+    private boolean hasFailed;
+
+    /** @param waiter is told when one of them has ended, and calls {@link #ended} */
+    AwaitedWrites(WriteWaiter waiter) {
+        this.waiter = waiter;
+    }
+
+    void add(List<Long> pendingTokens, Outbox out) {
+        for (long token : pendingTokens) {
+            if (tokens.add(token)) {
+                out.await(token, waiter);
+            }
+        }
+    }
+
+    /** Returns whether the exchange waited for this write. */
+    boolean ended(long token, boolean durable) {
+        boolean isOurs = tokens.remove(token);
+        hasFailed |= isOurs && !durable;
+        return isOurs;
+    }
+
+    boolean isEmpty() {
+        return tokens.isEmpty();
+    }
+
+    /** Whether any has failed. */
+    boolean hasFailed() {
+        return hasFailed;
+    }
+}

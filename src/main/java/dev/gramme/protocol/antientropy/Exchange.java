@@ -1,0 +1,400 @@
+package dev.gramme.protocol.antientropy;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.ExchangeReport;
+import dev.gramme.protocol.core.ExchangeStatus;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.OwnedStates;
+import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.WriteWaiter;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One comparison of a partition with another owner, begun by this node. It finds the keys that differ, fetches and
+ * merges the states that the peer holds otherwise, and, once these are durable, sends the peer what it lacks. Then it
+ * searches on. The peer remembers nothing of this. Each step may be repeated, because all that it does is merge.
+ *
+ * <p>A peer whose partition is incomplete fetches what it lacks itself. So a regular exchange with it ends at once,
+ * until it has done that.
+ */
+public final class Exchange {
+    /** Keys whose states are requested at a time. The peer limits the bytes that it sends. */
+    static final int STATES_PER_MESSAGE = 256;
+    /** How long a peer may take to answer. It reads from its disk. */
+    public static final int TIMEOUT_MILLIS = 5_000;
+    /** How often a step is tried. */
+    public static final int ATTEMPTS = 4;
+
+    private enum Step {
+        READY,
+        WAITING_FOR_PEER,
+        WAITING_FOR_DISK,
+        OVER
+    }
+
+    final PartitionPeer partitionPeer;
+    final @Nullable String bucket;
+    /** The operator's request for this exchange; null for a regular one. */
+    final ExchangeSchedule.@Nullable Request requested;
+
+    /**
+     * The number of the partition's loss at this node when the exchange began; see {@link
+     * dev.gramme.protocol.core.IncompletePartitions}.
+     */
+    final long loss;
+
+    private final long ring;
+    private final MerkleTrees merkleTrees;
+    private final OwnedStates ownedStates;
+    private final RepairWrites repairWrites;
+    private final DifferenceSearch search;
+    private final long beganNanos;
+
+    /** Keys whose states must be fetched, in the order in which they must be requested. */
+    private final SortedMap<Key, LeafComparison.Differing> toFetch = new TreeMap<>();
+
+    /** Keys whose states were merged and may not be durable yet. */
+    private final Map<Key, LeafComparison.Differing> fetched = new LinkedHashMap<>();
+
+    private final AwaitedWrites ownWrites;
+
+    private Step step = Step.READY;
+    private Message.@Nullable RepairRequest request;
+    private long timeoutNanos;
+    private int attempts;
+    private ExchangeStatus exchangeStatus = ExchangeStatus.EQUAL;
+    private boolean receivedAll;
+    private long repairedHere;
+    private long fetchedKeys;
+    private long bytes;
+
+    /**
+     * @param ring hash of the settled ring
+     * @param loss the number of the partition's current loss at this node
+     * @param requested the operator's request; null for a regular exchange
+     * @param fetchesLeaves whether the peer understands a request for whole leaves
+     * @param waiter tells this exchange when a write has ended: {@link #writeEnded}
+     */
+    Exchange(
+            PartitionPeer partitionPeer,
+            boolean fetchesLeaves,
+            long ring,
+            long loss,
+            ExchangeSchedule.@Nullable Request requested,
+            MerkleTrees merkleTrees,
+            OwnedStates ownedStates,
+            WriteWaiter waiter,
+            long nowNanos) {
+        this.partitionPeer = partitionPeer;
+        this.loss = loss;
+        this.ring = ring;
+        this.requested = requested;
+        this.bucket = requested == null ? null : requested.bucket();
+        this.merkleTrees = merkleTrees;
+        this.ownedStates = ownedStates;
+        this.ownWrites = new AwaitedWrites(waiter);
+        this.repairWrites = new RepairWrites(partitionPeer, ownedStates);
+        this.search = new DifferenceSearch(
+                partitionPeer.partition(), bucket, fetchesLeaves, merkleTrees, toFetch, repairWrites);
+        this.beganNanos = nowNanos;
+    }
+
+    boolean isOver() {
+        return step == Step.OVER;
+    }
+
+    /**
+     * Whether this node has durably stored all that the peer held, even if the peer's disk was too full to take what it
+     * lacked.
+     */
+    boolean hasReceivedAll() {
+        return receivedAll;
+    }
+
+    /** Returns the cost of the exchange for this node so far, as the budget of background work counts it. */
+    long cost() {
+        return bytes + fetchedKeys * BackgroundBudget.KEY_COST_BYTES;
+    }
+
+    ExchangeReport report(EventContext event) {
+        return new ExchangeReport(
+                partitionPeer.partition(),
+                partitionPeer.peer(),
+                bucket,
+                exchangeStatus,
+                event.now().wallMillis(),
+                search.compared(),
+                repairedHere,
+                repairWrites.acknowledged(),
+                bytes,
+                event.nanos() - beganNanos);
+    }
+
+    /** Whether {@link #proceed} would do anything. */
+    boolean canProceed(long nowNanos) {
+        return step == Step.READY || (step == Step.WAITING_FOR_PEER && nowNanos - timeoutNanos >= 0);
+    }
+
+    /** Does what can be done now. */
+    void proceed(EventContext event) {
+        try {
+            if (step == Step.WAITING_FOR_PEER && event.nanos() - timeoutNanos >= 0) {
+                retry(event);
+            }
+            if (step == Step.READY && !merkleTrees.isReady(partitionPeer.partition())) {
+                end(ExchangeStatus.BUSY);
+            }
+            if (step == Step.READY) {
+                next(event);
+            }
+        } catch (UnreadableException e) {
+            end(ExchangeStatus.BROKEN);
+        }
+    }
+
+    private void next(EventContext event) {
+        if (toFetch.isEmpty() && !repairWrites.isEmpty()) {
+            sendWrites(event);
+        }
+        if (step == Step.READY) {
+            ask(event);
+        }
+    }
+
+    private void sendWrites(EventContext event) {
+        if (!repairWrites.send(event)) {
+            end(ExchangeStatus.BROKEN);
+        } else if (repairWrites.isWaiting()) {
+            step = Step.WAITING_FOR_PEER;
+            timeoutNanos = event.nanosIn(TIMEOUT_MILLIS);
+        }
+        bytes += repairWrites.takeBytes();
+    }
+
+    private void ask(EventContext event) {
+        if (ownWrites.hasFailed()) {
+            end(ExchangeStatus.FULL);
+            return;
+        }
+        Message.RepairRequest next = nextRequest(event);
+        if (next == null && !ownWrites.isEmpty()) {
+            step = Step.WAITING_FOR_DISK;
+            return;
+        }
+        if (next == null) {
+            boolean same = repairedHere == 0 && repairWrites.acknowledged() == 0;
+            receivedAll = true;
+            end(
+                    repairWrites.isPeerFull()
+                            ? ExchangeStatus.FULL
+                            : same ? ExchangeStatus.EQUAL : ExchangeStatus.REPAIRED);
+            return;
+        }
+        request = next;
+        step = Step.WAITING_FOR_PEER;
+        timeoutNanos = event.nanosIn(TIMEOUT_MILLIS);
+        bytes += MessageCodec.sizeHint(next);
+        event.out().send(partitionPeer.peer(), next);
+    }
+
+    private Message.@Nullable RepairRequest nextRequest(EventContext event) {
+        if (toFetch.isEmpty()) {
+            return search.nextRequest(ring, event);
+        }
+        List<Key> keys = toFetch.keySet().stream().limit(STATES_PER_MESSAGE).toList();
+        return new Message.RepairStates(
+                event.out().nextId(RequestOrigin.EXCHANGES), partitionPeer.partition(), ring, keys);
+    }
+
+    boolean isWaitingFor(long id, NodeId from) {
+        return step == Step.WAITING_FOR_PEER
+                && partitionPeer.peer().equals(from)
+                && ((request != null && request.id() == id) || repairWrites.knows(id));
+    }
+
+    void replied(Message.KeyReply reply, EventContext event) {
+        if (reply instanceof Message.TreeReply tree) {
+            treeArrived(tree, event);
+        } else if (reply instanceof Message.StatesPage page) {
+            pageArrived(page, event);
+        } else if (reply instanceof Message.ReplicaPutReply stored) {
+            writeAnswered(stored.id(), stored.status(), event);
+        } else if (reply instanceof Message.Outdated refused) {
+            writeAnswered(refused.id(), ReplicaStatus.OUTDATED, event);
+        }
+    }
+
+    private void treeArrived(Message.TreeReply reply, EventContext event) {
+        request = null;
+        bytes += MessageCodec.sizeHint(reply);
+        if (reply instanceof Message.TreeHashes hashes) {
+            event.cluster().purgeFences().observe(partitionPeer.partition(), 0, hashes.purgedFence());
+        }
+        if (reply.status() != ReplicaStatus.OK && !isIncompleteAndNeeded(reply)) {
+            end(ExchangeStatus.of(reply.status()));
+            return;
+        }
+        if (!merkleTrees.isReady(partitionPeer.partition())) {
+            end(ExchangeStatus.BUSY);
+            return;
+        }
+        try {
+            stepFinished(search.replied(reply), event);
+        } catch (UnreadableException e) {
+            end(ExchangeStatus.BROKEN);
+        }
+    }
+
+    /**
+     * Whether the peer is about to fetch what it has lost of the partition, and the exchange goes on all the same: this
+     * node needs what the peer has, or an operator has asked for the exchange.
+     */
+    private boolean isIncompleteAndNeeded(Message.TreeReply reply) {
+        return reply.status() == ReplicaStatus.LACKING && (loss != IncompletePartitions.NONE || requested != null);
+    }
+
+    private void stepFinished(boolean isUseful, EventContext event) {
+        step = Step.READY;
+        if (isUseful) {
+            attempts = 0;
+        } else {
+            retry(event);
+        }
+    }
+
+    private void pageArrived(Message.StatesPage page, EventContext event) {
+        Message.RepairRequest answered = request;
+        request = null;
+        bytes += MessageCodec.sizeHint(page);
+        if (page.status() != ReplicaStatus.OK) {
+            end(ExchangeStatus.of(page.status()));
+            return;
+        }
+        PurgeFences purgeFences = event.cluster().purgeFences();
+        purgeFences.observe(partitionPeer.partition(), 0, page.purgedFence());
+        if (page.fence() < purgeFences.purgedFence(partitionPeer.partition())) {
+            // The peer has lost data. It hears of the purge from this node.
+            event.out().count(MetricEvent.OUTDATED_REFUSED);
+            end(ExchangeStatus.REFUSED);
+            return;
+        }
+        List<Long> pendingTokens = ownedStates.isWritable()
+                ? ownedStates.merge(
+                        partitionPeer.partition(), page.entries(), event.cluster(), event.now(), event.out())
+                : List.of();
+        if (pendingTokens == null || !ownedStates.isWritable()) {
+            end(pendingTokens == null ? ExchangeStatus.BROKEN : ExchangeStatus.FULL);
+            return;
+        }
+        boolean isEarlierPageDurable = ownWrites.isEmpty();
+        ownWrites.add(pendingTokens, event.out());
+        fetchedKeys += page.entries().size();
+        if (answered instanceof Message.RepairStates states) {
+            statesArrived(states, page, event);
+        } else {
+            repairedHere += page.entries().size();
+            stepFinished(search.fetched(page, event), event);
+            if (step == Step.READY && !isEarlierPageDurable) {
+                // The next page is fetched while the last one is being written, but only one ahead.
+                step = Step.WAITING_FOR_DISK;
+            }
+        }
+    }
+
+    private void statesArrived(Message.RepairStates states, Message.StatesPage page, EventContext event) {
+        Set<Key> received = new HashSet<>();
+        page.entries().forEach(entry -> received.add(entry.key()));
+        for (Key key : states.keys()) {
+            LeafComparison.Differing differing = received.contains(key) || page.complete() ? toFetch.remove(key) : null;
+            if (differing != null && received.contains(key)) {
+                fetched.put(key, differing);
+            }
+        }
+        stepFinished(page.complete() || !received.isEmpty(), event);
+        if (step == Step.READY && !fetched.isEmpty()) {
+            // Wait even if all is durable, because the merged states are visible only after this event.
+            step = Step.WAITING_FOR_DISK;
+        }
+    }
+
+    private void writeAnswered(long id, ReplicaStatus status, EventContext event) {
+        ExchangeStatus refusal = repairWrites.answered(id, status);
+        if (refusal != null) {
+            end(refusal);
+        } else if (!repairWrites.isWaiting()) {
+            stepFinished(true, event);
+        }
+    }
+
+    /** Notes that a write of this node is durable or has failed. Returns whether this exchange waited for it. */
+    boolean writeEnded(long token, boolean durable) {
+        return ownWrites.ended(token, durable);
+    }
+
+    /** Continues if the fetched states are durable. Call this in a later event than the one in which they arrived. */
+    void proceedIfDurable() {
+        if (step != Step.WAITING_FOR_DISK || !ownWrites.isEmpty()) {
+            return;
+        }
+        if (ownWrites.hasFailed()) {
+            end(ExchangeStatus.FULL);
+            return;
+        }
+        for (LeafComparison.Differing differing : fetched.values()) {
+            VersionSet state = ownedStates.ownState(partitionPeer.partition(), differing.key());
+            if (state == null) {
+                end(ExchangeStatus.BROKEN);
+                return;
+            }
+            long digest = state.isEmpty() ? 0 : StateDigest.of(state);
+            repairedHere += digest == differing.ours() ? 0 : 1;
+            if (digest != differing.theirs()) {
+                repairWrites.add(differing.key(), differing.theirs());
+            }
+        }
+        fetched.clear();
+        step = Step.READY;
+    }
+
+    void undeliverable() {
+        end(ExchangeStatus.SILENT);
+    }
+
+    private void retry(EventContext event) {
+        attempts++;
+        request = null;
+        repairWrites.resend();
+        step = Step.READY;
+        if (attempts >= ATTEMPTS || !event.cluster().view().isReadable(partitionPeer.peer())) {
+            end(ExchangeStatus.SILENT);
+        }
+    }
+
+    /** Ends the exchange, because the current ring no longer allows it. */
+    void abandon() {
+        end(ExchangeStatus.REFUSED);
+    }
+
+    void end(ExchangeStatus status) {
+        exchangeStatus = status;
+        step = Step.OVER;
+    }
+}

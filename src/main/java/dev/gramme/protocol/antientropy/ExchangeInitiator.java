@@ -1,0 +1,302 @@
+package dev.gramme.protocol.antientropy;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.ExchangeReport;
+import dev.gramme.protocol.core.ExchangeStatus;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.OwnedStates;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Begins the exchanges of one loop when they are due, and runs them, a few at a time. Not thread-safe.
+ */
+public final class ExchangeInitiator {
+    private final NodeId self;
+    private final ExchangeLimits limits;
+    private final MerkleTrees merkleTrees;
+    private final OwnedStates ownedStates;
+    private final TreeBuildQueue treeBuildQueue;
+    private final ExchangeSchedule schedule;
+    private final IncompletePartitions incompletePartitions;
+    private final PartitionRebuild partitionRebuild;
+    private final BackgroundBudget backgroundBudget;
+    private final List<Exchange> active = new ArrayList<>();
+    private @Nullable ClusterView view;
+
+    public ExchangeInitiator(
+            NodeId self,
+            int loop,
+            int loops,
+            ExchangeLimits limits,
+            MerkleTrees merkleTrees,
+            OwnedStates ownedStates,
+            TreeBuildQueue treeBuildQueue,
+            IncompletePartitions incompletePartitions,
+            BackgroundBudget backgroundBudget) {
+        this.self = self;
+        this.limits = limits;
+        this.merkleTrees = merkleTrees;
+        this.ownedStates = ownedStates;
+        this.treeBuildQueue = treeBuildQueue;
+        this.schedule = new ExchangeSchedule(self, loop, loops, limits.intervalMillis());
+        this.incompletePartitions = incompletePartitions;
+        this.partitionRebuild = new PartitionRebuild(self, loop, loops, incompletePartitions, ownedStates);
+        this.backgroundBudget = backgroundBudget;
+    }
+
+    private void adoptView(ClusterView next, long nowNanos) {
+        if (view == next) {
+            return;
+        }
+        view = next;
+        schedule.viewChanged(view, nowNanos);
+        for (Exchange exchange : active) {
+            if (!mayBegin(exchange.partitionPeer, next.topology())) {
+                exchange.abandon();
+            }
+        }
+    }
+
+    private boolean mayBegin(PartitionPeer partitionPeer, Topology topology) {
+        return PartitionPeer.mayCompare(topology, partitionPeer.partition(), self, partitionPeer.peer())
+                || partitionRebuild.mayBegin(partitionPeer, topology);
+    }
+
+    /**
+     * Whether an incomplete partition has been compared with every other owner that a change under way does not
+     * exclude.
+     */
+    public boolean isComparedWithAllButExcluded(int partition, ClusterView now) {
+        return partitionRebuild.isComparedWithAllButExcluded(partition, now);
+    }
+
+    /**
+     * Whether this node is going to fetch from {@code peer} what it lacks in an incomplete partition, so that the peer
+     * need not send it.
+     */
+    boolean willFetch(int partition, NodeId peer) {
+        return partitionRebuild.willCompare(partition, peer);
+    }
+
+    /**
+     * Compares all partitions of this loop with all their owners now.
+     *
+     * @param bucket the only bucket whose keys are repaired; null for all
+     */
+    public void compareNow(@Nullable String bucket, EventContext event) {
+        schedule.requestAll(bucket, event.cluster().view().topology());
+    }
+
+    /** Whether an exchange is running or a tree is being built. Both continue with each tick. */
+    public boolean isBusy() {
+        return !active.isEmpty() || treeBuildQueue.isBusy();
+    }
+
+    public void tick(EventContext event) {
+        adoptView(event.cluster().view(), event.nanos());
+        treeBuildQueue.tick(event.nanos());
+        for (Exchange exchange : active) {
+            exchange.proceedIfDurable();
+            proceed(exchange, event);
+        }
+        removeEnded(event);
+        begin(event);
+    }
+
+    /** Begins the exchanges that rebuild incomplete partitions. They come before all others. */
+    private void rebuild(EventContext event) {
+        for (int i = 0; i < limits.atOnce() && active.size() < limits.atOnce(); i++) {
+            PartitionPeer next =
+                    partitionRebuild.next(event.cluster(), this::isBeingCompared, event.nanos(), event.out());
+            if (next == null) {
+                return;
+            }
+            if (isBuilt(next, event)) {
+                if (!backgroundBudget.isOpen(event.nanos())) {
+                    return;
+                }
+                begin(next, null, true, event);
+            }
+        }
+    }
+
+    private boolean isBeingCompared(int partition) {
+        return active.stream().anyMatch(exchange -> exchange.partitionPeer.partition() == partition);
+    }
+
+    private boolean isBuilt(PartitionPeer partitionPeer, EventContext event) {
+        if (merkleTrees.isReady(partitionPeer.partition())) {
+            return true;
+        }
+        treeBuildQueue.add(partitionPeer.partition());
+        partitionRebuild.busy(partitionPeer, event.cluster().view().topology(), event.nanos());
+        return false;
+    }
+
+    private void begin(EventContext event) {
+        rebuild(event);
+        while (active.size() < limits.atOnce()
+                && schedule.isAnyDue(event.nanos())
+                && backgroundBudget.isOpen(event.nanos())) {
+            ExchangeSchedule.Request requested = schedule.takeRequested(event.nanos());
+            PartitionPeer partitionPeer =
+                    requested == null ? schedule.takeDue(event.nanos()) : requested.partitionPeer();
+            if (partitionPeer == null) {
+                return;
+            }
+            boolean isReadable = !treeBuildQueue.takeFailed(partitionPeer.partition());
+            if (!isReadable
+                    || merkleTrees.isReady(partitionPeer.partition())
+                    || !mayBegin(partitionPeer, event.cluster().view().topology())) {
+                begin(partitionPeer, requested, isReadable, event);
+            } else {
+                treeBuildQueue.add(partitionPeer.partition());
+                if (requested != null) {
+                    schedule.putBack(requested);
+                    return;
+                }
+                schedule.notBuilt(partitionPeer, event.nanos());
+            }
+        }
+    }
+
+    /** @param isReadable whether this node's own data can be read */
+    private void begin(
+            PartitionPeer partitionPeer,
+            ExchangeSchedule.@Nullable Request requested,
+            boolean isReadable,
+            EventContext event) {
+        ClusterView now = event.cluster().view();
+        long loss = incompletePartitions.lossOf(partitionPeer.partition());
+        Exchange exchange = new Exchange(
+                partitionPeer,
+                now.understands(partitionPeer.peer(), MessageCodec.FORMAT_OF_LEAF_STATES),
+                now.topology().settled().hash(),
+                loss,
+                requested,
+                merkleTrees,
+                ownedStates,
+                this::writeEnded,
+                event.nanos());
+        if (!mayBegin(partitionPeer, now.topology())) {
+            exchange.abandon();
+        } else if (!isReadable) {
+            exchange.end(ExchangeStatus.BROKEN);
+        } else if (!now.isReadable(partitionPeer.peer())) {
+            exchange.undeliverable();
+        }
+        if (active.stream().noneMatch(other -> other.partitionPeer.equals(partitionPeer))) {
+            active.add(exchange);
+            proceed(exchange, event);
+            removeEnded(event);
+        }
+    }
+
+    private void proceed(Exchange exchange, EventContext event) {
+        if (exchange.canProceed(event.nanos()) && backgroundBudget.isOpen(event.nanos())) {
+            long before = exchange.cost();
+            exchange.proceed(event);
+            recordCost(exchange.cost() - before, event);
+        }
+    }
+
+    private void recordCost(long cost, EventContext event) {
+        if (cost > 0) {
+            backgroundBudget.used(cost, event.nanos());
+        }
+    }
+
+    private void removeEnded(EventContext event) {
+        for (Exchange exchange : List.copyOf(active)) {
+            if (exchange.isOver()) {
+                active.remove(exchange);
+                ended(exchange, event);
+            }
+        }
+    }
+
+    private void ended(Exchange exchange, EventContext event) {
+        ExchangeReport report = exchange.report(event);
+        schedule.ended(exchange.partitionPeer, report.status(), exchange.hasReceivedAll(), event.nanos());
+        partitionRebuild.ended(
+                exchange.partitionPeer,
+                exchange.loss,
+                exchange.bucket == null,
+                report.status(),
+                exchange.hasReceivedAll(),
+                event.cluster().view().topology(),
+                event.nanos());
+        ExchangeSchedule.Request requested = exchange.requested;
+        if (requested != null && report.status() == ExchangeStatus.BUSY) {
+            schedule.peerIsBusy(requested, event.nanos());
+        }
+        event.out().count(metricOf(report.status()));
+        long requestedActive =
+                active.stream().filter(other -> other.requested != null).count();
+        event.out().exchangeEnded(report, schedule.requested() + (int) requestedActive);
+    }
+
+    private static MetricEvent metricOf(ExchangeStatus exchangeStatus) {
+        return switch (exchangeStatus) {
+            case EQUAL -> MetricEvent.EXCHANGE_FOUND_EQUAL;
+            case REPAIRED -> MetricEvent.EXCHANGE_REPAIRED;
+            case REFUSED, SILENT, BUSY, BROKEN, FULL -> MetricEvent.EXCHANGE_FAILED;
+        };
+    }
+
+    public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
+        handle(reply.id(), from, exchange -> exchange.replied(reply, event), event);
+    }
+
+    public void undeliverable(NodeId to, long id, EventContext event) {
+        handle(id, to, Exchange::undeliverable, event);
+    }
+
+    private interface Step {
+        void apply(Exchange exchange);
+    }
+
+    private void handle(long id, NodeId peer, Step step, EventContext event) {
+        if (active.isEmpty()) {
+            return;
+        }
+        adoptView(event.cluster().view(), event.nanos());
+        for (Exchange exchange : active) {
+            if (exchange.isWaitingFor(id, peer)) {
+                long before = exchange.cost();
+                step.apply(exchange);
+                recordCost(exchange.cost() - before, event);
+                proceed(exchange, event);
+                break;
+            }
+        }
+        removeEnded(event);
+        begin(event);
+    }
+
+    /** Goes on with the exchanges that waited for this write. */
+    private void writeEnded(long token, ReplicaStatus status, EventContext event) {
+        boolean isAwaited = false;
+        for (Exchange exchange : active) {
+            if (exchange.writeEnded(token, status == ReplicaStatus.OK)) {
+                isAwaited = true;
+                exchange.proceedIfDurable();
+                proceed(exchange, event);
+            }
+        }
+        if (isAwaited) {
+            removeEnded(event);
+            begin(event);
+        }
+    }
+}

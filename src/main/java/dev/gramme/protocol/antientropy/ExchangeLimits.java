@@ -1,0 +1,30 @@
+package dev.gramme.protocol.antientropy;
+
+/**
+ * Limits for the exchanges of a node, or of one of its loops.
+ *
+ * @param atOnce exchanges that are begun here and run at the same time
+ * @param intervalMillis the time in which every pair of owners of a partition compares once
+ */
+public record ExchangeLimits(int atOnce, long intervalMillis) {
+    public static final ExchangeLimits DEFAULT = new ExchangeLimits(4, 3_600_000);
+
+    /** @throws IllegalArgumentException if a limit is out of range */
+    public ExchangeLimits {
+        if (atOnce < 1 || intervalMillis < 1) {
+            throw new IllegalArgumentException(
+                    "exchanges need room for at least 1 at a time, and an interval of at least 1 millisecond; not "
+                            + atOnce + ", " + intervalMillis);
+        }
+    }
+
+    public ExchangeLimits withInterval(long millis) {
+        return new ExchangeLimits(atOnce, millis);
+    }
+
+    /** Returns the share of one loop in the limits of a node. */
+    public ExchangeLimits ofLoop(int loop, int loops) {
+        int share = atOnce / loops + (loop < atOnce % loops ? 1 : 0);
+        return new ExchangeLimits(Math.max(1, share), intervalMillis);
+    }
+}

@@ -1,0 +1,255 @@
+package dev.gramme.protocol.antientropy;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.ExchangeStatus;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a partition is compared with which of its other owners. This node begins the exchanges of some pairs,
+ * each once in an interval, evenly spread. A pair also comes soon after the peer or this node is back, after growing
+ * pauses when an exchange has failed, and at once when an operator asks for it.
+ */
+final class ExchangeSchedule {
+    /**
+     * After this node has started or a peer has come back, their pairs are compared within this time, or within an
+     * interval if that is shorter.
+     */
+    static final long SOON_MILLIS = 30_000;
+
+    static final long FIRST_BACKOFF_MILLIS = 500;
+    static final long MAX_BACKOFF_MILLIS = 60_000;
+    /** An exchange that needs a tree that is being built is tried again after this time. */
+    static final long TREE_RETRY_MILLIS = 50;
+
+    /** How often a requested exchange is tried again while the peer builds its tree. */
+    static final int MAX_TRIES = 400;
+
+    /** An exchange that an operator has asked for, outside the schedule. */
+    record Request(PartitionPeer partitionPeer, @Nullable String bucket, int tries) {}
+
+    private static final class Entry {
+        long dueNanos;
+        long backoffMillis;
+
+        Entry(long dueNanos) {
+            this.dueNanos = dueNanos;
+        }
+    }
+
+    private record Due(long nanos, PartitionPeer partitionPeer) implements Comparable<Due> {
+        @Override
+        public int compareTo(Due other) {
+            int byTime = Long.compare(nanos, other.nanos);
+            return byTime != 0 ? byTime : partitionPeer.compareTo(other.partitionPeer);
+        }
+    }
+
+    private final NodeId self;
+    private final int loop;
+    private final int loops;
+    private final long intervalNanos;
+    private final SortedMap<PartitionPeer, Entry> entries = new TreeMap<>();
+    private final SortedSet<Due> queue = new TreeSet<>();
+    private final ArrayDeque<Request> requested = new ArrayDeque<>();
+    /** Requested exchanges whose peer was building its tree. They are all tried again at the same time. */
+    private final ArrayDeque<Request> waitingForTrees = new ArrayDeque<>();
+
+    private long treeRetryNanos;
+    private final SortedSet<NodeId> unreachable = new TreeSet<>();
+    /**
+     * Nodes that accept no writes; this node may be one. They are compared all the same, for what they hold. When they
+     * accept writes again, they are compared soon, for what they have missed.
+     */
+    private final SortedSet<NodeId> full = new TreeSet<>();
+
+    /**
+     * The time of the first call. All other times are nanoseconds since then, because the clock may start at any
+     * number.
+     */
+    private long zeroNanos;
+
+    private boolean started;
+
+    ExchangeSchedule(NodeId self, int loop, int loops, long intervalMillis) {
+        this.self = self;
+        this.loop = loop;
+        this.loops = loops;
+        this.intervalNanos = intervalMillis * EventContext.NANOS_PER_MILLI;
+    }
+
+    private long since(long nowNanos) {
+        if (!started) {
+            started = true;
+            zeroNanos = nowNanos;
+        }
+        return nowNanos - zeroNanos;
+    }
+
+    /** Adopts a view. Call this for every view, including the first. */
+    void viewChanged(ClusterView view, long nowNanos) {
+        long now = since(nowNanos);
+        Topology topology = view.topology();
+        Ring settled = topology.settled();
+        SortedMap<PartitionPeer, Entry> before = new TreeMap<>(entries);
+        entries.clear();
+        for (int p = loop; p < settled.partitions(); p += loops) {
+            for (NodeId peer : settled.owners(p)) {
+                PartitionPeer partitionPeer = new PartitionPeer(p, peer);
+                if (!peer.equals(self)
+                        && PartitionPeer.mayCompare(topology, p, self, peer)
+                        && partitionPeer.isInitiatedBy(self)) {
+                    Entry kept = before.remove(partitionPeer);
+                    entries.put(partitionPeer, kept == null ? new Entry(now + soon(partitionPeer)) : kept);
+                }
+            }
+        }
+        hurryReturnedNodes(view, now);
+        queue.clear();
+        entries.forEach((partitionPeer, entry) -> queue.add(new Due(entry.dueNanos, partitionPeer)));
+    }
+
+    /** Makes the pairs of nodes due soon that are back, or accept writes again. */
+    private void hurryReturnedNodes(ClusterView view, long now) {
+        entries.forEach((partitionPeer, entry) -> {
+            boolean back = unreachable.contains(partitionPeer.peer()) && view.isReadable(partitionPeer.peer());
+            if (back || acceptsWritesAgain(partitionPeer.peer(), view) || acceptsWritesAgain(self, view)) {
+                entry.backoffMillis = 0;
+                entry.dueNanos = Math.min(entry.dueNanos, now + soon(partitionPeer));
+            }
+        });
+        unreachable.removeIf(view::isReadable);
+        full.removeIf(view::isWritable);
+        for (PartitionPeer partitionPeer : entries.keySet()) {
+            if (!view.isReadable(partitionPeer.peer())) {
+                unreachable.add(partitionPeer.peer());
+            }
+            for (NodeId node : List.of(self, partitionPeer.peer())) {
+                if (!view.isWritable(node)) {
+                    full.add(node);
+                }
+            }
+        }
+    }
+
+    private boolean acceptsWritesAgain(NodeId node, ClusterView view) {
+        return full.contains(node) && view.isWritable(node);
+    }
+
+    private long soon(PartitionPeer partitionPeer) {
+        return partitionPeer.spread(self, Math.min(SOON_MILLIS * EventContext.NANOS_PER_MILLI, intervalNanos));
+    }
+
+    /** Requests an exchange for every pair of this loop's partitions, including those that the peer normally begins. */
+    void requestAll(@Nullable String bucket, Topology topology) {
+        requested.clear();
+        waitingForTrees.clear();
+        for (int p = loop; p < topology.settled().partitions(); p += loops) {
+            for (NodeId peer : topology.settled().owners(p)) {
+                if (!peer.equals(self) && topology.settled().owns(self, p)) {
+                    requested.add(new Request(new PartitionPeer(p, peer), bucket, 0));
+                }
+            }
+        }
+    }
+
+    /** Whether an exchange may be due. */
+    boolean isAnyDue(long nowNanos) {
+        long now = since(nowNanos);
+        return !requested.isEmpty()
+                || (!waitingForTrees.isEmpty() && now >= treeRetryNanos)
+                || (!queue.isEmpty() && queue.first().nanos() <= now);
+    }
+
+    /** Returns the next requested exchange; null if there is none. */
+    @Nullable
+    Request takeRequested(long nowNanos) {
+        if (requested.isEmpty() && !waitingForTrees.isEmpty() && since(nowNanos) >= treeRetryNanos) {
+            requested.addAll(waitingForTrees);
+            waitingForTrees.clear();
+        }
+        return requested.poll();
+    }
+
+    /** Tries a requested exchange again in a moment, because the peer is building its tree. */
+    void peerIsBusy(Request first, long nowNanos) {
+        if (first.tries() < MAX_TRIES) {
+            waitingForTrees.add(new Request(first.partitionPeer(), first.bucket(), first.tries() + 1));
+            treeRetryNanos = since(nowNanos) + TREE_RETRY_MILLIS * EventContext.NANOS_PER_MILLI;
+        }
+    }
+
+    int requested() {
+        return requested.size() + waitingForTrees.size();
+    }
+
+    /**
+     * Returns the next pair that is due and whose peer is up; null if there is none. It is not due again before {@link
+     * #ended} is called.
+     */
+    @Nullable
+    PartitionPeer takeDue(long nowNanos) {
+        long now = since(nowNanos);
+        while (!queue.isEmpty() && queue.first().nanos() <= now) {
+            PartitionPeer partitionPeer = queue.first().partitionPeer();
+            queue.remove(queue.first());
+            if (!unreachable.contains(partitionPeer.peer())) {
+                return partitionPeer;
+            }
+            // When the peer is back, viewChanged makes the pair due again.
+        }
+        return null;
+    }
+
+    /** Puts a requested exchange back, to be taken first. */
+    void putBack(Request first) {
+        requested.addFirst(first);
+    }
+
+    /** Makes the pair due again in a moment, because its tree is not built here. */
+    void notBuilt(PartitionPeer partitionPeer, long nowNanos) {
+        reschedule(partitionPeer, since(nowNanos) + TREE_RETRY_MILLIS * EventContext.NANOS_PER_MILLI);
+    }
+
+    /**
+     * Notes the end of an exchange, and when the next one is due.
+     *
+     * @param receivedAll whether this node has everything that the peer held. A peer with a full disk has nothing new
+     *     then before the next interval, and is compared soon after it has room again
+     */
+    void ended(PartitionPeer partitionPeer, ExchangeStatus exchangeStatus, boolean receivedAll, long nowNanos) {
+        Entry entry = entries.get(partitionPeer);
+        if (entry == null) {
+            return;
+        }
+        long now = since(nowNanos);
+        if (exchangeStatus.isComplete() || (receivedAll && full.contains(partitionPeer.peer()))) {
+            entry.backoffMillis = 0;
+            reschedule(partitionPeer, now + intervalNanos);
+        } else {
+            long longest = Math.min(
+                    MAX_BACKOFF_MILLIS, Math.max(FIRST_BACKOFF_MILLIS, intervalNanos / EventContext.NANOS_PER_MILLI));
+            entry.backoffMillis = Math.clamp(2 * entry.backoffMillis, FIRST_BACKOFF_MILLIS, longest);
+            long jitter = partitionPeer.spread(self, entry.backoffMillis * EventContext.NANOS_PER_MILLI / 2);
+            reschedule(partitionPeer, now + entry.backoffMillis * EventContext.NANOS_PER_MILLI + jitter);
+        }
+    }
+
+    private void reschedule(PartitionPeer partitionPeer, long dueNanos) {
+        Entry entry = entries.get(partitionPeer);
+        if (entry != null) {
+            queue.remove(new Due(entry.dueNanos, partitionPeer));
+            entry.dueNanos = dueNanos;
+            queue.add(new Due(dueNanos, partitionPeer));
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package dev.gramme.protocol.antientropy;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.OwnedStates;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads what a partition holds in some leaves of its Merkle tree, page by page. */
+public final class LeafScan {
+    /** Reads the keys between two positions, as {@link OwnedStates#page} does. Fails if it can't. */
+    @FunctionalInterface
+    public interface Source {
+        OwnedStates.Page page(@Nullable Key after, @Nullable Key until, int maxBytes);
+    }
+
+    private LeafScan() {}
+
+    /**
+     * Reads a page.
+     *
+     * @param partitions Q
+     * @param leaves in order
+     * @param after the last key of the page before; null for the first page
+     * @param maxBytes about how many, of which each key counts {@link BackgroundBudget#KEY_COST_BYTES} or more
+     */
+    public static OwnedStates.Page page(
+            int partition,
+            int partitions,
+            List<Message.LeafRange> leaves,
+            @Nullable Key after,
+            int maxBytes,
+            Source source) {
+        List<Message.KeyState> entries = new ArrayList<>();
+        int left = maxBytes;
+        for (Message.LeafRange range : leaves) {
+            Key first = begin(partition, range.first(), partitions);
+            Key until = range.last() + 1 >= MerkleTree.LEAVES ? null : begin(partition, range.last() + 1, partitions);
+            if (after != null && until != null && after.compareTo(until) >= 0) {
+                continue;
+            }
+            if (left <= 0) {
+                return new OwnedStates.Page(entries, false);
+            }
+            OwnedStates.Page page =
+                    source.page(after != null && after.compareTo(first) > 0 ? after : first, until, left);
+            entries.addAll(page.entries());
+            if (!page.complete()) {
+                return new OwnedStates.Page(entries, false);
+            }
+            for (Message.KeyState entry : page.entries()) {
+                left -= Math.max(BackgroundBudget.KEY_COST_BYTES, StateCodec.sizeHint(entry.state()));
+            }
+        }
+        return new OwnedStates.Page(entries, true);
+    }
+
+    private static Key begin(int partition, int leaf, int partitions) {
+        return Key.positionBefore(MerkleTree.firstTokenHigh(partition, leaf, partitions));
+    }
+}

@@ -1,0 +1,63 @@
+package dev.gramme.protocol.antientropy;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+
+/** A partition and another owner of it, with which this node compares it. */
+record PartitionPeer(int partition, NodeId peer) implements Comparable<PartitionPeer> {
+    private static final long GOLDEN = 0x9E3779B97F4A7C15L;
+
+    @Override
+    public int compareTo(PartitionPeer other) {
+        int byPartition = Integer.compare(partition, other.partition);
+        return byPartition != 0 ? byPartition : peer.compareTo(other.peer);
+    }
+
+    /**
+     * Whether {@code self} begins the regular exchanges of this pair. One of the two nodes does, and each of them
+     * equally often.
+     */
+    boolean isInitiatedBy(NodeId self) {
+        boolean firstById =
+                (hash(self.compareTo(peer) < 0 ? self : peer, peer.compareTo(self) < 0 ? self : peer) & 1) == 0;
+        return firstById == self.compareTo(peer) < 0;
+    }
+
+    /**
+     * Returns a part of {@code span} that is always the same for this pair. The parts of all pairs are spread evenly.
+     */
+    long spread(NodeId self, long span) {
+        return span <= 0 ? 0 : Long.remainderUnsigned(hash(self, peer) >>> 1, span);
+    }
+
+    /** A hash of the names. Unlike {@code hashCode}, it is the same on every machine and in every version. */
+    private long hash(NodeId one, NodeId other) {
+        long hash = partition * GOLDEN;
+        for (char c : (one.name() + '\0' + other.name()).toCharArray()) {
+            hash = (hash ^ c) * 0x100000001B3L;
+        }
+        long mixed = (hash ^ (hash >>> 30)) * 0xBF58476D1CE4E5B9L;
+        return mixed ^ (mixed >>> 31);
+    }
+
+    /**
+     * Whether the two nodes may compare the partition: both own it by the settled ring, and no change under way moves
+     * it.
+     */
+    static boolean mayCompare(Topology topology, int partition, NodeId self, NodeId peer) {
+        return mayRebuild(topology, partition, self, peer)
+                && topology.quorums(partition).size() == 1;
+    }
+
+    /**
+     * Whether a node may rebuild the partition from the other one: both own it by the settled ring, whatever a change
+     * under way does with it.
+     */
+    static boolean mayRebuild(Topology topology, int partition, NodeId self, NodeId peer) {
+        return partition < topology.settled().partitions()
+                && topology.settled().owns(self, partition)
+                && topology.settled().owns(peer, partition)
+                && topology.serves(self)
+                && topology.serves(peer);
+    }
+}

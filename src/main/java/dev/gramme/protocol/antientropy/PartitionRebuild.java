@@ -1,0 +1,264 @@
+package dev.gramme.protocol.antientropy;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.ExchangeStatus;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.Outbox;
+import dev.gramme.protocol.core.OwnedStates;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes {@linkplain IncompletePartitions incomplete} partitions complete again, by an exchange with every other owner
+ * of the settled ring, begun after the loss. This node then holds all that any of them held, and it has received every
+ * later write like any owner. An acknowledged write is missing only if no owner holds it any more.
+ *
+ * <p>No owner may be left out, however long it is down, because it may hold a write that otherwise only this node had.
+ * That includes owners that a change of the ring excludes: if the change is cancelled, reads ask them again. After the
+ * change there is another settled ring, and its owners are the ones to compare with. But the change itself may need the
+ * data that this node still has. So this node gives it to a new owner once only excluded owners are missing ({@link
+ * #isComparedWithAllButExcluded}).
+ *
+ * <ul>
+ *   <li>Owners that are incomplete too are compared like others. Nobody else has more of their data.
+ *   <li>An owner with a full disk is compared to the end. It does not matter here if it can't store some states.
+ *   <li>A node that is the only owner is complete at once. But if it lost its disk while others are joining it, it
+ *       waits until they are owners, and compares with them.
+ * </ul>
+ *
+ * <p>These exchanges come before all others, even if the peer normally begins them. They continue while the ring
+ * changes, because no new owner may rely on an incomplete source alone. Progress is kept in memory only, and a restart
+ * begins again.
+ */
+final class PartitionRebuild {
+    static final long FIRST_BACKOFF_MILLIS = 100;
+    static final long MAX_BACKOFF_MILLIS = 10_000;
+    /** Partitions that one call checks. */
+    private static final int PARTITIONS_PER_CALL = 256;
+
+    /** The rebuild of one partition after one loss, among the owners of one ring. */
+    private static final class Rebuild {
+        final long loss;
+        final long ring;
+        final long epoch;
+        final Set<NodeId> comparedWith = new HashSet<>();
+        final Map<NodeId, Backoff> backoffs = new HashMap<>();
+        /** The write that is durable only after everything that the exchanges have brought; 0 while they continue. */
+        long barrierToken;
+
+        Rebuild(long loss, Topology topology) {
+            this.loss = loss;
+            this.ring = topology.settled().hash();
+            this.epoch = topology.epoch();
+        }
+
+        boolean isFor(long loss, Topology topology) {
+            return this.loss == loss && ring == topology.settled().hash();
+        }
+    }
+
+    private static final class Backoff {
+        long resumeNanos;
+        long backoffMillis;
+    }
+
+    private final NodeId self;
+    private final int loop;
+    private final int loops;
+    private final IncompletePartitions incompletePartitions;
+    private final OwnedStates ownedStates;
+    private final SortedMap<Integer, Rebuild> rebuilds = new TreeMap<>();
+    /** The partition that is checked next. */
+    private int next;
+
+    PartitionRebuild(
+            NodeId self, int loop, int loops, IncompletePartitions incompletePartitions, OwnedStates ownedStates) {
+        this.self = self;
+        this.loop = loop;
+        this.loops = loops;
+        this.incompletePartitions = incompletePartitions;
+        this.ownedStates = ownedStates;
+        this.next = loop;
+    }
+
+    /** Whether this node may begin an exchange of the pair now because its partition is incomplete. */
+    boolean mayBegin(PartitionPeer partitionPeer, Topology topology) {
+        return incompletePartitions.isIncomplete(partitionPeer.partition())
+                && PartitionPeer.mayRebuild(topology, partitionPeer.partition(), self, partitionPeer.peer());
+    }
+
+    /**
+     * Returns the next exchange that is needed and may begin; null if this call found none. A partition is compared
+     * with one owner after another, and then the next partition. So the first exchange fetches the data, the others
+     * find little that differs, and partitions become complete one by one. Each call checks some more partitions.
+     *
+     * @param isBeingCompared whether an exchange of the partition is running
+     */
+    @Nullable
+    PartitionPeer next(ClusterState cluster, IntPredicate isBeingCompared, long nowNanos, Outbox out) {
+        Topology topology = cluster.view().topology();
+        int partitions = topology.settled().partitions();
+        for (int looked = 0; looked < PARTITIONS_PER_CALL && looked * loops + loop < partitions; looked++) {
+            int partition = next < partitions ? next : loop;
+            if (incompletePartitions.isIncomplete(partition)
+                    && topology.settled().owns(self, partition)) {
+                PartitionPeer due = check(partition, cluster, nowNanos, out);
+                if (due != null && !isBeingCompared.test(partition)) {
+                    return due;
+                }
+            } else if (!rebuilds.isEmpty()) {
+                rebuilds.remove(partition);
+            }
+            next = partition + loops < partitions ? partition + loops : loop;
+        }
+        return null;
+    }
+
+    private @Nullable PartitionPeer check(int partition, ClusterState cluster, long nowNanos, Outbox out) {
+        ClusterView view = cluster.view();
+        Rebuild rebuild = rebuild(partition, view.topology());
+        boolean complete = true;
+        for (NodeId peer : view.topology().settled().owners(partition)) {
+            if (!peer.equals(self) && !rebuild.comparedWith.contains(peer)) {
+                complete = false;
+                if (view.isReadable(peer) && isDue(rebuild.backoffs.get(peer), nowNanos)) {
+                    return new PartitionPeer(partition, peer);
+                }
+            }
+        }
+        if (complete
+                && !isOnlyOwnerInTransition(partition, view.topology())
+                && !cluster.mustStayIncomplete(partition)
+                && rebuild.barrierToken == 0
+                && ownedStates.isWritable()) {
+            // The log is ordered: when this write is durable, so are all earlier ones.
+            rebuild.barrierToken = out.persist(List.of(new Mutation.Barrier(partition)));
+            out.await(
+                    rebuild.barrierToken,
+                    (token, status, event) -> barrierEnded(partition, token, status, event.out()));
+        }
+        return null;
+    }
+
+    /**
+     * Whether this node is the only owner while others are joining. It has nobody to compare with yet. But writes
+     * already need W of the joining nodes too, and only these may still hold what this node had stored with them.
+     */
+    private static boolean isOnlyOwnerInTransition(int partition, Topology topology) {
+        return topology.settled().owners(partition).size() == 1
+                && topology.quorums(partition).size() > 1;
+    }
+
+    /** Returns the rebuild for the current loss, among the current owners. */
+    private Rebuild rebuild(int partition, Topology topology) {
+        long loss = incompletePartitions.lossOf(partition);
+        Rebuild rebuild = rebuilds.get(partition);
+        if (rebuild == null || !rebuild.isFor(loss, topology)) {
+            rebuild = new Rebuild(loss, topology);
+            rebuilds.put(partition, rebuild);
+        }
+        return rebuild;
+    }
+
+    /** Whether the partition is incomplete and must still be compared with {@code peer}. */
+    boolean willCompare(int partition, NodeId peer) {
+        long loss = incompletePartitions.lossOf(partition);
+        Rebuild rebuild = rebuilds.get(partition);
+        return loss != IncompletePartitions.NONE
+                && (rebuild == null || rebuild.loss != loss || !rebuild.comparedWith.contains(peer));
+    }
+
+    private static boolean isDue(@Nullable Backoff attempt, long nowNanos) {
+        return attempt == null || nowNanos - attempt.resumeNanos >= 0;
+    }
+
+    /**
+     * Whether an incomplete partition has been compared with every other settled owner that a change under way does not
+     * exclude.
+     */
+    boolean isComparedWithAllButExcluded(int partition, ClusterView view) {
+        Rebuild rebuild = rebuilds.get(partition);
+        return rebuild != null
+                && rebuild.isFor(incompletePartitions.lossOf(partition), view.topology())
+                && view.topology().settled().owners(partition).stream()
+                        .allMatch(owner ->
+                                owner.equals(self) || !view.serves(owner) || rebuild.comparedWith.contains(owner));
+    }
+
+    /**
+     * Notes the end of an exchange.
+     *
+     * @param loss the number of the partition's loss when the exchange began
+     * @param coveredAllBuckets whether it covered all buckets
+     * @param receivedAll whether this node has everything that the peer held, even if the peer could not store all that
+     *     it lacked
+     * @param topology the current one
+     */
+    void ended(
+            PartitionPeer partitionPeer,
+            long loss,
+            boolean coveredAllBuckets,
+            ExchangeStatus exchangeStatus,
+            boolean receivedAll,
+            Topology topology,
+            long nowNanos) {
+        if (loss == IncompletePartitions.NONE || loss != incompletePartitions.lossOf(partitionPeer.partition())) {
+            return;
+        }
+        Rebuild rebuild = rebuild(partitionPeer.partition(), topology);
+        if (receivedAll) {
+            rebuild.backoffs.remove(partitionPeer.peer());
+            if (coveredAllBuckets) {
+                rebuild.comparedWith.add(partitionPeer.peer());
+                next = partitionPeer.partition();
+            }
+        } else if (exchangeStatus == ExchangeStatus.BUSY) {
+            busy(partitionPeer, topology, nowNanos);
+        } else {
+            Backoff attempt = rebuild.backoffs.computeIfAbsent(partitionPeer.peer(), p -> new Backoff());
+            postpone(
+                    attempt, Math.clamp(2 * attempt.backoffMillis, FIRST_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS), nowNanos);
+        }
+    }
+
+    /** Tries again in a moment, because a tree is not built yet, here or at the peer. */
+    void busy(PartitionPeer partitionPeer, Topology topology, long nowNanos) {
+        Rebuild rebuild = rebuild(partitionPeer.partition(), topology);
+        postpone(
+                rebuild.backoffs.computeIfAbsent(partitionPeer.peer(), p -> new Backoff()),
+                ExchangeSchedule.TREE_RETRY_MILLIS,
+                nowNanos);
+    }
+
+    private static void postpone(Backoff attempt, long millis, long nowNanos) {
+        attempt.backoffMillis = millis;
+        attempt.resumeNanos = nowNanos + millis * EventContext.NANOS_PER_MILLI;
+    }
+
+    private void barrierEnded(int partition, long token, ReplicaStatus status, Outbox out) {
+        Rebuild rebuild = rebuilds.get(partition);
+        if (rebuild == null || rebuild.barrierToken != token) {
+            return;
+        }
+        rebuild.barrierToken = 0;
+        if (status == ReplicaStatus.OK) {
+            rebuilds.remove(partition);
+            incompletePartitions.markComplete(partition, rebuild.loss, rebuild.epoch);
+            out.count(MetricEvent.PARTITION_MENDED);
+        }
+    }
+}

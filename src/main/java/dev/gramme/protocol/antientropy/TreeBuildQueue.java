@@ -1,0 +1,71 @@
+package dev.gramme.protocol.antientropy;
+
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.UnreadableException;
+import java.util.BitSet;
+
+/**
+ * Builds the trees that exchanges need. Each tick builds a part of one tree, and any number of empty trees before it.
+ */
+public final class TreeBuildQueue {
+    /** The cost of building a part of a tree, in bytes of states. */
+    private static final int SLICE_COST_BYTES = 32 << 10;
+    /** The most empty trees built in one tick. A new cluster compares all its partitions at once. */
+    private static final int EMPTY_TREES_PER_TICK = 64;
+
+    private final MerkleTrees merkleTrees;
+    private final BackgroundBudget backgroundBudget;
+    private final BitSet partitions = new BitSet();
+    /** Their trees could not be built, because the data can't be read. */
+    private final BitSet failed = new BitSet();
+
+    public TreeBuildQueue(MerkleTrees merkleTrees, BackgroundBudget backgroundBudget) {
+        this.merkleTrees = merkleTrees;
+        this.backgroundBudget = backgroundBudget;
+    }
+
+    void add(int partition) {
+        partitions.set(partition);
+    }
+
+    /** Returns whether the last attempt to build this tree failed, and forgets that. */
+    boolean takeFailed(int partition) {
+        boolean hasFailed = failed.get(partition);
+        failed.clear(partition);
+        return hasFailed;
+    }
+
+    boolean isBusy() {
+        return !partitions.isEmpty();
+    }
+
+    void tick(long nowNanos) {
+        for (int built = 0; built < EMPTY_TREES_PER_TICK; built++) {
+            int partition = partitions.nextSetBit(0);
+            if (partition < 0 || !backgroundBudget.isOpen(nowNanos) || !buildSlice(partition, nowNanos)) {
+                return;
+            }
+        }
+    }
+
+    /** Builds a part of a tree. Returns whether the tree is ready and empty, so that it cost nothing. */
+    private boolean buildSlice(int partition, long nowNanos) {
+        failed.clear(partition);
+        try {
+            if (!merkleTrees.isReady(partition)) {
+                merkleTrees.build(partition);
+            }
+            partitions.set(partition, !merkleTrees.isReady(partition));
+            if (merkleTrees.isReady(partition) && merkleTrees.root(partition) == 0) {
+                return true;
+            }
+            backgroundBudget.used(SLICE_COST_BYTES, nowNanos);
+            return false;
+        } catch (UnreadableException e) {
+            // The store has reported the damage. The exchange that needs this tree ends and says so.
+            partitions.clear(partition);
+            failed.set(partition);
+            return false;
+        }
+    }
+}

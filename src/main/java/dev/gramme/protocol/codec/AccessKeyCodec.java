@@ -1,0 +1,189 @@
+package dev.gramme.protocol.codec;
+
+import dev.gramme.model.access.AccessKey;
+import dev.gramme.model.access.AccessKey.Secret;
+import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.model.access.Grant;
+import dev.gramme.model.access.Right;
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.ContextCodec;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Encodes the keys of clients, for other nodes and for the disk. Equal tables have equal bytes. */
+public final class AccessKeyCodec {
+    /** The number of bytes of a SHA-256. */
+    private static final int HASH_BYTES = 32;
+
+    /** A dot, a name of one letter, rights, a bucket of one letter, an end, limits, a creation, and no secrets. */
+    private static final int MIN_KEY_BYTES = 34;
+
+    /** A dot, a hash and an end. */
+    private static final int MIN_SECRET_BYTES = 49;
+
+    private static final Right[] RIGHTS = Right.values();
+
+    private AccessKeyCodec() {}
+
+    /** Encodes the table for the disk: the number of the messages' format that it needs, and the table. */
+    public static Bytes encode(AccessKeyTable table) {
+        int format = formatOf(table);
+        ByteWriter out = new ByteWriter(256).u8(format);
+        write(out, format, table);
+        return out.toBytes();
+    }
+
+    /** @throws MalformedException if the bytes are not a table, or if a newer program wrote them */
+    public static AccessKeyTable decode(Bytes bytes) {
+        ByteReader in = new ByteReader(bytes);
+        int format = in.u8("the format");
+        if (format != MessageCodec.FORMAT_OF_ACCESS_KEYS && format != MessageCodec.FORMAT_OF_KEY_PREFIXES) {
+            throw in.malformed("access keys in the unknown format " + format);
+        }
+        AccessKeyTable table = read(in, format);
+        in.end("the access keys");
+        if (formatOf(table) != format) {
+            throw in.malformed("access keys in format " + format + ", which need format " + formatOf(table));
+        }
+        return table;
+    }
+
+    /** Returns the oldest format that can express the table. */
+    static int formatOf(AccessKeyTable table) {
+        return table.keys().values().stream()
+                .mapToInt(key -> formatOf(key.grant()))
+                .max()
+                .orElse(MessageCodec.FORMAT_OF_ACCESS_KEYS);
+    }
+
+    /** Returns the oldest format that can express a key with these rights. */
+    public static int formatOf(Grant grant) {
+        return grant.hasPrefixes() || !grant.certificate().isEmpty() || grant.signs()
+                ? MessageCodec.FORMAT_OF_KEY_PREFIXES
+                : MessageCodec.FORMAT_OF_ACCESS_KEYS;
+    }
+
+    /**
+     * Returns the table for members that do not know prefixes and certificates. They let nobody in by such keys:
+     * without the limit, a key would allow more than it says.
+     */
+    static AccessKeyTable forOlderMembers(AccessKeyTable table) {
+        return table.unawareOf(key -> formatOf(key.grant()) > MessageCodec.FORMAT_OF_ACCESS_KEYS);
+    }
+
+    static void write(ByteWriter out, int format, AccessKeyTable table) {
+        ContextCodec.writeContext(out, table.seen());
+        ContextCodec.writeDots(out, table.seen());
+        out.count(table.keys().size());
+        for (AccessKey key : table.keys().values()) {
+            writeDot(out, key.id());
+            write(out, format, key.grant());
+            out.int64(key.createdMillis()).count(key.secrets().size());
+            key.secrets().forEach((dot, secret) -> {
+                writeDot(out, dot);
+                out.raw(secret.hash().array(), 0, HASH_BYTES).int64(secret.endsMillis());
+                if (key.grant().signs()) {
+                    out.text(secret.forSigning());
+                }
+            });
+        }
+    }
+
+    private static void write(ByteWriter out, int format, Grant grant) {
+        int rights = 0;
+        for (Right right : grant.rights()) {
+            rights |= 1 << right.ordinal();
+        }
+        out.text(grant.name()).u8(rights).count(grant.buckets().size());
+        grant.buckets().forEach(out::text);
+        out.int64(grant.endsMillis()).count(grant.requestsPerSecond()).varint(grant.bytesPerSecond());
+        if (format >= MessageCodec.FORMAT_OF_KEY_PREFIXES) {
+            out.text(grant.certificate()).flag(grant.signs());
+        }
+    }
+
+    static AccessKeyTable read(ByteReader in, int format) {
+        CausalContext seen = ContextCodec.readDots(in, ContextCodec.readContext(in));
+        SortedMap<Dot, AccessKey> keys = new TreeMap<>();
+        for (int size = in.items("access keys", MIN_KEY_BYTES); size > 0; size--) {
+            Dot id = readDot(in, seen, keys);
+            Grant grant = readGrant(in, format);
+            long created = in.int64("the creation of a key");
+            SortedMap<Dot, Secret> secrets = new TreeMap<>();
+            for (int left = in.items("secrets", MIN_SECRET_BYTES); left > 0; left--) {
+                secrets.put(
+                        readDot(in, seen, secrets),
+                        new Secret(
+                                readHash(in),
+                                in.int64("the end of a secret"),
+                                grant.signs() ? in.text("a secret for signing") : ""));
+            }
+            keys.put(id, new AccessKey(id, grant, created, secrets));
+        }
+        return new AccessKeyTable(seen, keys);
+    }
+
+    private static Grant readGrant(ByteReader in, int format) {
+        String name = in.text("the name of a key");
+        int mask = in.u8("rights");
+        if (mask >= 1 << RIGHTS.length) {
+            throw in.malformed("unknown rights " + mask);
+        }
+        SortedSet<Right> rights = new TreeSet<>();
+        for (Right right : RIGHTS) {
+            if ((mask & 1 << right.ordinal()) != 0) {
+                rights.add(right);
+            }
+        }
+        List<String> buckets = new ArrayList<>();
+        for (int size = in.items("buckets of a key", 1); size > 0; size--) {
+            buckets.add(in.text("a bucket of a key"));
+        }
+        long ends = in.int64("the end of a key");
+        int requests = in.count("requests per second", Integer.MAX_VALUE);
+        long bytes = in.varint("bytes per second");
+        String certificate = format >= MessageCodec.FORMAT_OF_KEY_PREFIXES ? in.text("a certificate's name") : "";
+        boolean signs = format >= MessageCodec.FORMAT_OF_KEY_PREFIXES && in.flag("signs");
+        Grant grant = new Grant(name, rights, buckets, ends, requests, bytes, certificate, signs);
+        String objection = grant.objection();
+        if (!objection.isEmpty()) {
+            throw in.malformed(objection);
+        }
+        return grant;
+    }
+
+    private static void writeDot(ByteWriter out, Dot dot) {
+        out.int64(dot.actor()).varint(dot.counter());
+    }
+
+    /** Reads the dot of the next entry, after those of the entries {@code before} it. */
+    private static Dot readDot(ByteReader in, CausalContext seen, SortedMap<Dot, ?> before) {
+        long actor = in.int64("an actor");
+        long counter = in.varint("a counter");
+        if (counter < 1) {
+            throw in.malformed("a dot's counter must be 1 or more and less than 2^63");
+        }
+        Dot dot = new Dot(actor, counter);
+        if (!seen.covers(dot) || !before.isEmpty() && before.lastKey().compareTo(dot) >= 0) {
+            throw in.malformed("a key or a secret out of order, or not among those that were seen");
+        }
+        return dot;
+    }
+
+    private static Bytes readHash(ByteReader in) {
+        byte[] hash = new byte[HASH_BYTES];
+        for (int i = 0; i < HASH_BYTES; i++) {
+            hash[i] = (byte) in.u8("the hash of a secret");
+        }
+        return Bytes.of(hash);
+    }
+}

@@ -1,0 +1,137 @@
+package dev.gramme.protocol.codec;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A page of a backup: records of one partition in the order of their keys, with their states or only with the digests
+ * of these. Nodes return such pages, backups store them in files, and a restore sends them back.
+ *
+ * <p>A page is encoded as its format (1 byte), a flag whether there are states, the number of records, each record
+ * (bucket, name, and state or digest), a flag false if more records follow on the next page or, for hints, if some are
+ * missing, and the CRC32C of all that (4 bytes). {@link StateCodec} encodes the states, without the digests of replaced
+ * values. A page has format 2 if the context of a state has separate dots, which a version vector can't express,
+ * format 3 if it has long ranges of them, a state has a register or a key has a sort key, and otherwise format 1. Older
+ * programs read the older formats.
+ *
+ * @param states whether the records have states; otherwise they have only digests
+ * @param records in the order of keys, without duplicates
+ * @param complete false if more records follow on the next page or, for hints, if some are missing
+ */
+public record BackupPage(boolean states, List<Message.KeyState> records, boolean complete) {
+    /** The newest format. */
+    public static final int FORMAT = 3;
+
+    private static final int FORMAT_WITHOUT_DOTS = 1;
+    private static final int FORMAT_WITHOUT_RANGES = 2;
+
+    private static final int CHECKSUM_BYTES = 4;
+    /** An empty bucket and name, and an empty state. */
+    private static final int MIN_RECORD_BYTES = 5;
+
+    private static final int ESTIMATED_OVERHEAD_BYTES = 32;
+
+    public BackupPage {
+        records = List.copyOf(records);
+    }
+
+    public byte[] encode() {
+        int size = ESTIMATED_OVERHEAD_BYTES;
+        for (Message.KeyState each : records) {
+            size += ESTIMATED_OVERHEAD_BYTES
+                    + each.key().sizeBytes()
+                    + (states ? StateCodec.sizeHint(each.state()) : 0);
+        }
+        ByteWriter out = new ByteWriter(size);
+        out.u8(format()).flag(states).count(records.size());
+        for (Message.KeyState each : records) {
+            FieldCodec.writeKey(out, each.key());
+            if (states) {
+                StateCodec.write(out, each.state().withoutValueDigests());
+            } else {
+                out.int64(each.digest());
+            }
+        }
+        out.flag(complete);
+        out.int32(checksum(out.array(), out.size()));
+        return out.toBytes().array();
+    }
+
+    /** Returns the oldest format that can express the states. */
+    private int format() {
+        int format = FORMAT_WITHOUT_DOTS;
+        for (Message.KeyState each : records) {
+            CausalContext context = each.state().context();
+            format = Math.max(
+                    format,
+                    context.hasLongRanges()
+                                    || each.state().register() != null
+                                    || each.key().isRecord()
+                            ? FORMAT
+                            : context.ranges().isEmpty() ? FORMAT_WITHOUT_DOTS : FORMAT_WITHOUT_RANGES);
+        }
+        return format;
+    }
+
+    /**
+     * Decodes a page from untrusted bytes.
+     *
+     * @throws MalformedException that says what is wrong, and with which record, counted from 1
+     */
+    public static BackupPage decode(byte[] bytes) {
+        int length = bytes.length - CHECKSUM_BYTES;
+        if (length < 0) {
+            throw new MalformedException("a page of " + bytes.length + " bytes is cut short");
+        }
+        int written = new ByteReader(bytes, length, CHECKSUM_BYTES).int32("checksum");
+        if (written != checksum(bytes, length)) {
+            throw new MalformedException("the checksum does not match the page: some of its bytes were changed");
+        }
+        ByteReader in = new ByteReader(bytes, 0, length);
+        int format = in.u8("format");
+        if (format < FORMAT_WITHOUT_DOTS || format > FORMAT) {
+            throw new MalformedException("a page of format " + format + "; this program knows formats up to " + FORMAT);
+        }
+        boolean states = in.flag("states");
+        int size = in.items("records", MIN_RECORD_BYTES);
+        List<Message.KeyState> records = new ArrayList<>(size);
+        for (int i = 0; i < size; i++) {
+            try {
+                records.add(readRecord(
+                        in, states, i == 0 ? null : records.get(i - 1).key()));
+            } catch (MalformedException e) {
+                throw new MalformedException("record " + (i + 1) + " of " + size + ": " + e.getMessage());
+            }
+        }
+        boolean complete = in.flag("complete");
+        in.end("a page");
+        return new BackupPage(states, records, complete);
+    }
+
+    private static Message.KeyState readRecord(ByteReader in, boolean states, @Nullable Key before) {
+        Key key = FieldCodec.readKeyAfter(in, before);
+        if (!states) {
+            return new Message.KeyState(key, in.int64("digest"), VersionSet.EMPTY);
+        }
+        VersionSet state = StateCodec.read(in);
+        if (state.isEmpty()) {
+            throw in.malformed("the state of " + key + " is empty");
+        }
+        return new Message.KeyState(key, StateDigest.of(state), state);
+    }
+
+    private static int checksum(byte[] bytes, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, 0, length);
+        return (int) crc.getValue();
+    }
+}

@@ -1,0 +1,91 @@
+package dev.gramme.protocol.codec;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Indexes;
+import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Encodes bucket tables and refusals. */
+final class BucketTableAndRefusalCodec {
+    /** An empty name, policy, r, w and time. */
+    private static final int MIN_BUCKET_BYTES = 12;
+
+    /** The bits of a bucket's flags. */
+    private static final int RESOLVES = 1;
+
+    private static final int RECORDS = 2;
+    private static final int INDEXES = 4;
+    private static final int TABLE = 8;
+
+    private static final ConflictPolicy[] POLICIES = ConflictPolicy.values();
+
+    private BucketTableAndRefusalCodec() {}
+
+    static void writeBuckets(ByteWriter out, int format, Message.BucketTable m) {
+        out.count(m.buckets().size());
+        for (BucketProperties bucket : m.buckets()) {
+            TableDefinition table = bucket.table();
+            out.text(bucket.bucket()).u8(bucket.policy().ordinal());
+            out.count(bucket.r()).count(bucket.w());
+            if (format > 1) {
+                out.count(bucket.ttlSeconds());
+            }
+            if (format >= MessageCodec.FORMAT_OF_RESOLVING) {
+                out.u8((bucket.resolvesToLatest() ? RESOLVES : 0)
+                        | (bucket.hasRecords() ? RECORDS : 0)
+                        | (bucket.indexes().wereAny() ? INDEXES : 0)
+                        | (table == null ? 0 : TABLE));
+            }
+            if (bucket.indexes().wereAny()) {
+                IndexCodec.write(out, bucket.indexes());
+            }
+            if (table != null) {
+                out.text(table.text()).flag(table.isDeleted());
+            }
+            out.int64(bucket.time());
+        }
+    }
+
+    static Message.BucketTable readBuckets(ByteReader in, int format) {
+        int size = in.items("buckets", MIN_BUCKET_BYTES);
+        List<BucketProperties> buckets = new ArrayList<>(size);
+        for (int i = 0; i < size; i++) {
+            String name = in.text("bucket");
+            ConflictPolicy policy = FieldCodec.readConstant(in, "conflict policy", POLICIES);
+            int r = in.count("r", Integer.MAX_VALUE);
+            int w = in.count("w", Integer.MAX_VALUE);
+            int ttlSeconds = format > 1 ? in.count("seconds to live", Integer.MAX_VALUE) : 0;
+            int flags = format >= MessageCodec.FORMAT_OF_RESOLVING
+                    ? in.count("flags", RESOLVES | RECORDS | INDEXES | TABLE)
+                    : 0;
+            Indexes indexes = (flags & INDEXES) == 0 ? Indexes.NONE : IndexCodec.readIndexes(in);
+            TableDefinition table =
+                    (flags & TABLE) == 0 ? null : new TableDefinition(in.text("a table"), in.flag("deleted"));
+            buckets.add(new BucketProperties(
+                    name,
+                    policy,
+                    r,
+                    w,
+                    ttlSeconds,
+                    (flags & RESOLVES) != 0,
+                    (flags & RECORDS) != 0,
+                    indexes,
+                    table,
+                    in.int64("time")));
+        }
+        return new Message.BucketTable(List.copyOf(buckets));
+    }
+
+    static void writeRefusal(ByteWriter out, Message.Refusal m) {
+        FieldCodec.writeNode(out, m.from()).int64(m.runId()).flag(m.fatal()).text(m.reason());
+    }
+
+    static Message.Refusal readRefusal(ByteReader in) {
+        return new Message.Refusal(FieldCodec.readNode(in), in.int64("a run id"), in.flag("fatal"), in.text("reason"));
+    }
+}

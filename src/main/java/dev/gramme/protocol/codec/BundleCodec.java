@@ -1,0 +1,47 @@
+package dev.gramme.protocol.codec;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes the messages that travel as one: each as it would be alone, with its length before it. */
+final class BundleCodec {
+    /** A length, a format and a type. */
+    private static final int MIN_MESSAGE_BYTES = 3;
+
+    private BundleCodec() {}
+
+    static void write(ByteWriter out, List<? extends Message> messages) {
+        out.count(messages.size());
+        messages.forEach(message -> out.bytes(MessageCodec.encode(message)));
+    }
+
+    static <M extends Message> List<M> read(ByteReader in, Class<M> kind) {
+        int size = in.items("messages", MIN_MESSAGE_BYTES);
+        if (size == 0) {
+            throw in.malformed("an empty bundle");
+        }
+        List<M> messages = new ArrayList<>(size);
+        for (int i = 0; i < size; i++) {
+            Bytes bytes = in.bytes("a message");
+            int type = bytes.size() < 2 ? 0 : bytes.array()[1];
+            Message message =
+                    type == MessageCodec.REQUESTS || type == MessageCodec.REPLIES ? null : MessageCodec.decode(bytes);
+            if (!kind.isInstance(message) || (i > 0 && !belongsTo(messages.getFirst(), message))) {
+                throw in.malformed("a message of type " + type + " does not belong into this bundle");
+            }
+            messages.add(kind.cast(message));
+        }
+        return messages;
+    }
+
+    /** The loop of the first request handles all of them. */
+    private static boolean belongsTo(Message first, @Nullable Message other) {
+        return !(first instanceof Message.KeyRequest one && other instanceof Message.KeyRequest next)
+                || one.key().isBeside(next.key());
+    }
+}

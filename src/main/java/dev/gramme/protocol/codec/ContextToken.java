@@ -1,0 +1,226 @@
+package dev.gramme.protocol.codec;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.ContextCodec;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.request.ClientContext;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.zip.CRC32C;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Encodes a client's context as an authenticated token in base64url. The token carries an HMAC-SHA256 under the cluster
+ * key over the key and the context. It is bound to its key because counters run over all keys of a node, so the context
+ * of one key would hide unseen writes of another.
+ *
+ * <p>Before base64url without padding, a token consists of
+ *
+ * <ul>
+ *   <li>its format (1 byte) and the length of the payload;
+ *   <li>the payload: the vector of the context, in format 2 also the dots beyond it, in format 3 their ranges, the
+ *       time, and the fastest node;
+ *   <li>the CRC32C of all that (4 bytes). It protects nothing, but tells a damaged token from a valid one for another
+ *       key;
+ *   <li>the first 16 bytes of the HMAC over the format, the name of the bucket, a zero byte, which no bucket name
+ *       contains, the length of the key (4 bytes, so that no byte can move from the key to the payload), the key, and
+ *       the payload.
+ * </ul>
+ *
+ * <p>A token has format 2 only if its context has dots beyond the vector, and format 3 only if these form long ranges.
+ *
+ * <p>Immutable and thread-safe: each use clones a keyed {@link Mac} that nothing changes.
+ */
+public final class ContextToken {
+    /** The newest format that this program understands. */
+    public static final int FORMAT = 3;
+
+    private static final int FORMAT_OF_VECTORS = 1;
+    private static final int FORMAT_OF_DOTS = 2;
+    /**
+     * Longer tokens are refused unread. A context has an entry of about 12 bytes for each actor that has ever written
+     * the key.
+     */
+    public static final int MAX_CHARACTERS = 65_536;
+
+    private static final String ALGORITHM = "HmacSHA256";
+    private static final int MAC_BYTES = 16;
+    private static final int CHECKSUM_BYTES = 4;
+
+    /** One for each cluster key: initialised with it, and only cloned. */
+    private final List<Mac> prototypes;
+    /** The newest format of the tokens that this object creates. */
+    private final int newest;
+
+    /**
+     * @param clusterKeys the secrets that all nodes of the cluster share. The first one authenticates new tokens.
+     *     Tokens of the others are accepted too, while an operator replaces the key
+     */
+    public ContextToken(Bytes... clusterKeys) {
+        this(Arrays.stream(clusterKeys).map(ContextToken::keyed).toList(), FORMAT);
+    }
+
+    private ContextToken(List<Mac> prototypes, int newest) {
+        this.prototypes = prototypes;
+        this.newest = newest;
+    }
+
+    private static Mac keyed(Bytes clusterKey) {
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(clusterKey.array(), ALGORITHM));
+            return mac;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
+        }
+    }
+
+    /**
+     * Returns an encoder whose tokens all members understand, because a client may send them to any. The tokens may
+     * lack dots beyond the vector. So a client replaces less than it has seen, and never more.
+     *
+     * @param understood the newest format of messages that all members understand
+     */
+    public ContextToken forMembers(int understood) {
+        return understood >= MessageCodec.FORMAT_OF_RANGES
+                ? this
+                : new ContextToken(
+                        prototypes, understood >= MessageCodec.FORMAT_OF_DOTS ? FORMAT_OF_DOTS : FORMAT_OF_VECTORS);
+    }
+
+    public String encode(Key key, ClientContext context) {
+        CausalContext seen = switch (newest) {
+            case FORMAT_OF_VECTORS -> context.seen().vector();
+            case FORMAT_OF_DOTS -> context.seen().withoutLongRanges();
+            default -> context.seen();
+        };
+        int format = seen.ranges().isEmpty() ? FORMAT_OF_VECTORS : seen.hasLongRanges() ? FORMAT : FORMAT_OF_DOTS;
+        ByteWriter payload = new ByteWriter(48 + 18 * seen.size());
+        ContextCodec.writeContext(payload, seen);
+        if (format == FORMAT_OF_DOTS) {
+            ContextCodec.writeDots(payload, seen);
+        } else if (format > FORMAT_OF_DOTS) {
+            ContextCodec.writeRanges(payload, seen);
+        }
+        payload.int64(context.time());
+        FieldCodec.writeNodeOrNone(payload, context.fastest());
+
+        ByteWriter token = new ByteWriter(payload.size() + 8 + CHECKSUM_BYTES + MAC_BYTES);
+        token.u8(format).count(payload.size()).raw(payload.array(), 0, payload.size());
+        token.int32(checksum(token.array(), token.size()));
+        token.raw(mac(prototypes.getFirst(), format, key, payload.array(), 0, payload.size()), 0, MAC_BYTES);
+        byte[] exact = Arrays.copyOf(token.array(), token.size());
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(exact);
+    }
+
+    /**
+     * @throws MalformedException if the token is damaged, truncated, forged, for another key, or of a newer format; the
+     *     message names the reason as far as possible
+     */
+    public ClientContext decode(Key key, String token) {
+        byte[] bytes = fromText(token);
+        ByteReader in = new ByteReader(bytes, 0, bytes.length);
+        int format = in.u8("the context's format");
+        if (format < FORMAT_OF_VECTORS || format > FORMAT) {
+            throw new MalformedException("the context has format " + format + ", and this node knows formats up to "
+                    + FORMAT + ": it is damaged, or comes from a newer node");
+        }
+        long length = in.varint("the context's length");
+        int payloadStart = in.position();
+        long missing = length + CHECKSUM_BYTES + MAC_BYTES - in.remaining();
+        if (length < 0 || length > MAX_CHARACTERS || missing < 0) {
+            throw new MalformedException("the context is damaged: its length is wrong");
+        }
+        if (missing > 0) {
+            throw new MalformedException("the context is truncated (or damaged): " + missing + " bytes are missing");
+        }
+        int payloadEnd = payloadStart + (int) length;
+        verify(format, key, bytes, payloadStart, payloadEnd);
+        return readPayload(format, new ByteReader(bytes, payloadStart, payloadEnd - payloadStart));
+    }
+
+    private static byte[] fromText(String token) {
+        if (token.isEmpty()) {
+            throw new MalformedException("the context is empty: leave it out if there is none");
+        }
+        if (token.length() > MAX_CHARACTERS) {
+            throw new MalformedException(
+                    "the context is longer than " + MAX_CHARACTERS + " characters, so Gramme did not create it");
+        }
+        try {
+            return Base64.getUrlDecoder().decode(token);
+        } catch (IllegalArgumentException e) {
+            throw new MalformedException("the context is damaged or truncated: it is not base64url");
+        }
+    }
+
+    private void verify(int format, Key key, byte[] bytes, int payloadStart, int payloadEnd) {
+        byte[] found = Arrays.copyOfRange(bytes, payloadEnd + CHECKSUM_BYTES, payloadEnd + CHECKSUM_BYTES + MAC_BYTES);
+        boolean isIntact =
+                new ByteReader(bytes, payloadEnd, CHECKSUM_BYTES).int32("checksum") == checksum(bytes, payloadEnd);
+        boolean isAuthentic = false;
+        for (Mac prototype : prototypes) {
+            byte[] expected = mac(prototype, format, key, bytes, payloadStart, payloadEnd - payloadStart);
+            // In constant time, so that the time does not reveal how much of a guess is right.
+            isAuthentic |= MessageDigest.isEqual(Arrays.copyOf(expected, MAC_BYTES), found);
+        }
+        if (!isIntact) {
+            throw new MalformedException("the context is damaged: its checksum does not match");
+        }
+        if (!isAuthentic) {
+            throw new MalformedException(
+                    "this cluster did not create the context for this key: it belongs to another key or"
+                            + " another cluster, or its signature is damaged or forged");
+        }
+    }
+
+    private static ClientContext readPayload(int format, ByteReader in) {
+        CausalContext vector = ContextCodec.readContext(in);
+        CausalContext seen = switch (format) {
+            case FORMAT_OF_VECTORS -> vector;
+            case FORMAT_OF_DOTS -> ContextCodec.readDots(in, vector);
+            default -> ContextCodec.readRanges(in, vector);
+        };
+        long time = in.int64("time");
+        NodeId fastest = FieldCodec.readNodeOrNone(in);
+        in.end("the context");
+        return new ClientContext(seen, time, fastest);
+    }
+
+    private static byte[] mac(Mac prototype, int format, Key key, byte[] array, int offset, int length) {
+        Mac mac = cloneOf(prototype);
+        mac.update((byte) format);
+        mac.update(key.bucket().getBytes(StandardCharsets.UTF_8));
+        byte[] name = key.encodedName().array();
+        byte mark = key.isRecord() ? (byte) Key.RECORD_MARK : 0;
+        int size = name.length;
+        mac.update(new byte[] {mark, (byte) (size >>> 24), (byte) (size >>> 16), (byte) (size >>> 8), (byte) size});
+        mac.update(name);
+        mac.update(array, offset, length);
+        return mac.doFinal();
+    }
+
+    private static Mac cloneOf(Mac mac) {
+        try {
+            return (Mac) mac.clone();
+        } catch (CloneNotSupportedException e) {
+            throw new IllegalStateException("this Java platform's " + ALGORITHM + " can't be cloned", e);
+        }
+    }
+
+    private static int checksum(byte[] array, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(array, 0, length);
+        return (int) crc.getValue();
+    }
+}

@@ -1,0 +1,81 @@
+package dev.gramme.protocol.codec;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.message.ReplicaStatus;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes the fields that many messages contain: keys, node ids and enum constants. */
+public final class FieldCodec {
+    private static final ReplicaStatus[] REPLICA_STATUSES = ReplicaStatus.values();
+
+    private FieldCodec() {}
+
+    static ReplicaStatus readStatus(ByteReader in) {
+        return readConstant(in, "replica status", REPLICA_STATUSES);
+    }
+
+    static <E extends Enum<E>> E readConstant(ByteReader in, String what, E[] constants) {
+        int ordinal = in.u8(what);
+        if (ordinal >= constants.length) {
+            throw in.malformed("unknown " + what + " " + ordinal);
+        }
+        return constants[ordinal];
+    }
+
+    public static ByteWriter writeKey(ByteWriter out, Key key) {
+        return out.text(key.encodedBucket()).bytes(key.encodedName());
+    }
+
+    public static Key readKey(ByteReader in) {
+        String bucket = in.text("bucket");
+        Bytes name = in.bytes("key");
+        try {
+            return Key.decode(bucket, name);
+        } catch (IllegalArgumentException e) {
+            throw in.malformed("not the key of a record: " + bucket + ", " + name);
+        }
+    }
+
+    /**
+     * Reads the next key of an ordered list without duplicates.
+     *
+     * @param before the key before it; null for the first one
+     */
+    static Key readKeyAfter(ByteReader in, @Nullable Key before) {
+        Key key = readKey(in);
+        if (before != null && before.compareTo(key) >= 0) {
+            throw in.malformed("keys out of order: " + key + " after " + before);
+        }
+        return key;
+    }
+
+    static ByteWriter writeNode(ByteWriter out, NodeId node) {
+        return out.text(node.name());
+    }
+
+    static NodeId readNode(ByteReader in) {
+        String name = in.text("node id");
+        try {
+            return new NodeId(name);
+        } catch (IllegalArgumentException e) {
+            throw in.malformed("not a node id: " + name);
+        }
+    }
+
+    /** Writes an empty name for null, because no node has one. */
+    static ByteWriter writeNodeOrNone(ByteWriter out, @Nullable NodeId node) {
+        return out.text(node == null ? "" : node.name());
+    }
+
+    static @Nullable NodeId readNodeOrNone(ByteReader in) {
+        if (in.peek("node id") == 0) {
+            in.u8("node id");
+            return null;
+        }
+        return readNode(in);
+    }
+}

@@ -1,0 +1,130 @@
+package dev.gramme.protocol.codec;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.message.Message;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/**
+ * Converts messages for members with an older program, by leaving out what came with a later format. The result claims
+ * less than the original, and nothing wrong: a node that does not know that a version was replaced keeps it until it
+ * learns that, and a node that does not know when a put was requested uses the time at which it arrives. A node that
+ * does not know of access keys asks its clients for none, until it has the new program. One that does not know of their
+ * prefixes and certificates refuses the clients with such keys.
+ */
+public final class FormatDowngrade {
+    private FormatDowngrade() {}
+
+    /**
+     * @param understands the newest format that the receiver understands
+     * @return {@code message} itself if nothing can be left out
+     */
+    public static Message of(Message message, int understands) {
+        if (message instanceof Message.Exchange exchange
+                && exchange.accessKeys() != null
+                && understands < AccessKeyCodec.formatOf(exchange.accessKeys())) {
+            return exchange.withAccessKeys(
+                    understands < MessageCodec.FORMAT_OF_ACCESS_KEYS
+                            ? null
+                            : AccessKeyCodec.forOlderMembers(exchange.accessKeys()));
+        }
+        if (understands < MessageCodec.FORMAT_OF_DOTS
+                && MessageCodec.formatOf(message) >= MessageCodec.FORMAT_OF_DOTS) {
+            return convert(
+                    message,
+                    VersionSet::forOlderMembers,
+                    FormatDowngrade::withoutFormatSeven,
+                    FormatDowngrade::withoutFormatSeven);
+        }
+        if (understands < MessageCodec.FORMAT_OF_RANGES && hasLongRanges(message)) {
+            return convert(
+                    message,
+                    VersionSet::withoutLongRanges,
+                    put -> put.withSeen(put.seen().withoutLongRanges()),
+                    outcome -> outcome instanceof PutOutcome.Written written
+                            ? written.withContext(written.context().withoutLongRanges())
+                            : outcome);
+        }
+        return message;
+    }
+
+    private static boolean hasLongRanges(Message message) {
+        return switch (message) {
+            case Message.CoordinatePut m -> m.command().seen().hasLongRanges();
+            case Message.CoordinatePutReply m ->
+                m.outcome() instanceof PutOutcome.Written written
+                        && written.context().hasLongRanges();
+            case Message.ReplicaPut m -> m.state().context().hasLongRanges();
+            case Message.ReplicaGetReply m -> m.state().context().hasLongRanges();
+            case Message.StatesPage m ->
+                m.entries().stream().anyMatch(entry -> entry.state().context().hasLongRanges());
+            case Message.KeyRequest m -> false;
+            case Message.PartitionRequest m -> false;
+            case Message.KeyReply m -> false;
+            case Message.Control m -> false;
+            case Message.Load m -> false;
+            case IndexRequest m -> false;
+        };
+    }
+
+    private static Message convert(
+            Message message,
+            UnaryOperator<VersionSet> states,
+            UnaryOperator<PutCommand> puts,
+            UnaryOperator<PutOutcome> outcomes) {
+        return switch (message) {
+            case Message.CoordinatePut m ->
+                new Message.CoordinatePut(m.id(), puts.apply(m.command()), m.fence(), m.runId());
+            case Message.CoordinatePutReply m -> new Message.CoordinatePutReply(m.id(), outcomes.apply(m.outcome()));
+            case Message.ReplicaPut m ->
+                new Message.ReplicaPut(m.id(), m.key(), states.apply(m.state()), m.hintFor(), m.fence(), m.ring());
+            case Message.ReplicaGetReply m ->
+                new Message.ReplicaGetReply(
+                        m.id(),
+                        m.status(),
+                        m.unchanged(),
+                        m.hinted(),
+                        states.apply(m.state()),
+                        m.fence(),
+                        m.purgedFence());
+            case Message.StatesPage m -> {
+                List<Message.KeyState> entries = m.entries().stream()
+                        .map(each -> new Message.KeyState(each.key(), each.digest(), states.apply(each.state())))
+                        .toList();
+                yield new Message.StatesPage(m.id(), m.status(), entries, m.complete(), m.fence(), m.purgedFence());
+            }
+            case Message.KeyRequest m -> m;
+            case Message.PartitionRequest m -> m;
+            case Message.KeyReply m -> m;
+            case Message.Control m -> m;
+            case Message.Load m -> m;
+            case IndexRequest m -> m;
+        };
+    }
+
+    private static PutCommand withoutFormatSeven(PutCommand command) {
+        if (command.terms() != null) {
+            return command;
+        }
+        return new PutCommand(
+                command.key(),
+                command.seen().vector(),
+                command.seenTime(),
+                command.content().withExpiry(0),
+                command.options());
+    }
+
+    private static PutOutcome withoutFormatSeven(PutOutcome outcome) {
+        return switch (outcome) {
+            case PutOutcome.Written w -> w.withContext(w.context().vector());
+            // An older program does not know this failure. The closest one that it knows also blames the request, and
+            // is the same on all nodes.
+            case PutOutcome.Failed f -> new PutOutcome.Failed(Failure.TOO_MANY_SIBLINGS, f.detail());
+            case PutOutcome.Indeterminate i -> i;
+        };
+    }
+}

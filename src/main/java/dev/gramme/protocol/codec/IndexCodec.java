@@ -1,0 +1,100 @@
+package dev.gramme.protocol.codec;
+
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.bucket.Indexes;
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.message.IndexReply;
+import dev.gramme.protocol.message.IndexRequest;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Encodes the definitions of indexes, and the messages about their entries. */
+final class IndexCodec {
+    /** An empty name, no fields, a time and a flag. */
+    private static final int MIN_INDEX_BYTES = 11;
+
+    private static final int MIN_ITEM_BYTES = 6;
+    private static final int MIN_ANSWER_BYTES = 4;
+
+    /** The numbers, the names of the buckets, and a state without a value. */
+    private static final int ITEM_BYTES = 160;
+
+    private IndexCodec() {}
+
+    static void write(ByteWriter out, Indexes indexes) {
+        out.count(indexes.all().size());
+        for (Index index : indexes.all()) {
+            out.text(index.name()).count(index.fields().size());
+            index.fields().forEach(out::text);
+            out.int64(index.createdTime()).flag(index.isBuilt());
+        }
+    }
+
+    static Indexes readIndexes(ByteReader in) {
+        List<Index> all = new ArrayList<>();
+        for (int left = in.items("indexes", MIN_INDEX_BYTES); left > 0; left--) {
+            String name = in.text("an index");
+            if (!all.isEmpty() && all.getLast().name().compareTo(name) >= 0) {
+                throw in.malformed("indexes out of order at " + name);
+            }
+            List<String> fields = new ArrayList<>();
+            for (int more = in.items("fields", 1); more > 0; more--) {
+                fields.add(in.text("a field"));
+            }
+            all.add(new Index(name, fields, in.int64("time"), in.flag("built")));
+        }
+        return new Indexes(all, true);
+    }
+
+    static void write(ByteWriter out, IndexRequest request) {
+        out.int64(request.rings()).count(request.items().size());
+        for (IndexRequest.Item item : request.items()) {
+            FieldCodec.writeKey(out.count(item.number()).count(item.partition()), item.entry());
+            StateCodec.write(out, item.state());
+            out.varint(item.fence());
+        }
+    }
+
+    static IndexRequest readRequest(long id, ByteReader in) {
+        long rings = in.int64("rings");
+        List<IndexRequest.Item> items = new ArrayList<>();
+        for (int left = in.items("entries", MIN_ITEM_BYTES); left > 0; left--) {
+            items.add(new IndexRequest.Item(
+                    in.count("a number", Integer.MAX_VALUE),
+                    in.count("a partition", Ring.MAX_PARTITIONS - 1),
+                    FieldCodec.readKey(in),
+                    StateCodec.read(in),
+                    in.varint("a fence")));
+        }
+        return new IndexRequest(id, rings, items);
+    }
+
+    static int sizeHint(IndexRequest request) {
+        return request.items().stream()
+                .mapToInt(item -> ITEM_BYTES + item.entry().sizeBytes())
+                .sum();
+    }
+
+    static void write(ByteWriter out, IndexReply reply) {
+        out.count(reply.answers().size());
+        reply.answers()
+                .forEach(answer -> out.count(answer.number())
+                        .flag(answer.isDone())
+                        .varint(answer.contradictedAt())
+                        .varint(answer.fence()));
+    }
+
+    static IndexReply readReply(long id, ByteReader in) {
+        List<IndexReply.Answer> answers = new ArrayList<>();
+        for (int left = in.items("answers", MIN_ANSWER_BYTES); left > 0; left--) {
+            answers.add(new IndexReply.Answer(
+                    in.count("a number", Integer.MAX_VALUE),
+                    in.flag("done"),
+                    in.varint("a time"),
+                    in.varint("a fence")));
+        }
+        return new IndexReply(id, answers);
+    }
+}

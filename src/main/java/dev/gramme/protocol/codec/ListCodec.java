@@ -1,0 +1,196 @@
+package dev.gramme.protocol.codec;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.ContextCodec;
+import dev.gramme.model.request.BucketPage;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.message.ListReply;
+import dev.gramme.protocol.message.ListRequest;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes the messages of listings. */
+public final class ListCodec {
+    /** An empty name, and a flag. */
+    private static final int MIN_KEY_BYTES = 2;
+    /** An empty name, and two numbers. */
+    private static final int MIN_BUCKET_BYTES = 3;
+
+    private static final int SMALL_BYTES = 64;
+
+    private ListCodec() {}
+
+    static int sizeHint(ListReply reply) {
+        return switch (reply) {
+            case ListReply.Keys m -> {
+                int size = SMALL_BYTES;
+                for (KeyPage.ListedKey key : m.page().keys()) {
+                    VersionSet state = key.state();
+                    size += MIN_KEY_BYTES
+                            + 1
+                            + Long.BYTES
+                            + key.name().sizeBytes()
+                            + (state == null ? 0 : StateCodec.sizeHint(state));
+                }
+                yield size;
+            }
+            case ListReply.Buckets m ->
+                SMALL_BYTES + SMALL_BYTES * m.page().buckets().size();
+            case ListReply.Dots m -> SMALL_BYTES;
+        };
+    }
+
+    static void writeKeys(ByteWriter out, ListRequest.Keys m) {
+        writeRange(out.count(m.partition()).varint(m.ring()), m.range()).count(m.maxKeys());
+        if (m.range().hasRecords()) {
+            out.flag(m.withStates());
+        }
+    }
+
+    static ListRequest.Keys readKeys(long id, ByteReader in, int format) {
+        boolean hasRecords = format >= MessageCodec.FORMAT_OF_RECORDS;
+        return new ListRequest.Keys(
+                id,
+                readPartition(in),
+                in.varint("a ring's version"),
+                readRange(in, hasRecords),
+                in.count("keys", Integer.MAX_VALUE),
+                hasRecords && in.flag("states"));
+    }
+
+    /** Writes all but {@link KeyRange#hasRecords}. Without records, released programs read these bytes. */
+    public static ByteWriter writeRange(ByteWriter out, KeyRange range) {
+        writeName(out.text(range.bucket()).bytes(range.prefix()), range.from(), range.hasRecords());
+        return range.hasRecords() ? writeNameOrNone(out, range.to(), true).flag(range.backwards()) : out;
+    }
+
+    public static KeyRange readRange(ByteReader in, boolean hasRecords) {
+        String bucket = in.text("bucket");
+        Bytes prefix = in.bytes("prefix");
+        FullName from = readName(in, hasRecords);
+        FullName to = hasRecords ? readNameOrNone(in, true) : null;
+        boolean backwards = hasRecords && in.flag("backwards");
+        try {
+            return new KeyRange(bucket, prefix, from, to, hasRecords, backwards);
+        } catch (IllegalArgumentException e) {
+            throw in.malformed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    static void writeBuckets(ByteWriter out, ListRequest.Buckets m) {
+        out.count(m.partition()).text(m.after());
+    }
+
+    static ListRequest.Buckets readBuckets(long id, ByteReader in) {
+        return new ListRequest.Buckets(id, readPartition(in), in.text("bucket"));
+    }
+
+    static void writeKeyPage(ByteWriter out, int format, ListReply.Keys m) {
+        boolean hasRecords = format >= MessageCodec.FORMAT_OF_RECORDS;
+        out.u8(m.status().ordinal()).count(m.page().keys().size());
+        for (KeyPage.ListedKey key : m.page().keys()) {
+            writeName(out, key.name(), hasRecords).flag(key.certain());
+            if (key.name().isRecord()) {
+                VersionSet state = key.state();
+                out.int64(key.digest()).flag(state != null);
+                if (state != null) {
+                    StateCodec.write(out, state);
+                }
+            }
+        }
+        writeNameOrNone(out, m.page().last(), hasRecords);
+        if (hasRecords) {
+            out.varint(m.fence());
+        }
+    }
+
+    static ListReply.Keys readKeyPage(long id, ByteReader in, int format) {
+        boolean hasRecords = format >= MessageCodec.FORMAT_OF_RECORDS;
+        ReplicaStatus status = FieldCodec.readStatus(in);
+        int size = in.items("keys", MIN_KEY_BYTES);
+        List<KeyPage.ListedKey> keys = new ArrayList<>(size);
+        boolean backwards = false;
+        for (int i = 0; i < size; i++) {
+            FullName name = readName(in, hasRecords);
+            if (i > 0) {
+                int order = name.compareTo(keys.getLast().name());
+                backwards = i == 1 ? hasRecords && order < 0 : backwards;
+                if (backwards ? order >= 0 : order <= 0) {
+                    throw in.malformed("keys out of order: " + name + " after "
+                            + keys.getLast().name());
+                }
+            }
+            boolean certain = in.flag("certain");
+            long digest = name.isRecord() ? in.int64("digest") : 0;
+            VersionSet state = name.isRecord() && in.flag("state") ? StateCodec.read(in) : null;
+            keys.add(new KeyPage.ListedKey(name, certain, digest, state));
+        }
+        KeyPage page = new KeyPage(keys, readNameOrNone(in, hasRecords));
+        return new ListReply.Keys(id, status, page, hasRecords ? in.varint("a fence") : 0);
+    }
+
+    static void writeBucketPage(ByteWriter out, ListReply.Buckets m) {
+        out.u8(m.status().ordinal()).count(m.page().buckets().size());
+        m.page()
+                .buckets()
+                .forEach(size -> out.text(size.bucket()).varint(size.keys()).varint(size.bytes()));
+        out.flag(m.page().complete());
+    }
+
+    static ListReply.Buckets readBucketPage(long id, ByteReader in) {
+        ReplicaStatus status = FieldCodec.readStatus(in);
+        int size = in.items("buckets", MIN_BUCKET_BYTES);
+        List<BucketPage.BucketSize> buckets = new ArrayList<>(size);
+        for (int i = 0; i < size; i++) {
+            buckets.add(new BucketPage.BucketSize(
+                    in.text("bucket"), in.varint("number of keys"), in.varint("number of bytes")));
+        }
+        return new ListReply.Buckets(id, status, new BucketPage(buckets, in.flag("complete")));
+    }
+
+    static void writeDots(ByteWriter out, ListRequest.Dots m) {
+        out.count(m.partition());
+    }
+
+    static ListRequest.Dots readDots(long id, ByteReader in) {
+        return new ListRequest.Dots(id, readPartition(in));
+    }
+
+    static void writeLastDots(ByteWriter out, ListReply.Dots m) {
+        ContextCodec.writeContext(out.u8(m.status().ordinal()), m.last());
+    }
+
+    static ListReply.Dots readLastDots(long id, ByteReader in) {
+        return new ListReply.Dots(id, FieldCodec.readStatus(in), ContextCodec.readContext(in));
+    }
+
+    private static int readPartition(ByteReader in) {
+        return in.count("partition", Ring.MAX_PARTITIONS - 1);
+    }
+
+    private static ByteWriter writeName(ByteWriter out, FullName name, boolean withSort) {
+        out.bytes(name.key());
+        return withSort ? out.bytes(name.sort()) : out;
+    }
+
+    private static FullName readName(ByteReader in, boolean withSort) {
+        return new FullName(in.bytes("key"), withSort ? in.bytes("sort key") : Bytes.EMPTY);
+    }
+
+    private static ByteWriter writeNameOrNone(ByteWriter out, @Nullable FullName name, boolean withSort) {
+        out.flag(name != null);
+        return name == null ? out : writeName(out, name, withSort);
+    }
+
+    private static @Nullable FullName readNameOrNone(ByteReader in, boolean withSort) {
+        return in.flag("the last key") ? readName(in, withSort) : null;
+    }
+}

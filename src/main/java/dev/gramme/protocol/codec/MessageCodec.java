@@ -1,0 +1,423 @@
+package dev.gramme.protocol.codec;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.message.IndexReply;
+import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.message.ListReply;
+import dev.gramme.protocol.message.ListRequest;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.NodeLoad;
+import dev.gramme.protocol.message.PurgeReply;
+import dev.gramme.protocol.message.PurgeRequest;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.Vote;
+import dev.gramme.protocol.message.VoteRequest;
+
+/**
+ * Encodes messages: the number of the oldest format that can express the message, its type, and its fields in the order
+ * of the record. Equal messages have equal bytes.
+ *
+ * <p>The numbers of the types, and the ordinals of the enum constants inside messages, are part of the format. The
+ * package description says what may change.
+ */
+public final class MessageCodec {
+    /** The newest format that this program understands. */
+    public static final int FORMAT = 13;
+
+    /** The newest format of the first release. Every member understands it. */
+    public static final int RELEASED_FORMAT = 5;
+
+    /** The first format with fences ({@link dev.gramme.protocol.core.PurgeFences}). */
+    static final int FORMAT_OF_FENCES = 4;
+
+    /** The first format in which a forwarded put names the run of its receiver. */
+    static final int FORMAT_OF_RUN_IDS = 5;
+
+    /** The first format that names the ring by which a strict quorum counts. */
+    public static final int FORMAT_OF_STRICT_RINGS = 6;
+
+    /**
+     * Members that understand this format know that an expiry may be renewed. Older programs take two expiries of one
+     * version for damage.
+     */
+    public static final int FORMAT_OF_RENEWALS = 6;
+
+    /**
+     * The first format with single dots in contexts, digests of replaced values, and the time at which a put was
+     * requested.
+     */
+    public static final int FORMAT_OF_DOTS = 7;
+
+    /** The first format with the bucket property {@code resolve}. */
+    static final int FORMAT_OF_RESOLVING = 8;
+
+    /** The first format with the keys of clients. */
+    public static final int FORMAT_OF_ACCESS_KEYS = 9;
+
+    /** The first format with {@linkplain ListRequest listings}. */
+    public static final int FORMAT_OF_LISTINGS = 10;
+
+    /** The first format in which nodes tell each other their last dots, for background deletes. */
+    public static final int FORMAT_OF_LAST_DOTS = 11;
+
+    /** The first format with {@link Message.LeafStates}. */
+    public static final int FORMAT_OF_LEAF_STATES = 12;
+
+    /** The first format with long ranges of dots in contexts. */
+    public static final int FORMAT_OF_RANGES = 13;
+
+    /** The first format with access keys that are limited to a prefix of keys, or belong to a certificate. */
+    public static final int FORMAT_OF_KEY_PREFIXES = 13;
+
+    /** The first format in which nodes ask each other for their load. */
+    static final int FORMAT_OF_LOADS = 13;
+
+    /** The first format with documents that merge themselves, and buckets of them. */
+    public static final int FORMAT_OF_DOCUMENTS = 13;
+
+    /** The first format with strong buckets. */
+    public static final int FORMAT_OF_STRONG_BUCKETS = 13;
+
+    /** The first format with records beneath keys. */
+    public static final int FORMAT_OF_RECORDS = 13;
+
+    /** The first format with secondary indexes. */
+    static final int FORMAT_OF_INDEXES = 13;
+
+    /**
+     * The first release sends each message in the oldest format that can express it, as this program does. So formats
+     * older than that release are still in use.
+     */
+    private static final int OLDEST_FORMAT = 1;
+
+    private static final int COORDINATE_PUT = 1;
+    private static final int COORDINATE_PUT_REPLY = 2;
+    private static final int REPLICA_PUT = 3;
+    private static final int REPLICA_PUT_REPLY = 4;
+    private static final int REPLICA_GET = 5;
+    private static final int REPLICA_GET_REPLY = 6;
+    // 7 was used before the first release.
+    private static final int BUCKET_TABLE = 8;
+    private static final int REFUSAL = 9;
+    private static final int PULL_PARTITION = 10;
+    private static final int PULL_KEYS = 11;
+    private static final int STATES_PAGE = 12;
+    private static final int PING = 13;
+    private static final int ACK = 14;
+    private static final int PING_REQUEST = 15;
+    private static final int NACK = 16;
+    private static final int RUMOURS = 17;
+    private static final int EXCHANGE = 18;
+    private static final int TREE_NODES = 19;
+    private static final int TREE_HASHES = 20;
+    private static final int LEAF_KEYS = 21;
+    private static final int LEAF_DIGESTS = 22;
+    private static final int REPAIR_STATES = 23;
+    private static final int OUTDATED = 24;
+    private static final int PURGE_ASK = 25;
+    private static final int PURGE_KEYS = 26;
+    private static final int PURGE_RAISE = 27;
+    private static final int PURGE_COMMIT = 28;
+    private static final int PURGE_DONE = 29;
+    private static final int LIST_KEYS = 30;
+    private static final int KEY_PAGE = 31;
+    private static final int LIST_BUCKETS = 32;
+    private static final int BUCKET_PAGE = 33;
+    private static final int ASK_DOTS = 34;
+    private static final int LAST_DOTS = 35;
+    private static final int LEAF_STATES = 36;
+    private static final int LOAD_REQUEST = 37;
+    private static final int LOAD_REPORT = 38;
+    private static final int VOTE_REQUEST = 39;
+    private static final int VOTE = 40;
+    static final int REQUESTS = 41;
+    static final int REPLIES = 42;
+    private static final int INDEX_REQUEST = 43;
+    private static final int INDEX_REPLY = 44;
+
+    /** Enough for nearly every message without values. */
+    private static final int SMALL_MESSAGE_BYTES = 192;
+
+    private MessageCodec() {}
+
+    public static Bytes encode(Message message) {
+        ByteWriter out = new ByteWriter(sizeHint(message));
+        encode(message, out);
+        return out.toBytes();
+    }
+
+    /** Appends {@code message} to {@code out}, without a copy. */
+    public static void encode(Message message, ByteWriter out) {
+        int format = formatOf(message);
+        out.u8(format);
+        switch (message) {
+            case Message.CoordinatePut m -> {
+                CommandCodec.writePut(begin(out, COORDINATE_PUT, m.id()), format, m.command());
+                writeFences(out, format, m.fence());
+                if (format >= FORMAT_OF_RUN_IDS) {
+                    out.int64(m.runId());
+                }
+            }
+            case Message.CoordinatePutReply m ->
+                CommandCodec.writeOutcome(begin(out, COORDINATE_PUT_REPLY, m.id()), format, m.outcome());
+            case Message.ReplicaPut m -> {
+                FieldCodec.writeKey(begin(out, REPLICA_PUT, m.id()), m.key());
+                StateCodec.write(out, m.state());
+                FieldCodec.writeNodeOrNone(out, m.hintFor());
+                writeFences(out, format, m.fence());
+                writeStrictRing(out, format, m.ring());
+            }
+            case Message.ReplicaPutReply m ->
+                begin(out, REPLICA_PUT_REPLY, m.id()).u8(m.status().ordinal());
+            case Message.Outdated m -> PurgeCodec.writeOutdated(begin(out, OUTDATED, m.id()), m);
+            case Message.ReplicaGet m -> {
+                FieldCodec.writeKey(begin(out, REPLICA_GET, m.id()), m.key()).int64(m.knownDigest());
+                writeStrictRing(out, format, m.ring());
+            }
+            case Message.ReplicaGetReply m -> {
+                begin(out, REPLICA_GET_REPLY, m.id()).u8(m.status().ordinal());
+                StateCodec.write(out.flag(m.unchanged()).flag(m.hinted()), m.state());
+                writeFences(out, format, m.fence(), m.purgedFence());
+            }
+            case Message.Requests m -> BundleCodec.write(out.u8(REQUESTS), m.all());
+            case Message.Replies m -> BundleCodec.write(out.u8(REPLIES), m.all());
+            case VoteRequest m -> StrongCodec.writeRequest(begin(out, VOTE_REQUEST, m.id()), m);
+            case Vote m -> StrongCodec.writeVote(begin(out, VOTE, m.id()), m);
+            case Message.PullPartition m -> {
+                TransferCodec.writePullPartition(begin(out, PULL_PARTITION, m.id()), m);
+                writeFences(out, format, m.purgedFence());
+            }
+            case Message.PullKeys m -> TransferCodec.writePullKeys(begin(out, PULL_KEYS, m.id()), m);
+            case Message.StatesPage m -> {
+                TransferCodec.writePage(begin(out, STATES_PAGE, m.id()), m);
+                writeFences(out, format, m.fence(), m.purgedFence());
+            }
+            case Message.TreeNodes m -> {
+                RepairCodec.writeTreeNodes(begin(out, TREE_NODES, m.id()), m);
+                writeFences(out, format, m.purgedFence());
+            }
+            case Message.TreeHashes m -> {
+                RepairCodec.writeTreeHashes(begin(out, TREE_HASHES, m.id()), m);
+                writeFences(out, format, m.purgedFence());
+            }
+            case Message.LeafKeys m -> RepairCodec.writeLeafKeys(begin(out, LEAF_KEYS, m.id()), m);
+            case Message.LeafDigests m -> RepairCodec.writeLeafDigests(begin(out, LEAF_DIGESTS, m.id()), m);
+            case Message.RepairStates m -> RepairCodec.writeRepairStates(begin(out, REPAIR_STATES, m.id()), m);
+            case Message.LeafStates m -> RepairCodec.writeLeafStates(begin(out, LEAF_STATES, m.id()), m);
+            case PurgeRequest.Ask m -> PurgeCodec.writeAsk(begin(out, PURGE_ASK, m.id()), m);
+            case PurgeReply.Keys m -> PurgeCodec.writeKeys(begin(out, PURGE_KEYS, m.id()), m);
+            case PurgeRequest.Raise m -> PurgeCodec.writeRaise(begin(out, PURGE_RAISE, m.id()), m);
+            case PurgeRequest.Commit m -> PurgeCodec.writeCommit(begin(out, PURGE_COMMIT, m.id()), m);
+            case PurgeReply.Done m -> PurgeCodec.writeDone(begin(out, PURGE_DONE, m.id()), m);
+            case ListRequest.Keys m -> ListCodec.writeKeys(begin(out, LIST_KEYS, m.id()), m);
+            case ListReply.Keys m -> ListCodec.writeKeyPage(begin(out, KEY_PAGE, m.id()), format, m);
+            case ListRequest.Buckets m -> ListCodec.writeBuckets(begin(out, LIST_BUCKETS, m.id()), m);
+            case ListReply.Buckets m -> ListCodec.writeBucketPage(begin(out, BUCKET_PAGE, m.id()), m);
+            case ListRequest.Dots m -> ListCodec.writeDots(begin(out, ASK_DOTS, m.id()), m);
+            case ListReply.Dots m -> ListCodec.writeLastDots(begin(out, LAST_DOTS, m.id()), m);
+            case IndexRequest m -> IndexCodec.write(begin(out, INDEX_REQUEST, m.id()), m);
+            case IndexReply m -> IndexCodec.write(begin(out, INDEX_REPLY, m.id()), m);
+            case Message.Ping m -> GossipCodec.write(begin(out, PING, m.sequence()), m.gossip());
+            case Message.Ack m -> GossipCodec.write(begin(out, ACK, m.sequence()), m.gossip());
+            case Message.PingRequest m ->
+                GossipCodec.write(FieldCodec.writeNode(begin(out, PING_REQUEST, m.sequence()), m.target()), m.gossip());
+            case Message.Nack m -> GossipCodec.write(begin(out, NACK, m.sequence()), m.gossip());
+            case Message.Rumours m -> GossipCodec.write(out.u8(RUMOURS), m.gossip());
+            case Message.Exchange m -> GossipCodec.writeExchange(out.u8(EXCHANGE), format, m);
+            case Message.BucketTable m -> BucketTableAndRefusalCodec.writeBuckets(out.u8(BUCKET_TABLE), format, m);
+            case Message.Refusal m -> BucketTableAndRefusalCodec.writeRefusal(out.u8(REFUSAL), m);
+            case Message.LoadRequest m -> begin(out, LOAD_REQUEST, m.id());
+            case Message.LoadReport m -> NodeLoad.write(begin(out, LOAD_REPORT, m.id()), m.load());
+        }
+    }
+
+    /**
+     * Returns the oldest format that can express {@code message}. A node that does not understand it must not be sent
+     * the message.
+     */
+    public static int formatOf(Message message) {
+        return MessageFormats.of(message);
+    }
+
+    /** Returns the format that every member must understand while a bucket has these properties; 0 for any. */
+    public static int formatFor(BucketProperties bucket) {
+        int ofPolicy = switch (bucket.policy()) {
+            case MERGE -> FORMAT_OF_DOCUMENTS;
+            case STRONG -> FORMAT_OF_STRONG_BUCKETS;
+            case SIBLINGS, LAST_WRITE_WINS -> 0;
+        };
+        int ofRecords = bucket.hasRecords() ? FORMAT_OF_RECORDS : 0;
+        return Math.max(ofPolicy, bucket.indexes().wereAny() || bucket.table() != null ? FORMAT_OF_INDEXES : ofRecords);
+    }
+
+    private static void writeStrictRing(ByteWriter out, int format, long ring) {
+        if (format >= FORMAT_OF_STRICT_RINGS) {
+            out.varint(ring);
+        }
+    }
+
+    private static long readStrictRing(ByteReader in, int format) {
+        return format >= FORMAT_OF_STRICT_RINGS ? in.varint("a ring's version") : 0;
+    }
+
+    private static void writeFences(ByteWriter out, int format, long... fences) {
+        if (format >= FORMAT_OF_FENCES) {
+            for (long fence : fences) {
+                out.varint(fence);
+            }
+        }
+    }
+
+    static long readFence(ByteReader in, int format) {
+        return format >= FORMAT_OF_FENCES ? in.varint("a fence") : 0;
+    }
+
+    /** Estimates how many bytes {@code message} takes. */
+    public static int sizeHint(Message message) {
+        return switch (message) {
+            case Message.CoordinatePut m ->
+                SMALL_MESSAGE_BYTES + m.command().content().value().size();
+            case Message.ReplicaPut m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
+            case Message.ReplicaGetReply m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
+            case VoteRequest.Accept m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
+            case Vote m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
+            case Message.Requests m ->
+                m.all().stream().mapToInt(MessageCodec::sizeHint).sum();
+            case Message.StatesPage m -> TransferCodec.sizeHint(m);
+            case Message.TreeHashes m -> RepairCodec.sizeHint(m);
+            case Message.LeafDigests m -> RepairCodec.sizeHint(m);
+            case PurgeRequest.Ask m -> PurgeCodec.sizeHint(m.keys());
+            case PurgeRequest.Commit m -> PurgeCodec.sizeHint(m.keys());
+            case ListReply m -> ListCodec.sizeHint(m);
+            case IndexRequest m -> IndexCodec.sizeHint(m);
+            case Message.KeyRequest m -> SMALL_MESSAGE_BYTES;
+            case Message.PartitionRequest m -> SMALL_MESSAGE_BYTES;
+            case Message.KeyReply m -> SMALL_MESSAGE_BYTES;
+            case Message.Control m -> SMALL_MESSAGE_BYTES;
+            case Message.Load m -> SMALL_MESSAGE_BYTES;
+        };
+    }
+
+    /**
+     * @throws UnsupportedMessageException if the message is newer than this program
+     * @throws MalformedException if the bytes are not a message
+     */
+    public static Message decode(Bytes bytes) {
+        return decode(new ByteReader(bytes));
+    }
+
+    /** Does the same as {@link #decode(Bytes)} with everything that {@code in} has left. */
+    public static Message decode(ByteReader in) {
+        int format = in.u8("the format's version");
+        int type = in.u8("the message's type");
+        if (format > FORMAT) {
+            throw unsupported(format, type);
+        }
+        if (format < OLDEST_FORMAT) {
+            throw in.malformed("a message of format " + format + ", which does not exist");
+        }
+        Message message = switch (type) {
+            case COORDINATE_PUT ->
+                new Message.CoordinatePut(
+                        readId(in),
+                        CommandCodec.readPut(in, format),
+                        readFence(in, format),
+                        format >= FORMAT_OF_RUN_IDS ? in.int64("a run id") : 0);
+            case COORDINATE_PUT_REPLY ->
+                new Message.CoordinatePutReply(readId(in), CommandCodec.readOutcome(in, format));
+            case REPLICA_PUT ->
+                new Message.ReplicaPut(
+                        readId(in),
+                        FieldCodec.readKey(in),
+                        StateCodec.read(in),
+                        FieldCodec.readNodeOrNone(in),
+                        readFence(in, format),
+                        readStrictRing(in, format));
+            case REPLICA_PUT_REPLY -> new Message.ReplicaPutReply(readId(in), FieldCodec.readStatus(in));
+            case REPLICA_GET ->
+                new Message.ReplicaGet(
+                        readId(in), FieldCodec.readKey(in), in.int64("known digest"), readStrictRing(in, format));
+            case OUTDATED -> PurgeCodec.readOutdated(readId(in), in);
+            case REPLICA_GET_REPLY -> readGetReply(in, format);
+            case REQUESTS -> new Message.Requests(BundleCodec.read(in, Message.KeyRequest.class));
+            case REPLIES -> new Message.Replies(BundleCodec.read(in, Message.KeyReply.class));
+            case VOTE_REQUEST -> StrongCodec.readRequest(readId(in), in);
+            case VOTE -> StrongCodec.readVote(readId(in), in);
+            case PULL_PARTITION -> TransferCodec.readPullPartition(readId(in), in, format);
+            case PULL_KEYS -> TransferCodec.readPullKeys(readId(in), in);
+            case STATES_PAGE -> TransferCodec.readPage(readId(in), in, format);
+            case TREE_NODES -> RepairCodec.readTreeNodes(readId(in), in, format);
+            case TREE_HASHES -> RepairCodec.readTreeHashes(readId(in), in, format);
+            case LEAF_KEYS -> RepairCodec.readLeafKeys(readId(in), in);
+            case LEAF_DIGESTS -> RepairCodec.readLeafDigests(readId(in), in);
+            case REPAIR_STATES -> RepairCodec.readRepairStates(readId(in), in);
+            case LEAF_STATES -> RepairCodec.readLeafStates(readId(in), in);
+            case PURGE_ASK -> PurgeCodec.readAsk(readId(in), in);
+            case PURGE_KEYS -> PurgeCodec.readKeys(readId(in), in);
+            case PURGE_RAISE -> PurgeCodec.readRaise(readId(in), in);
+            case PURGE_COMMIT -> PurgeCodec.readCommit(readId(in), in);
+            case PURGE_DONE -> PurgeCodec.readDone(readId(in), in);
+            case LIST_KEYS -> ListCodec.readKeys(readId(in), in, format);
+            case KEY_PAGE -> ListCodec.readKeyPage(readId(in), in, format);
+            case LIST_BUCKETS -> ListCodec.readBuckets(readId(in), in);
+            case BUCKET_PAGE -> ListCodec.readBucketPage(readId(in), in);
+            case ASK_DOTS -> ListCodec.readDots(readId(in), in);
+            case LAST_DOTS -> ListCodec.readLastDots(readId(in), in);
+            case INDEX_REQUEST -> IndexCodec.readRequest(readId(in), in);
+            case INDEX_REPLY -> IndexCodec.readReply(readId(in), in);
+            case PING -> new Message.Ping(readSequence(in), GossipCodec.read(in));
+            case ACK -> new Message.Ack(readSequence(in), GossipCodec.read(in));
+            case PING_REQUEST ->
+                new Message.PingRequest(readSequence(in), FieldCodec.readNode(in), GossipCodec.read(in));
+            case NACK -> new Message.Nack(readSequence(in), GossipCodec.read(in));
+            case RUMOURS -> new Message.Rumours(GossipCodec.read(in));
+            case EXCHANGE -> GossipCodec.readExchange(in, format);
+            case BUCKET_TABLE -> BucketTableAndRefusalCodec.readBuckets(in, format);
+            case REFUSAL -> BucketTableAndRefusalCodec.readRefusal(in);
+            case LOAD_REQUEST -> new Message.LoadRequest(readId(in));
+            case LOAD_REPORT -> new Message.LoadReport(readId(in), NodeLoad.read(in));
+            default -> throw unsupported(format, type);
+        };
+        in.end("a message of type " + type);
+        if (formatOf(message) != format) {
+            throw in.malformed(
+                    "a message of type " + type + " in format " + format + ", which needs format " + formatOf(message));
+        }
+        return message;
+    }
+
+    private static UnsupportedMessageException unsupported(int format, int type) {
+        return new UnsupportedMessageException(
+                format > FORMAT
+                        ? "a message of type " + type + " in format " + format
+                                + "; this program understands formats up to " + FORMAT
+                        : "a message of unknown type " + type + " in format " + format);
+    }
+
+    private static ByteWriter begin(ByteWriter out, int type, long id) {
+        return out.u8(type).varint(id);
+    }
+
+    static long readId(ByteReader in) {
+        return in.varint("request id");
+    }
+
+    private static long readSequence(ByteReader in) {
+        return in.varint("sequence");
+    }
+
+    private static Message readGetReply(ByteReader in, int format) {
+        long id = readId(in);
+        ReplicaStatus status = FieldCodec.readStatus(in);
+        boolean same = in.flag("same");
+        boolean hinted = in.flag("hinted");
+        VersionSet state = StateCodec.read(in);
+        return new Message.ReplicaGetReply(
+                id, status, same, hinted, state, readFence(in, format), readFence(in, format));
+    }
+}

@@ -1,0 +1,109 @@
+package dev.gramme.protocol.codec;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.PurgeReply;
+import dev.gramme.protocol.message.PurgeRequest;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Encodes the messages of purge rounds. All of them came with format 4. */
+final class PurgeCodec {
+    /** An empty bucket and name, a digest. */
+    private static final int MIN_ENTRY_BYTES = 10;
+
+    private static final int SMALL_BYTES = 64;
+
+    private PurgeCodec() {}
+
+    static int sizeHint(List<KeyDigest> keys) {
+        int size = SMALL_BYTES;
+        for (KeyDigest each : keys) {
+            size += MIN_ENTRY_BYTES + each.key().bucket().length() + each.key().sizeBytes();
+        }
+        return size;
+    }
+
+    static void writeOutdated(ByteWriter out, Message.Outdated m) {
+        out.count(m.partition()).varint(m.fence()).varint(m.purgedFence());
+    }
+
+    static Message.Outdated readOutdated(long id, ByteReader in) {
+        return new Message.Outdated(
+                id, RepairCodec.readPartition(in), in.varint("a fence"), in.varint("a purged fence"));
+    }
+
+    static void writeAsk(ByteWriter out, PurgeRequest.Ask m) {
+        writeKeys(out.count(m.partition()).int64(m.ring()), m.keys());
+    }
+
+    static PurgeRequest.Ask readAsk(long id, ByteReader in) {
+        return new PurgeRequest.Ask(id, RepairCodec.readPartition(in), in.int64("hash of the ring"), readKeys(in));
+    }
+
+    static void writeKeys(ByteWriter out, PurgeReply.Keys m) {
+        out.u8(m.status().ordinal()).varint(m.fence()).varint(m.purgedFence()).int64(m.runId());
+        RepairCodec.writeNumbers(out, m.keys());
+    }
+
+    static PurgeReply.Keys readKeys(long id, ByteReader in) {
+        return new PurgeReply.Keys(
+                id,
+                FieldCodec.readStatus(in),
+                in.varint("a fence"),
+                in.varint("a purged fence"),
+                in.int64("a run id"),
+                RepairCodec.readNumbers(in));
+    }
+
+    static void writeRaise(ByteWriter out, PurgeRequest.Raise m) {
+        out.count(m.partition())
+                .int64(m.ring())
+                .varint(m.fence())
+                .varint(m.purgedFence())
+                .int64(m.runId());
+    }
+
+    static PurgeRequest.Raise readRaise(long id, ByteReader in) {
+        return new PurgeRequest.Raise(
+                id,
+                RepairCodec.readPartition(in),
+                in.int64("hash of the ring"),
+                in.varint("a fence"),
+                in.varint("a purged fence"),
+                in.int64("a run id"));
+    }
+
+    static void writeCommit(ByteWriter out, PurgeRequest.Commit m) {
+        writeKeys(out.count(m.partition()).int64(m.ring()).varint(m.fence()), m.keys());
+    }
+
+    static PurgeRequest.Commit readCommit(long id, ByteReader in) {
+        return new PurgeRequest.Commit(
+                id, RepairCodec.readPartition(in), in.int64("hash of the ring"), in.varint("a fence"), readKeys(in));
+    }
+
+    static void writeDone(ByteWriter out, PurgeReply.Done m) {
+        out.u8(m.status().ordinal()).varint(m.fence()).flag(m.committed());
+    }
+
+    static PurgeReply.Done readDone(long id, ByteReader in) {
+        return new PurgeReply.Done(id, FieldCodec.readStatus(in), in.varint("a fence"), in.flag("committed"));
+    }
+
+    private static void writeKeys(ByteWriter out, List<KeyDigest> keys) {
+        out.count(keys.size());
+        keys.forEach(each -> FieldCodec.writeKey(out, each.key()).int64(each.digest()));
+    }
+
+    private static List<KeyDigest> readKeys(ByteReader in) {
+        int size = in.items("keys", MIN_ENTRY_BYTES);
+        List<KeyDigest> keys = new ArrayList<>(size);
+        for (int i = 0; i < size; i++) {
+            keys.add(new KeyDigest(FieldCodec.readKey(in), in.int64("digest")));
+        }
+        return keys;
+    }
+}

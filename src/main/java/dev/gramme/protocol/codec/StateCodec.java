@@ -1,0 +1,315 @@
+package dev.gramme.protocol.codec;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.ContextCodec;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.ReplacedWrites;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes the state of a key for messages, the commit log and the partitions' files. Equal states have equal bytes.
+ *
+ * <p>A state carries no format number; its container does. It needs format 1, format 2 if a sibling expires ({@link
+ * #hasExpiry}), format 7 in the cases of {@link #needsFormatSeven}, and format 13 if its context has {@linkplain
+ * CausalContext#hasLongRanges long ranges} or if it has a {@link Register}. It consists of
+ *
+ * <ul>
+ *   <li>the vector of the context: the number of entries, then each actor (8 bytes, ascending unsigned) and its
+ *       counter;
+ *   <li>the siblings: their number, then for each the index of its actor in the vector, its counter, its time (8
+ *       bytes), flags, the time of its expiry if it has one (8 bytes), and its content;
+ *   <li>if it has a register, the number {@link #REGISTER_MARKER}, the accepted and the promised ballot, and the recent
+ *       requests;
+ *   <li>in format 7, the number {@link #FORMAT_SEVEN_MARKER} and the dots of the context beyond its vector; in format
+ *       13, {@link #RANGES_MARKER} and the ranges of these dots;
+ *   <li>the replaced writes: their number, then for each, the oldest first, the hash of its idempotency key (8 bytes),
+ *       its time (8 bytes), the index of its actor in the vector, its counter, and in format 7 the digest of its value
+ *       (4 bytes).
+ * </ul>
+ */
+public final class StateCodec {
+    /** Index, counter, time, flags and four empty parts. */
+    private static final int MIN_SIBLING_BYTES = 15;
+    /** Hash, time, index, counter. */
+    private static final int MIN_REPLACED_BYTES = 18;
+    /** Two empty texts. */
+    private static final int MIN_METADATA_BYTES = 2;
+
+    /** A flag in the first byte of a content: it is a tombstone. */
+    private static final int TOMBSTONE = 1;
+    /** A flag in the same byte, for versions only: {@link Version#contiguous}. */
+    private static final int CONTIGUOUS = 2;
+    /** A flag in the same byte: the content expires. */
+    private static final int EXPIRES = 4;
+
+    /** Stands in the place of the number of replaced writes, and is higher than that can be. */
+    private static final int FORMAT_SEVEN_MARKER = ReplacedWrites.MAX_REPLACED + 1;
+
+    /** Stands there in format 13. */
+    private static final int RANGES_MARKER = FORMAT_SEVEN_MARKER + 1;
+    /** Stands there before a register. */
+    private static final int REGISTER_MARKER = RANGES_MARKER + 1;
+
+    private StateCodec() {}
+
+    /**
+     * Whether the context has dots beyond its vector, or the value of a replaced write is known. Older formats can't
+     * express that.
+     */
+    static boolean needsFormatSeven(VersionSet state) {
+        if (!state.context().ranges().isEmpty()) {
+            return true;
+        }
+        ReplacedWrites replaced = state.replaced();
+        for (int i = 0; i < replaced.size(); i++) {
+            if (replaced.valueDigest(i) != 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether a sibling expires. Format 1 can't express that. */
+    static boolean hasExpiry(VersionSet state) {
+        for (Version sibling : state.siblings()) {
+            if (sibling.content().expiresMillis() != 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Encodes a state without anything around it. */
+    public static Bytes encode(VersionSet state) {
+        ByteWriter out = new ByteWriter(sizeHint(state));
+        write(out, state);
+        return out.toBytes();
+    }
+
+    /** @throws MalformedException if the bytes are not exactly one state */
+    public static VersionSet decode(Bytes bytes) {
+        ByteReader in = new ByteReader(bytes);
+        VersionSet state = read(in);
+        in.end("a state");
+        return state;
+    }
+
+    /** Estimates how many bytes {@code state} takes. */
+    public static int sizeHint(VersionSet state) {
+        int size = 16
+                + 18 * state.context().size()
+                + 28 * state.context().ranges().size()
+                + 28 * state.replaced().size();
+        for (Version sibling : state.siblings()) {
+            size += sizeHint(sibling.content());
+        }
+        Register register = state.register();
+        return register == null ? size : size + 64 + register.requests().size();
+    }
+
+    /** Estimates how many bytes a sibling with this content takes. */
+    public static int sizeHint(Content content) {
+        int size = 64 + content.value().size() + content.idempotencyKey().size();
+        for (Map.Entry<String, String> entry : content.metadata().entrySet()) {
+            size += 64 + entry.getKey().length() + entry.getValue().length();
+        }
+        return size;
+    }
+
+    public static void write(ByteWriter out, VersionSet state) {
+        ContextCodec.writeContext(out, state.context());
+        out.count(state.siblings().size());
+        for (Version sibling : state.siblings()) {
+            out.count(indexOf(state.context(), sibling.dot().actor()));
+            out.varint(sibling.dot().counter()).int64(sibling.time());
+            writeContent(out, sibling.content(), sibling.contiguous() ? CONTIGUOUS : 0);
+        }
+        Register register = state.register();
+        if (register != null) {
+            StrongCodec.writeRegister(out.count(REGISTER_MARKER), register);
+        }
+        boolean formatSeven = needsFormatSeven(state);
+        if (state.context().hasLongRanges()) {
+            ContextCodec.writeRanges(out.count(RANGES_MARKER), state.context());
+        } else if (formatSeven) {
+            ContextCodec.writeDots(out.count(FORMAT_SEVEN_MARKER), state.context());
+        }
+        ReplacedWrites replaced = state.replaced();
+        out.count(replaced.size());
+        for (int i = 0; i < replaced.size(); i++) {
+            out.int64(replaced.keyHash(i)).int64(replaced.time(i));
+            out.count(indexOf(state.context(), replaced.actor(i)));
+            out.varint(replaced.counter(i));
+            if (formatSeven) {
+                out.int32(replaced.valueDigest(i));
+            }
+        }
+    }
+
+    public static VersionSet read(ByteReader in) {
+        CausalContext context = ContextCodec.readContext(in);
+        int size = in.items("siblings", MIN_SIBLING_BYTES);
+        List<Version> siblings = new ArrayList<>(size);
+        for (int i = 0; i < size; i++) {
+            Dot dot = readDot(in, context, "a sibling");
+            if (i > 0 && siblings.get(i - 1).dot().compareTo(dot) >= 0) {
+                throw in.malformed("siblings out of order");
+            }
+            long time = in.int64("the time of a sibling");
+            int flags = readFlags(in, TOMBSTONE | CONTIGUOUS | EXPIRES);
+            siblings.add(new Version(dot, time, readContent(in, flags), (flags & CONTIGUOUS) != 0));
+        }
+        Register register = readRegister(in, siblings);
+        int marker = in.peek("replaced writes");
+        boolean hasRanges = marker == RANGES_MARKER;
+        boolean formatSeven = hasRanges || marker == FORMAT_SEVEN_MARKER;
+        if (formatSeven) {
+            in.u8("the marker of the format");
+        }
+        CausalContext seen = hasRanges
+                ? ContextCodec.readRanges(in, context)
+                : formatSeven ? ContextCodec.readDots(in, context) : context;
+        VersionSet state = new VersionSet(seen, siblings, readReplaced(in, context, formatSeven), register);
+        if (formatSeven && !needsFormatSeven(state) || hasRanges && !seen.hasLongRanges()) {
+            throw in.malformed("a state marked as a later format than it needs");
+        }
+        return seen.isEmpty() ? VersionSet.EMPTY : state;
+    }
+
+    private static @Nullable Register readRegister(ByteReader in, List<Version> siblings) {
+        if (in.peek("replaced writes") != REGISTER_MARKER) {
+            return null;
+        }
+        if (siblings.isEmpty()) {
+            throw in.malformed("a register without a version");
+        }
+        in.u8("the marker of a register");
+        return StrongCodec.readRegister(in);
+    }
+
+    private static Dot readDot(ByteReader in, CausalContext context, String what) {
+        int actor = readActor(in, context, what);
+        return new Dot(context.actor(actor), readCounter(in, context, actor, what));
+    }
+
+    /** Returns the index of an actor in the context. */
+    private static int readActor(ByteReader in, CausalContext context, String what) {
+        if (context.isEmpty()) {
+            throw notCovered(in, what);
+        }
+        return in.count(what, context.size() - 1);
+    }
+
+    private static long readCounter(ByteReader in, CausalContext context, int actor, String what) {
+        long counter = in.varint(what);
+        if (counter < 1 || counter > context.counter(actor)) {
+            throw notCovered(in, what);
+        }
+        return counter;
+    }
+
+    private static MalformedException notCovered(ByteReader in, String what) {
+        return in.malformed(what + " that its context does not cover");
+    }
+
+    private static ReplacedWrites readReplaced(ByteReader in, CausalContext context, boolean formatSeven) {
+        int size = in.items("replaced writes", MIN_REPLACED_BYTES);
+        if (size == 0) {
+            return ReplacedWrites.NONE;
+        }
+        if (size > ReplacedWrites.MAX_REPLACED) {
+            throw in.malformed(size + " replaced writes, more than " + ReplacedWrites.MAX_REPLACED);
+        }
+        ReplacedWrites.Builder entries = new ReplacedWrites.Builder(size);
+        for (int i = 0; i < size; i++) {
+            long keyHash = in.int64("the key of a replaced write");
+            long time = in.int64("the time of a replaced write");
+            int actor = readActor(in, context, "a replaced write");
+            long counter = readCounter(in, context, actor, "a replaced write");
+            int valueDigest = formatSeven ? in.int32("the digest of a value") : 0;
+            entries.add(keyHash, time, context.actor(actor), counter, valueDigest);
+        }
+        ReplacedWrites replaced = entries.build();
+        if (replaced == null) {
+            throw in.malformed("replaced writes out of order, twice, or too old");
+        }
+        return replaced;
+    }
+
+    public static void writeContent(ByteWriter out, Content content) {
+        writeContent(out, content, 0);
+    }
+
+    private static void writeContent(ByteWriter out, Content content, int flags) {
+        boolean hasExpiry = content.expiresMillis() != 0;
+        out.u8(flags | (content.tombstone() ? TOMBSTONE : 0) | (hasExpiry ? EXPIRES : 0));
+        if (hasExpiry) {
+            out.int64(content.expiresMillis());
+        }
+        out.bytes(content.value());
+        out.text(content.contentType());
+        out.count(content.metadata().size());
+        for (Map.Entry<String, String> entry : content.metadata().entrySet()) {
+            out.text(entry.getKey()).text(entry.getValue());
+        }
+        out.bytes(content.idempotencyKey());
+    }
+
+    public static Content readContent(ByteReader in) {
+        return readContent(in, readFlags(in, TOMBSTONE | EXPIRES));
+    }
+
+    private static int readFlags(ByteReader in, int known) {
+        int flags = in.u8("the flags of a version");
+        if ((flags & ~known) != 0) {
+            throw in.malformed("a version with unknown flags " + flags);
+        }
+        return flags;
+    }
+
+    private static Content readContent(ByteReader in, int flags) {
+        boolean tombstone = (flags & TOMBSTONE) != 0;
+        boolean hasExpiry = (flags & EXPIRES) != 0;
+        long expiresMillis = hasExpiry ? in.int64("the time of expiry") : 0;
+        if (hasExpiry && (tombstone || expiresMillis <= 0)) {
+            throw in.malformed(tombstone ? "a tombstone that expires" : "a value that expires at " + expiresMillis);
+        }
+        Bytes value = in.bytes("value");
+        String contentType = in.text("content type");
+        if (tombstone && !value.isEmpty() && contentType.isEmpty()) {
+            throw in.malformed("a tombstone with a value");
+        }
+        int size = in.items("metadata entries", MIN_METADATA_BYTES);
+        SortedMap<String, String> metadata = new TreeMap<>();
+        for (int i = 0; i < size; i++) {
+            String name = in.text("metadata name");
+            if (!metadata.isEmpty() && metadata.lastKey().compareTo(name) >= 0) {
+                throw in.malformed("metadata out of order");
+            }
+            metadata.put(name, in.text("metadata value"));
+        }
+        return new Content(tombstone, value, contentType, metadata, in.bytes("idempotency key"), expiresMillis);
+    }
+
+    private static int indexOf(CausalContext context, long actor) {
+        for (int i = 0; i < context.size(); i++) {
+            if (context.actor(i) == actor) {
+                return i;
+            }
+        }
+        throw new IllegalStateException("the context " + context + " lacks the actor of a sibling");
+    }
+}

@@ -1,0 +1,106 @@
+package dev.gramme.protocol.codec;
+
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.DotRange;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.ReplacedWrites;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import java.util.Map;
+import java.util.zip.CRC32C;
+
+/**
+ * Computes a 64-bit digest of the whole state of a key.
+ *
+ * <p>Dots name versions uniquely, so the context and the dots would be enough if memory never failed. But a version
+ * that was damaged before its record's checksum was computed still has the right dot, and only its content shows the
+ * damage.
+ *
+ * <p>The list of replaced writes is included, because replicas with different lists would resolve the same siblings
+ * differently. The digests of their values are not: members with an older program do not store them, and would differ
+ * for ever.
+ */
+public final class StateDigest {
+    private static final int TOMBSTONE = 1;
+    private static final int CONTIGUOUS = 2;
+
+    private StateDigest() {}
+
+    /** Returns the digest; never 0, which stands for "none". */
+    public static long of(VersionSet state) {
+        long hash = 0x9E3779B97F4A7C15L;
+        for (int i = 0; i < state.context().size(); i++) {
+            hash = mix(hash ^ state.context().actor(i));
+            hash = mix(hash ^ state.context().counter(i));
+        }
+        for (DotRange range : state.context().ranges()) {
+            hash = with(hash, range);
+        }
+        hash = mix(hash + state.siblings().size());
+        for (Version sibling : state.siblings()) {
+            hash = mix(hash ^ sibling.dot().actor());
+            hash = mix(hash ^ sibling.dot().counter());
+            hash = mix(hash ^ sibling.time());
+            hash = with(hash, sibling.content(), sibling.contiguous() ? CONTIGUOUS : 0);
+        }
+        ReplacedWrites replaced = state.replaced();
+        for (int i = 0; i < replaced.size(); i++) {
+            hash = mix(hash ^ replaced.keyHash(i));
+            hash = mix(hash ^ replaced.time(i));
+            hash = mix(hash ^ replaced.actor(i));
+            hash = mix(hash ^ replaced.counter(i));
+        }
+        Register register = state.register();
+        if (register != null) {
+            hash = with(with(with(hash, register.accepted()), register.promised()), register.requests());
+        }
+        return hash == 0 ? 1 : hash;
+    }
+
+    private static long with(long before, Ballot ballot) {
+        return mix(mix(mix(before ^ ballot.time()) ^ ballot.actor()) ^ ballot.step());
+    }
+
+    /** Short ranges count dot by dot, as in programs that know no ranges. */
+    private static long with(long before, DotRange range) {
+        if (range.isLong()) {
+            return mix(mix(mix(before ^ range.actor()) ^ range.first()) + range.last());
+        }
+        long hash = before;
+        for (long counter = range.first(); counter <= range.last(); counter++) {
+            hash = mix(mix(hash ^ range.actor()) ^ counter);
+        }
+        return hash;
+    }
+
+    private static long with(long before, Content content, int flags) {
+        long hash = mix(before + (flags | (content.tombstone() ? TOMBSTONE : 0)));
+        hash = mix(hash ^ content.expiresMillis());
+        hash = with(hash, content.value());
+        hash = with(hash, content.idempotencyKey());
+        hash = mix(hash ^ content.contentType().hashCode());
+        for (Map.Entry<String, String> entry : content.metadata().entrySet()) {
+            hash = mix(hash ^ entry.getKey().hashCode());
+            hash = mix(hash ^ entry.getValue().hashCode());
+        }
+        return hash;
+    }
+
+    private static long with(long hash, Bytes bytes) {
+        if (bytes.isEmpty()) {
+            return mix(hash);
+        }
+        CRC32C crc = new CRC32C();
+        crc.update(bytes.array());
+        return mix(hash ^ ((long) bytes.size() << Integer.SIZE | crc.getValue()));
+    }
+
+    /** Finaliser of SplitMix64 (Steele et al. 2014). */
+    private static long mix(long z) {
+        long a = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;
+        long b = (a ^ (a >>> 27)) * 0x94D049BB133111EBL;
+        return b ^ (b >>> 31);
+    }
+}

@@ -1,0 +1,119 @@
+package dev.gramme.protocol.codec;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.request.Terms;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Register;
+import dev.gramme.protocol.message.Vote;
+import dev.gramme.protocol.message.VoteRequest;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Encodes the messages of strong buckets, and the parts that these add to states and commands. */
+final class StrongCodec {
+    private static final int LOOK = 0;
+    private static final int PREPARE = 1;
+    private static final int ACCEPT = 2;
+    /** An actor and a counter of one byte. */
+    private static final int MIN_DOT_BYTES = 9;
+
+    private static final Terms.Kind[] KINDS = Terms.Kind.values();
+
+    private StrongCodec() {}
+
+    static void writeRequest(ByteWriter out, VoteRequest request) {
+        FieldCodec.writeKey(out, request.key()).varint(request.ring());
+        switch (request) {
+            case VoteRequest.Look look -> out.u8(LOOK).int64(look.knownDigest());
+            case VoteRequest.Prepare prepare ->
+                writeBallot(out.u8(PREPARE), prepare.ballot()).int64(prepare.knownDigest());
+            case VoteRequest.Accept accept -> StateCodec.write(out.u8(ACCEPT), accept.state());
+        }
+    }
+
+    static VoteRequest readRequest(long id, ByteReader in) {
+        Key key = FieldCodec.readKey(in);
+        long ring = in.varint("a ring's version");
+        int step = in.u8("the step of a vote");
+        return switch (step) {
+            case LOOK -> new VoteRequest.Look(id, key, ring, in.int64("known digest"));
+            case PREPARE -> new VoteRequest.Prepare(id, key, ring, readBallot(in), in.int64("known digest"));
+            case ACCEPT -> new VoteRequest.Accept(id, key, ring, StateCodec.read(in));
+            default -> throw in.malformed("unknown step of a vote " + step);
+        };
+    }
+
+    static void writeVote(ByteWriter out, Vote vote) {
+        writeBallot(out.u8(vote.status().ordinal()).flag(vote.isGranted()), vote.ballot());
+        StateCodec.write(out.flag(vote.unchanged()), vote.state());
+    }
+
+    static Vote readVote(long id, ByteReader in) {
+        return new Vote(
+                id,
+                FieldCodec.readStatus(in),
+                in.flag("granted"),
+                readBallot(in),
+                in.flag("same"),
+                StateCodec.read(in));
+    }
+
+    static void writeRegister(ByteWriter out, Register register) {
+        writeBallot(writeBallot(out, register.accepted()), register.promised()).bytes(register.requests());
+    }
+
+    static Register readRegister(ByteReader in) {
+        Ballot accepted = readBallot(in);
+        Ballot promised = readBallot(in);
+        if (accepted.isAbove(promised)) {
+            throw in.malformed("an accepted ballot above the promised one");
+        }
+        return new Register(accepted, promised, in.bytes("recent requests"));
+    }
+
+    private static ByteWriter writeBallot(ByteWriter out, Ballot ballot) {
+        return out.int64(ballot.time()).int64(ballot.actor()).varint(ballot.step());
+    }
+
+    private static Ballot readBallot(ByteReader in) {
+        return new Ballot(in.int64("a ballot's time"), in.int64("a ballot's actor"), in.varint("a ballot's step"));
+    }
+
+    static void writeTerms(ByteWriter out, @Nullable Terms terms) {
+        out.flag(terms != null);
+        if (terms != null) {
+            writeTags(out.u8(terms.kind().ordinal()), terms.match());
+            writeTags(out, terms.noneMatch());
+        }
+    }
+
+    static @Nullable Terms readTerms(ByteReader in) {
+        return in.flag("whether the bucket is strong")
+                ? new Terms(FieldCodec.readConstant(in, "kind of command", KINDS), readTags(in), readTags(in))
+                : null;
+    }
+
+    private static void writeTags(ByteWriter out, Terms.@Nullable Tags tags) {
+        out.flag(tags != null);
+        if (tags != null) {
+            out.flag(tags.isAny()).count(tags.dots().size());
+            tags.dots().forEach(dot -> out.int64(dot.actor()).varint(dot.counter()));
+        }
+    }
+
+    private static Terms.@Nullable Tags readTags(ByteReader in) {
+        if (!in.flag("whether there is a condition")) {
+            return null;
+        }
+        boolean isAny = in.flag("any value");
+        List<Dot> dots = new ArrayList<>();
+        for (int left = in.items("dots", MIN_DOT_BYTES); left > 0; left--) {
+            dots.add(CommandCodec.readDot(in));
+        }
+        return new Terms.Tags(isAny, dots);
+    }
+}

@@ -1,0 +1,113 @@
+package dev.gramme.protocol.codec;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Encodes the messages that transfer partitions. */
+final class TransferCodec {
+    /** An empty bucket and name, a digest, an empty state. */
+    private static final int MIN_ENTRY_BYTES = 10;
+
+    private static final int MIN_KEY_BYTES = 2;
+    private static final int SMALL_BYTES = 64;
+
+    private TransferCodec() {}
+
+    static int sizeHint(Message.StatesPage page) {
+        int size = SMALL_BYTES;
+        for (Message.KeyState entry : page.entries()) {
+            size += SMALL_BYTES + entry.key().sizeBytes() + StateCodec.sizeHint(entry.state());
+        }
+        return size;
+    }
+
+    static void writePullPartition(ByteWriter out, Message.PullPartition m) {
+        writeProposal(out.count(m.partition()), m.proposal());
+        Key after = m.after();
+        out.flag(after != null);
+        if (after != null) {
+            FieldCodec.writeKey(out, after);
+        }
+        out.flag(m.digestsOnly()).count(m.maxBytes());
+    }
+
+    static Message.PullPartition readPullPartition(long id, ByteReader in, int format) {
+        int partition = readPartition(in);
+        Proposal.Id proposal = readProposal(in);
+        Key after = in.flag("the last key") ? FieldCodec.readKey(in) : null;
+        return new Message.PullPartition(
+                id,
+                partition,
+                proposal,
+                after,
+                in.flag("offers"),
+                in.count("bytes", Integer.MAX_VALUE),
+                MessageCodec.readFence(in, format));
+    }
+
+    static void writePullKeys(ByteWriter out, Message.PullKeys m) {
+        writeProposal(out.count(m.partition()), m.proposal()).count(m.keys().size());
+        m.keys().forEach(key -> FieldCodec.writeKey(out, key));
+    }
+
+    static Message.PullKeys readPullKeys(long id, ByteReader in) {
+        int partition = readPartition(in);
+        Proposal.Id proposal = readProposal(in);
+        int size = in.items("keys", MIN_KEY_BYTES);
+        List<Key> keys = new ArrayList<>(size);
+        for (int i = 0; i < size; i++) {
+            keys.add(FieldCodec.readKey(in));
+        }
+        return new Message.PullKeys(id, partition, proposal, keys);
+    }
+
+    static void writePage(ByteWriter out, Message.StatesPage m) {
+        out.u8(m.status().ordinal()).count(m.entries().size());
+        for (Message.KeyState entry : m.entries()) {
+            StateCodec.write(FieldCodec.writeKey(out, entry.key()).int64(entry.digest()), entry.state());
+        }
+        out.flag(m.complete());
+    }
+
+    static Message.StatesPage readPage(long id, ByteReader in, int format) {
+        ReplicaStatus status = FieldCodec.readStatus(in);
+        int size = in.items("entries", MIN_ENTRY_BYTES);
+        List<Message.KeyState> entries = new ArrayList<>(size);
+        for (int i = 0; i < size; i++) {
+            Key key = FieldCodec.readKeyAfter(
+                    in, i == 0 ? null : entries.get(i - 1).key());
+            long digest = in.int64("digest");
+            VersionSet state = StateCodec.read(in);
+            entries.add(new Message.KeyState(key, digest, state));
+        }
+        return new Message.StatesPage(
+                id,
+                status,
+                entries,
+                in.flag("complete"),
+                MessageCodec.readFence(in, format),
+                MessageCodec.readFence(in, format));
+    }
+
+    static ByteWriter writeProposal(ByteWriter out, Proposal.Id proposal) {
+        out.varint(proposal.number());
+        return FieldCodec.writeNode(out, proposal.proposer()).int64(proposal.hash());
+    }
+
+    static Proposal.Id readProposal(ByteReader in) {
+        return new Proposal.Id(
+                in.varint("number of a proposal"), FieldCodec.readNode(in), in.int64("hash of the proposed ring"));
+    }
+
+    private static int readPartition(ByteReader in) {
+        return in.count("partition", Ring.MAX_PARTITIONS - 1);
+    }
+}

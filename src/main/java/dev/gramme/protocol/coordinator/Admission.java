@@ -1,0 +1,141 @@
+package dev.gramme.protocol.coordinator;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Renewal;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.PreferenceList;
+import dev.gramme.protocol.coordinator.put.WritePlan;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether this node can coordinate a request, before it has asked any node or written anything. */
+public final class Admission {
+    private static final String FULL = "too many requests are under way at this node";
+    private static final String SLOPPY_MAY_HELP = ": with quorum=sloppy, other nodes may take the place of owners";
+    /** See {@link dev.gramme.model.ring.ClusterView#isCurrent}. */
+    public static final String RING_UNCONFIRMED =
+            " serves no strict request before it has heard from a majority of the members: try again, or ask another"
+                    + " node";
+
+    private Admission() {}
+
+    /**
+     * Why this node can't coordinate a get or a listing; null if it can.
+     *
+     * @param needed R
+     */
+    public static GetOutcome.@Nullable Failed refusal(
+            int needed, boolean strict, EventContext event, CoordinatorContext context) {
+        int replicas = event.cluster().view().ring().replicas();
+        if (context.operations().isFull()) {
+            event.out().count(MetricEvent.REQUEST_REFUSED_OVERLOADED);
+            return new GetOutcome.Failed(Failure.OVERLOADED, FULL);
+        }
+        if (!QuorumRules.isPossible(needed, replicas)) {
+            return new GetOutcome.Failed(Failure.IMPOSSIBLE_QUORUM, impossible("r", needed, replicas));
+        }
+        if (strict && !event.cluster().view().isCurrent()) {
+            return new GetOutcome.Failed(Failure.UNAVAILABLE, context.self() + RING_UNCONFIRMED);
+        }
+        return null;
+    }
+
+    /** Refuses a get or a listing because only {@code reachable} replicas, fewer than R, can be reached. */
+    public static GetOutcome.Failed tooFewReplicas(int needed, boolean strict, int reachable, EventContext event) {
+        event.out().count(MetricEvent.GET_QUORUM_FAILED);
+        String detail = tooFew("r", needed, reachable, strict);
+        return new GetOutcome.Failed(Failure.UNAVAILABLE, detail);
+    }
+
+    /** Why no node can coordinate the put now; null if one may. */
+    static PutOutcome.@Nullable Failed refusal(PutRequest request, ClusterState cluster) {
+        int replicas = cluster.view().ring().replicas();
+        return QuorumRules.isPossible(request.needed(), replicas)
+                ? null
+                : failed(Failure.IMPOSSIBLE_QUORUM, impossible("w", request.needed(), replicas));
+    }
+
+    /** Why this node can't coordinate the put; null if it can. */
+    public static PutOutcome.@Nullable Failed refusal(
+            PutRequest request, WritePlan plan, EventContext event, CoordinatorContext context) {
+        NodeId self = context.self();
+        if (context.operations().isFull()) {
+            return overloaded(event);
+        }
+        if (request.isStrict()
+                && !(request.write() instanceof Renewal)
+                && !event.cluster().owns(self, request.partition())) {
+            return failed(Failure.UNAVAILABLE, self + " does not own the key, and the quorum is strict");
+        }
+        if (request.isStrict() && !event.cluster().view().isCurrent()) {
+            return failed(Failure.UNAVAILABLE, self + RING_UNCONFIRMED);
+        }
+        if (!context.local().isWritable()) {
+            return failed(Failure.STORAGE_FULL, "the disk of " + self + " takes no writes");
+        }
+        for (int set = 0; set < plan.quorums().size(); set++) {
+            int reachable = plan.reachable(set, context.latency());
+            if (reachable < QuorumRules.neededOf(request.needed(), plan.quorums(), set)) {
+                return tooFewNodes(request, reachable, event, context);
+            }
+        }
+        return null;
+    }
+
+    public static PutOutcome.Failed overloaded(EventContext event) {
+        event.out().count(MetricEvent.REQUEST_REFUSED_OVERLOADED);
+        return failed(Failure.OVERLOADED, FULL);
+    }
+
+    /**
+     * Refuses a put because only {@code reachable} nodes, fewer than W, can store the version. The answer names the
+     * nodes with full disks if there would be enough with them.
+     */
+    static PutOutcome.Failed tooFewNodes(
+            PutRequest request, int reachable, EventContext event, CoordinatorContext context) {
+        event.out().count(MetricEvent.PUT_QUORUM_FAILED);
+        List<NodeId> full = nodesWithFullDisks(request, event.cluster(), context);
+        if (!full.isEmpty() && reachable + full.size() >= request.needed()) {
+            String detail = "only " + reachable + " of the " + request.needed() + " nodes that w=" + request.needed()
+                    + " needs can store the write: the disks of " + full + " take no writes";
+            return failed(Failure.STORAGE_FULL, detail);
+        }
+        return failed(Failure.UNAVAILABLE, tooFew("w", request.needed(), reachable, request.isStrict()));
+    }
+
+    /** @param quorum "r" or "w" */
+    private static String impossible(String quorum, int needed, int replicas) {
+        return quorum + "=" + needed + " is impossible: it must be from 1 to " + replicas + ", the number of replicas";
+    }
+
+    private static String tooFew(String quorum, int needed, int reachable, boolean strict) {
+        return "only " + reachable + " of the " + needed + (strict ? " owners" : " nodes") + " that " + quorum + "="
+                + needed + " needs can be reached" + (strict ? SLOPPY_MAY_HELP : "");
+    }
+
+    private static List<NodeId> nodesWithFullDisks(
+            PutRequest request, ClusterState cluster, CoordinatorContext context) {
+        PreferenceList readable = cluster.forReads(request.partition());
+        List<NodeId> nodes = new ArrayList<>(request.isStrict() ? List.of() : readable.spare());
+        for (PreferenceList.Entry entry : readable.entries()) {
+            if (entry.isPrimary() || !request.isStrict()) {
+                nodes.add(entry.node());
+            }
+        }
+        // This node knows the state of its own disk before the view does.
+        nodes.removeIf(node -> node.equals(context.self())
+                ? context.local().isWritable()
+                : cluster.view().isWritable(node));
+        return nodes;
+    }
+
+    private static PutOutcome.Failed failed(Failure failure, String detail) {
+        return new PutOutcome.Failed(failure, detail);
+    }
+}

@@ -1,0 +1,230 @@
+package dev.gramme.protocol.coordinator;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Renewal;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.coordinator.get.GetOperation;
+import dev.gramme.protocol.coordinator.list.DotsOperation;
+import dev.gramme.protocol.coordinator.list.ListOperation;
+import dev.gramme.protocol.coordinator.put.ForwardedPut;
+import dev.gramme.protocol.coordinator.put.ForwardedPutFilter;
+import dev.gramme.protocol.coordinator.put.SharedVersions;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.LocalReplica;
+import dev.gramme.protocol.message.Message;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts the requests of one loop, and hands each event to the operation that waits for it: {@code PutOperation},
+ * {@link ForwardedPut}, {@link GetOperation}, {@link ListOperation}, {@link DotsOperation}, or in strong buckets those
+ * of the {@link Proposer}. Not thread-safe.
+ */
+public final class Coordinator {
+    private final CoordinatorContext context;
+    private final OperationTable operations;
+    private final ForwardedPutFilter forwardedPuts;
+
+    /** @param epoch of the topology under which requests begin: see {@link #isCaughtUp} */
+    public Coordinator(CoordinatorLimits limits, LocalReplica local, Proposer proposer, long epoch) {
+        this.operations = new OperationTable(limits.maxRequests(), epoch);
+        this.context = new CoordinatorContext(
+                limits,
+                local,
+                new PeerLatency(limits.maxInFlightPerPeer()),
+                new HedgeBudget(),
+                new IncompleteReplicas(),
+                operations,
+                new SharedVersions(),
+                proposer);
+        this.forwardedPuts = new ForwardedPutFilter(limits.self());
+    }
+
+    /** A client of this node gets a key. */
+    public void get(long client, GetCommand command, EventContext event) {
+        GetOperation.start((outcome, at) -> at.out().getDone(client, outcome), command, event, context);
+    }
+
+    /** Another part of this loop gets a key. */
+    public void get(Consumer<GetOutcome> then, GetCommand command, EventContext event) {
+        GetOperation.start((outcome, at) -> then.accept(outcome), command, event, context);
+    }
+
+    /** A client of this node wants a page of a listing, or the last dots of all members. */
+    public void list(long client, ListCommand command, EventContext event) {
+        switch (command) {
+            case ListCommand.Page page -> ListOperation.start(client, page, event, context);
+            case ListCommand.Dots dots -> DotsOperation.start(client, dots, event, context);
+        }
+    }
+
+    /**
+     * A client of this node puts a key. The best candidate coordinates the put: mostly an owner, which may be this node
+     * or another.
+     */
+    public void put(long client, PutCommand command, EventContext event) {
+        PutCommand dated = context.local().withRequestTime(command, event);
+        put(PutRequest.of(new ReplyTarget.Client(client), dated, event), event, context);
+    }
+
+    /**
+     * Lets {@code start} begin or continue puts that belong together: none of them waits, and there is room for all or
+     * for none.
+     */
+    public void together(Runnable start) {
+        operations.together(() -> context.latency().together(start));
+    }
+
+    public static void put(PutRequest request, EventContext event, CoordinatorContext context) {
+        PutOutcome.Failed refusal = context.operations().isFull()
+                ? Admission.overloaded(event)
+                : Admission.refusal(request, event.cluster());
+        if (refusal != null) {
+            request.answer(refusal, event);
+            return;
+        }
+        List<NodeId> candidates = ReplicaSelector.coordinators(request, event.cluster(), context.self());
+        if (candidates.isEmpty()) {
+            refusal = request.isStrong()
+                    ? context.proposer().noMajority(request.partition(), event)
+                    : Admission.tooFewNodes(request, 0, event, context);
+        } else if (candidates.get(0).equals(context.self())) {
+            candidates.remove(0);
+            refusal = begin(request, event, context);
+        } else {
+            refusal = ForwardedPut.UNREACHABLE;
+        }
+        if (refusal != null && refusal.failure().isSameEverywhere()) {
+            request.answer(refusal, event);
+        } else if (refusal != null) {
+            ForwardedPut.start(request, candidates, refusal, event, context);
+        }
+    }
+
+    /** Returns null if the put has begun here; else why nothing was written. */
+    private static PutOutcome.@Nullable Failed begin(
+            PutRequest request, EventContext event, CoordinatorContext context) {
+        return request.isStrong()
+                ? context.proposer().propose(request, false, event, context)
+                : context.sharedVersions().start(request, event, context);
+    }
+
+    /**
+     * A client of this node renews the expiry of what it has read. This node coordinates that itself, as an owner or
+     * not: a renewal mints no dot.
+     */
+    public void renew(long client, Renewal renewal, EventContext event) {
+        PutRequest request = PutRequest.of(new ReplyTarget.Client(client), renewal, event);
+        SortedSet<NodeId> formers = event.cluster().view().nodesNotUnderstanding(MessageCodec.FORMAT_OF_RENEWALS);
+        if (event.cluster().policy(renewal.key()) == ConflictPolicy.STRONG) {
+            request.answer(
+                    new PutOutcome.Failed(Failure.UNAVAILABLE, "the bucket has just become strong: try again"), event);
+        } else if (formers.isEmpty() || !renewal.movesExpiry()) {
+            coordinateHere(request, event);
+        } else {
+            String detail = "an expiry can't be renewed before all members run the new program: " + formers
+                    + " would treat the value as damaged";
+            request.answer(new PutOutcome.Failed(Failure.UNAVAILABLE, detail), event);
+        }
+    }
+
+    /**
+     * Whether the request is a duplicate of a forwarded put that came before: see {@link
+     * ForwardedPutFilter#isCopy}.
+     */
+    public boolean isDuplicate(NodeId from, Message.KeyRequest request) {
+        return request instanceof Message.CoordinatePut put && forwardedPuts.isCopy(from, put);
+    }
+
+    /**
+     * A peer forwards its client's put. This node coordinates it, as an owner or as a fallback, and never forwards it
+     * again. Duplicates were dropped before ({@link #isDuplicate}).
+     */
+    public void coordinatePut(NodeId from, Message.CoordinatePut message, EventContext event) {
+        if (!forwardedPuts.turnsAway(from, message, event)) {
+            ReplyTarget peer = new ReplyTarget.Peer(from, message.id());
+            coordinateHere(PutRequest.of(peer, message.command(), event), event);
+        }
+    }
+
+    private void coordinateHere(PutRequest request, EventContext event) {
+        PutOutcome.Failed refusal = Admission.refusal(request, event.cluster());
+        if (request.isRead() && context.proposer().look(request, event, context)) {
+            return;
+        }
+        if (refusal == null) {
+            refusal = begin(request, event, context);
+        }
+        if (refusal != null) {
+            request.refuse(refusal, context.local(), event);
+        }
+    }
+
+    /**
+     * Returns the only key whose state this node reads or writes when it gets a reply with this id. Null if there may
+     * be others: a listing gets its next keys at once, and if no request here has the id, a background task may.
+     */
+    public @Nullable Key onlyKeyAfterReply(long id) {
+        Operation operation = operations.get(id);
+        return operation == null ? null : operation.onlyKey();
+    }
+
+    /** Hands a reply to the request that waits for it, if there is one here. */
+    public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
+        Operation operation = operations.get(reply.id());
+        if (operation != null) {
+            operation.replied(from, reply, event);
+            operations.stepped(operation);
+        }
+    }
+
+    /** Tells the request with this id that a message of it did not arrive, if it is under way here. */
+    public void undeliverable(NodeId to, long request, EventContext event) {
+        Operation operation = operations.get(request);
+        if (operation != null) {
+            operation.undeliverable(to, event);
+            operations.stepped(operation);
+        }
+    }
+
+    /** Takes over a new view of the cluster, which may come with a new topology: see {@link #isCaughtUp}. */
+    public void viewChanged(EventContext event) {
+        operations.topologyChanged(event.cluster().view().topology().epoch());
+        context.latency().together(() -> {
+            for (Operation operation : operations.all()) {
+                operation.viewChanged(event);
+                operations.stepped(operation);
+            }
+        });
+    }
+
+    public void tick(EventContext event) {
+        // The puts of a batch are due at the same time, and go on to the same node.
+        context.latency().together(() -> operations.wakeDue(event));
+    }
+
+    /** How many requests are under way, with the answered ones that still wait for a replica. */
+    public int requestsInFlight() {
+        return operations.size();
+    }
+
+    /** Whether every unanswered request that this node coordinates began under the present topology. */
+    public boolean isCaughtUp() {
+        return operations.isCaughtUp();
+    }
+
+    /** Whether a request on {@code partition} is under way that began under an older fence. */
+    public boolean hasOlderRequests(int partition, long fence) {
+        return operations.isAnyOlderThan(partition, fence);
+    }
+}

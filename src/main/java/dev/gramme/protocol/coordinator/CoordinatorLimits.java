@@ -1,0 +1,17 @@
+package dev.gramme.protocol.coordinator;
+
+import dev.gramme.model.ring.NodeId;
+
+/**
+ * The coordinator's limits, for one loop.
+ *
+ * @param maxRequests unanswered requests; the coordinator refuses the next one as overloaded
+ * @param maxInFlightPerPeer unanswered messages to one peer; at this number the peer counts as unreachable
+ * @param hedgeCapMillis a read asks one more replica after this time at the latest
+ * @param replicaTimeoutMillis a put replaces a silent replica by a fallback after this time
+ */
+public record CoordinatorLimits(
+        NodeId self, int maxRequests, int maxInFlightPerPeer, int hedgeCapMillis, int replicaTimeoutMillis) {
+    /** For each unanswered request, so many answered ones may still wait for a replica. */
+    static final int LINGERING_PER_REQUEST = 4;
+}

@@ -1,0 +1,39 @@
+package dev.gramme.protocol.coordinator;
+
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.core.EventContext;
+
+/**
+ * A get that a client asks of this node, or a listing of its own.
+ *
+ * @param needed R
+ * @param strict whether only owners count, and no fallbacks
+ * @param strictRing for a strict get, the version of the ring whose owners count; else 0
+ */
+public record GetRequest(
+        Requester requester, Key key, int partition, int needed, boolean strict, long strictRing, long deadlineNanos) {
+    /** Takes the answer. */
+    public interface Requester {
+        void answer(GetOutcome outcome, EventContext event);
+
+        /** Whether the answer may lead to gets of other keys. */
+        default boolean getsOthersNext() {
+            return false;
+        }
+    }
+
+    public static GetRequest of(Requester requester, GetCommand command, EventContext event) {
+        Key key = command.key();
+        int bucketR = event.cluster().bucket(key.bucket()).r();
+        return new GetRequest(
+                requester,
+                key,
+                event.cluster().partitionOf(key),
+                QuorumRules.effective(command.options().r(), bucketR),
+                command.options().strict(),
+                command.options().strict() ? event.cluster().view().ring().version() : 0,
+                event.nanosIn(command.options().timeoutMillis()));
+    }
+}

@@ -1,0 +1,67 @@
+package dev.gramme.protocol.coordinator;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The replicas that have lately reported a partition incomplete. For one second, gets ask them after all other owners,
+ * because their answers would not count.
+ */
+public final class IncompleteReplicas {
+    static final int REMEMBERED_MILLIS = 1_000;
+    /** With more, all are forgotten, and report again. */
+    private static final int MAX_REMEMBERED = 65_536;
+
+    private record Replica(NodeId node, int partition) {}
+
+    private final Map<Replica, Long> reportedNanos = new HashMap<>();
+
+    public void add(NodeId node, int partition, long nowNanos) {
+        if (reportedNanos.size() >= MAX_REMEMBERED) {
+            reportedNanos.clear();
+        }
+        reportedNanos.put(new Replica(node, partition), nowNanos);
+    }
+
+    /**
+     * Moves incomplete owners behind all other owners. They stay before nodes that own nothing of the partition: the
+     * empty answer of such a node counts, and would hide what the incomplete owners still have.
+     */
+    public List<NodeId> moveBack(List<NodeId> nodes, ClusterState cluster, int partition, long nowNanos) {
+        if (reportedNanos.isEmpty()) {
+            return nodes;
+        }
+        List<NodeId> sorted = new ArrayList<>(nodes.size());
+        List<NodeId> incomplete = new ArrayList<>();
+        List<NodeId> others = new ArrayList<>();
+        for (NodeId node : nodes) {
+            if (!cluster.owns(node, partition)) {
+                others.add(node);
+            } else if (isIncomplete(new Replica(node, partition), nowNanos)) {
+                incomplete.add(node);
+            } else {
+                sorted.add(node);
+            }
+        }
+        sorted.addAll(incomplete);
+        sorted.addAll(others);
+        return sorted;
+    }
+
+    private boolean isIncomplete(Replica replica, long nowNanos) {
+        Long reported = reportedNanos.get(replica);
+        if (reported == null) {
+            return false;
+        }
+        if (nowNanos - reported < REMEMBERED_MILLIS * EventContext.NANOS_PER_MILLI) {
+            return true;
+        }
+        reportedNanos.remove(replica);
+        return false;
+    }
+}

@@ -1,0 +1,59 @@
+package dev.gramme.protocol.coordinator;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.message.Message;
+import org.jspecify.annotations.Nullable;
+
+/** A request under way. Every message that it sends bears its id, so {@link OperationTable} finds it for each reply. */
+public abstract class Operation {
+    public static final long NEVER = Long.MAX_VALUE;
+
+    public final long id;
+    public final int partition;
+    /** No state that this request reads or writes is older ({@link dev.gramme.protocol.core.PurgeFences}). */
+    public final long fence;
+
+    /** For {@link OperationTable}: the earliest time at which {@link Deadlines} will wake this operation. */
+    long armedNanos = NEVER;
+    /** For {@link OperationTable}: whether this operation counts as unanswered. */
+    boolean counted;
+    /** For {@link OperationTable}: the epoch of the topology under which the request began. */
+    long epoch;
+
+    public Operation(long id, int partition, long fence) {
+        this.id = id;
+        this.partition = partition;
+        this.fence = fence;
+    }
+
+    /** Returns the only key that the next reply can make this node read or write; null if there may be others. */
+    public @Nullable Key onlyKey() {
+        return null;
+    }
+
+    /** Takes a reply, which may be late, duplicated, or of a kind that this operation does not wait for. */
+    public abstract void replied(NodeId from, Message.KeyReply reply, EventContext event);
+
+    /** Takes note that a message of this operation did not reach {@code to}. */
+    public abstract void undeliverable(NodeId to, EventContext event);
+
+    /** Reacts to a new view of the cluster: does not wait any longer for nodes that it calls down. */
+    public abstract void viewChanged(EventContext event);
+
+    /** Does what is due. May be called before {@link #wakeNanos}. */
+    public abstract void wake(EventContext event);
+
+    /** When {@link #wake} should be called next. */
+    public abstract long wakeNanos();
+
+    /** Whether the client has its answer. */
+    public abstract boolean isAnswered();
+
+    /** Whether the operation waits for nothing any more. */
+    public abstract boolean isFinished();
+
+    /** Returns what the finished operation still holds of {@link PeerLatency}. */
+    public abstract void release();
+}

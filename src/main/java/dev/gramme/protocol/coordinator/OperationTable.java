@@ -1,0 +1,176 @@
+package dev.gramme.protocol.coordinator;
+
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.protocol.coordinator.put.ForwardedPut;
+import dev.gramme.protocol.core.EventContext;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests under way in one loop: finds each by the id of its messages, wakes it when it is due, and counts them.
+ */
+public final class OperationTable {
+    private final int maxRequests;
+    /** In the order in which they began. */
+    private final Map<Long, Operation> byId = new LinkedHashMap<>();
+
+    private final Deadlines deadlines = new Deadlines();
+    private long epoch;
+    private int unanswered;
+    /** Requests whose place another one is about to take: see {@link #startInPlaceOf}. */
+    private int replaced;
+
+    /** Of the unanswered ones, those that this node coordinates. */
+    private int coordinated;
+    /** Of the coordinated ones, those that began under an earlier topology. */
+    private int underEarlierTopology;
+
+    private boolean isTogether;
+    /** The answer of {@link #isFull} while it must not change; null at other times. */
+    private @Nullable Boolean fixedFull;
+
+    /** @param epoch of the topology under which requests begin: see {@link #isCaughtUp} */
+    OperationTable(int maxRequests, long epoch) {
+        this.maxRequests = maxRequests;
+        this.epoch = epoch;
+    }
+
+    /** Whether another request must be refused. Answered ones that still wait for a replica hold memory too. */
+    public boolean isFull() {
+        return fixedFull != null
+                ? fixedFull
+                : unanswered >= maxRequests
+                        || byId.size() - replaced >= maxRequests * (1 + CoordinatorLimits.LINGERING_PER_REQUEST);
+    }
+
+    /** Lets {@code start} begin several requests. There is room for all of them, or for none. */
+    void together(Runnable start) {
+        fixedFull = isFull();
+        isTogether = true;
+        start.run();
+        isTogether = false;
+        fixedFull = null;
+    }
+
+    /** Starts a request that was admitted before, so there is room for it. */
+    public PutOutcome.@Nullable Failed admitted(Supplier<PutOutcome.@Nullable Failed> start) {
+        Boolean before = fixedFull;
+        fixedFull = false;
+        PutOutcome.Failed refusal = start.get();
+        fixedFull = before;
+        return refusal;
+    }
+
+    /** Whether requests begin {@link #together} now. */
+    public boolean isTogether() {
+        return isTogether;
+    }
+
+    int size() {
+        return byId.size();
+    }
+
+    /** Adds an operation before its first step: see {@link #stepped}. */
+    public void add(Operation operation) {
+        byId.put(operation.id, operation);
+        operation.epoch = epoch;
+        operation.counted = true;
+        unanswered++;
+        coordinated += isCoordinated(operation) ? 1 : 0;
+    }
+
+    /**
+     * Starts a request that is to take the place of {@code operation}, which does not count meanwhile.
+     *
+     * @param start returns null if the new request has begun, else why not
+     */
+    public PutOutcome.@Nullable Failed startInPlaceOf(
+            Operation operation, Supplier<PutOutcome.@Nullable Failed> start) {
+        operation.counted = false;
+        unanswered--;
+        replaced++;
+        PutOutcome.Failed refusal = start.get();
+        replaced--;
+        if (refusal != null) {
+            operation.counted = true;
+            unanswered++;
+        }
+        return refusal;
+    }
+
+    /** Null if nothing waits for a reply with this id: it is late, duplicated, or meant for an earlier run. */
+    @Nullable
+    Operation get(long id) {
+        return byId.get(id);
+    }
+
+    /** A snapshot, in the order in which they began. */
+    List<Operation> all() {
+        return List.copyOf(byId.values());
+    }
+
+    /** Whether a request on {@code partition} is under way that began under an older fence. */
+    boolean isAnyOlderThan(int partition, long fence) {
+        for (Operation operation : byId.values()) {
+            if (operation.partition == partition && operation.fence < fence) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Removes {@code operation} if it is finished, else sets its next deadline. Call this after each step. */
+    public void stepped(Operation operation) {
+        if (operation.counted && operation.isAnswered()) {
+            operation.counted = false;
+            unanswered--;
+            if (isCoordinated(operation)) {
+                coordinated--;
+                underEarlierTopology -= operation.epoch == epoch ? 0 : 1;
+            }
+        }
+        if (operation.isFinished()) {
+            if (byId.remove(operation.id) != null) {
+                operation.release();
+            }
+        } else if (operation.wakeNanos() < operation.armedNanos) {
+            operation.armedNanos = operation.wakeNanos();
+            deadlines.add(operation.armedNanos, operation.id);
+        }
+    }
+
+    void wakeDue(EventContext event) {
+        while (deadlines.isDue(event.nanos())) {
+            Operation operation = byId.get(deadlines.poll());
+            if (operation != null) {
+                operation.armedNanos = Operation.NEVER;
+                operation.wake(event);
+                stepped(operation);
+            }
+        }
+    }
+
+    /** Requests begin under the topology of this epoch from now on. */
+    void topologyChanged(long next) {
+        if (next != epoch) {
+            epoch = next;
+            underEarlierTopology = coordinated;
+        }
+    }
+
+    /**
+     * Whether every unanswered request that this node coordinates began under the present topology. A request keeps the
+     * owners with which it began, so other nodes may build on this node's topology only then.
+     */
+    boolean isCaughtUp() {
+        return underEarlierTopology == 0;
+    }
+
+    /** A forwarded put does not count: its coordinator chooses the owners. */
+    private static boolean isCoordinated(Operation operation) {
+        return !(operation instanceof ForwardedPut);
+    }
+}

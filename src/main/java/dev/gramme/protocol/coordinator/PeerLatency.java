@@ -1,0 +1,106 @@
+package dev.gramme.protocol.coordinator;
+
+import dev.gramme.model.ring.NodeId;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How fast each peer has answered reads lately, and how many messages to it are unanswered: decides which replica to
+ * ask first, and how long to wait for it before asking another.
+ *
+ * <p>The mean is an exponentially weighted one. The 95th percentile is approached in steps: up by 0.95 of a step for
+ * each reply that took longer, down by 0.05 of a step for each other one. So it rests where 5% of the replies take
+ * longer, and no samples need to be kept.
+ */
+public final class PeerLatency {
+    private static final double MEAN_WEIGHT = 0.1;
+    private static final double FORGETTING = 0.999;
+    private static final double HIGH = 0.95;
+    private static final double STEP = 0.25;
+    private static final double LEAST_NANOS = 10_000;
+
+    private static final class Peer {
+        int inFlight;
+        double meanNanos;
+        double highNanos;
+    }
+
+    private final int maxInFlight;
+    private final Map<NodeId, Peer> peers = new HashMap<>();
+    /** While requests begin {@link #together}: whether each node had room for the first of them. */
+    private @Nullable Map<NodeId, Boolean> roomForAll;
+
+    /** @param maxInFlight unanswered messages to one peer; at this number the peer has no room for another */
+    public PeerLatency(int maxInFlight) {
+        this.maxInFlight = maxInFlight;
+    }
+
+    private Peer of(NodeId node) {
+        Peer peer = peers.get(node);
+        if (peer == null) {
+            peer = new Peer();
+            peers.put(node, peer);
+        }
+        return peer;
+    }
+
+    /** Whether another message may be sent to {@code node} now. */
+    public boolean hasRoom(NodeId node) {
+        boolean hasRoom = of(node).inFlight < maxInFlight;
+        return roomForAll == null ? hasRoom : roomForAll.computeIfAbsent(node, first -> hasRoom);
+    }
+
+    /** Lets {@code start} begin several requests. Each node has room for all of their messages, or for none. */
+    void together(Runnable start) {
+        roomForAll = new HashMap<>();
+        start.run();
+        roomForAll = null;
+    }
+
+    /** A message is on its way to {@code node}. */
+    public void sent(NodeId node) {
+        of(node).inFlight++;
+    }
+
+    /** {@code node} has answered a message, or its answer is no longer waited for. */
+    public void ended(NodeId node) {
+        Peer peer = of(node);
+        if (--peer.inFlight < 0) {
+            throw new IllegalStateException("more answers than messages: " + node);
+        }
+    }
+
+    /** {@code node} took so long to answer a read. */
+    public void measured(NodeId node, long nanos) {
+        Peer peer = of(node);
+        if (peer.meanNanos == 0) {
+            peer.meanNanos = nanos;
+            peer.highNanos = 2.0 * nanos;
+            return;
+        }
+        peer.meanNanos += MEAN_WEIGHT * (nanos - peer.meanNanos);
+        double step = STEP * Math.max(peer.meanNanos, LEAST_NANOS);
+        peer.highNanos += nanos > peer.highNanos ? step * HIGH : -step * (1 - HIGH);
+        peer.highNanos = Math.max(peer.highNanos, LEAST_NANOS);
+    }
+
+    /**
+     * A read did not ask {@code node} because others were faster. Its mean shrinks a little each time, so that it is
+     * asked again some day: otherwise a peer that was slow once could never show that it is fast again.
+     */
+    public void skipped(NodeId node) {
+        of(node).meanNanos *= FORGETTING;
+    }
+
+    /** 0 if {@code node} never answered a read, which makes it worth a try. */
+    double meanNanos(NodeId node) {
+        return of(node).meanNanos;
+    }
+
+    /** How long a read waits for {@code node} before it asks another replica. */
+    public long patienceNanos(NodeId node, long capNanos) {
+        double high = of(node).highNanos;
+        return high == 0 ? capNanos : Math.min((long) high, capNanos);
+    }
+}

@@ -1,0 +1,121 @@
+package dev.gramme.protocol.coordinator;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.request.ClientWrite;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.SharedChange;
+import dev.gramme.model.request.Terms;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
+import dev.gramme.protocol.coordinator.put.SharedVersions;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.LocalReplica;
+import dev.gramme.protocol.core.ReadResult;
+import java.util.List;
+
+/**
+ * A put, or a renewal of an expiry, that a client or a peer asks of this node.
+ *
+ * @param needed W
+ */
+public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partition, int needed, long deadlineNanos) {
+    /** Changes that share a version have the first deadline of all. */
+    private static final long MAX_DEADLINE_DIFFERENCE_NANOS = 250 * EventContext.NANOS_PER_MILLI;
+
+    public static PutRequest of(ReplyTarget replyTarget, ClientWrite write, EventContext event) {
+        BucketProperties bucket = event.cluster().bucket(write.key().bucket());
+        return new PutRequest(
+                replyTarget,
+                bucket.policy() == ConflictPolicy.STRONG && write instanceof PutCommand put && put.terms() == null
+                        ? put.withTerms(Terms.NONE)
+                        : write,
+                event.cluster().partitionOf(write.key()),
+                QuorumRules.effective(write.options().w(), bucket.w()),
+                event.nanosIn(write.options().timeoutMillis()));
+    }
+
+    /** Returns one request for all changes, which {@linkplain #canShareWith can share} a version. */
+    public static PutRequest together(List<PutRequest> requests) {
+        PutRequest first = requests.getFirst();
+        return requests.size() == 1
+                ? first
+                : new PutRequest(
+                        new ReplyTarget.All(
+                                requests.stream().map(PutRequest::replyTarget).toList()),
+                        new SharedChange(requests.stream()
+                                .map(request -> (PutCommand) request.write)
+                                .toList()),
+                        first.partition,
+                        first.needed,
+                        requests.stream()
+                                .mapToLong(PutRequest::deadlineNanos)
+                                .min()
+                                .getAsLong());
+    }
+
+    /** Whether this is a change of a document without a read before it: see {@link SharedVersions}. */
+    public boolean isShareable() {
+        return write instanceof SharedChange
+                || (write instanceof PutCommand put
+                        && put.found() == null
+                        && put.content().contentType().equals(Content.CHANGE));
+    }
+
+    /** Whether the same answers decide about both, at nearly the same time. */
+    public boolean canShareWith(PutRequest other) {
+        return needed == other.needed
+                && isStrict() == other.isStrict()
+                && Math.abs(deadlineNanos - other.deadlineNanos) <= MAX_DEADLINE_DIFFERENCE_NANOS;
+    }
+
+    public Key key() {
+        return write.key();
+    }
+
+    /** Whether the bucket is strong. The node that forwards the put may know that before this one. */
+    public boolean isStrong() {
+        return write instanceof PutCommand put && put.terms() != null;
+    }
+
+    /** Whether this is a read of a strong key: see {@code StrongRead}. */
+    public boolean isRead() {
+        return write instanceof PutCommand put && Terms.READ.equals(put.terms());
+    }
+
+    /** Whether only owners count, and no fallbacks. */
+    public boolean isStrict() {
+        return write.options().strict();
+    }
+
+    public void answer(PutOutcome outcome, EventContext event) {
+        replyTarget.answer(outcome, event);
+    }
+
+    /**
+     * Answers that the put was refused. If this node knows an earlier attempt of the same put, the outcome is
+     * indeterminate, because that attempt may still appear.
+     */
+    public void refuse(PutOutcome.Failed refusal, LocalReplica local, EventContext event) {
+        boolean isKnown = knowsEarlierAttempt(refusal.failure(), local, event);
+        answer(isKnown ? new PutOutcome.Indeterminate(1, needed, refusal.detail()) : refusal, event);
+    }
+
+    private boolean knowsEarlierAttempt(Failure failure, LocalReplica local, EventContext event) {
+        // An overloaded node must refuse without a read. All other refusals were the same at the first attempt.
+        boolean isOfNodes = failure == Failure.UNAVAILABLE || failure == Failure.STORAGE_FULL;
+        if (!isOfNodes || !(write instanceof PutCommand put)) {
+            return false;
+        }
+        ReadResult held = local.read(partition, key(), event.cluster());
+        Bytes idempotencyKey = put.content().idempotencyKey();
+        return held != null
+                && (held.state().find(idempotencyKey) != null
+                        || held.state().replaced().find(idempotencyKey) != null
+                        || DocumentState.remembers(held.state(), put.content()));
+    }
+}

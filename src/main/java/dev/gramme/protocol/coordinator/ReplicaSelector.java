@@ -1,0 +1,125 @@
+package dev.gramme.protocol.coordinator;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.PreferenceList;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.coordinator.put.SharedVersions;
+import dev.gramme.protocol.core.ClusterState;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Chooses the nodes to ask, best first. */
+public final class ReplicaSelector {
+    private ReplicaSelector() {}
+
+    /**
+     * The nodes that may coordinate a put:
+     *
+     * <ol>
+     *   <li>the owner that answered the client's read first, which its context names (DeCandia et al. 2007, 5),
+     *   <li>this node, if it is an owner,
+     *   <li>the other owners. While the ring changes, future owners are among these: they do not hold the key yet,
+     *   <li>fallbacks and then further nodes, this one first: if no owner can be reached, any node may take the write.
+     * </ol>
+     *
+     * A strict put is coordinated by owners only. The changes of a document all go to its first owner that is up,
+     * where they can share versions ({@link SharedVersions}) and seldom make siblings.
+     */
+    static List<NodeId> coordinators(PutRequest request, ClusterState cluster, NodeId self) {
+        if (request.isStrong()) {
+            return proposers(cluster.view(), request.partition());
+        }
+        PreferenceList list = cluster.forWrites(request.partition());
+        List<NodeId> nodes = coordinators(request, list, cluster, self);
+        if (cluster.policy(request.key()) == ConflictPolicy.MERGE) {
+            Ring settled = cluster.view().topology().settled();
+            for (PreferenceList.Entry entry : list.entries()) {
+                if (entry.isPrimary() && settled.owns(entry.node(), list.partition())) {
+                    nodes.remove(entry.node());
+                    nodes.add(0, entry.node());
+                    break;
+                }
+            }
+        }
+        return nodes;
+    }
+
+    /** Returns the owners that may propose, best first. All nodes that see the same members up pick the same one. */
+    private static List<NodeId> proposers(ClusterView view, int partition) {
+        List<NodeId> owners = new ArrayList<>(view.topology().settled().owners(partition));
+        owners.removeIf(owner -> !view.isReadable(owner));
+        // An owner with a full disk can still read.
+        // An owner that leaves is refused by those that have ended the change.
+        owners.sort(Comparator.comparingInt(
+                owner -> !view.isWritable(owner) ? 2 : view.topology().latest().owns(owner, partition) ? 0 : 1));
+        return owners;
+    }
+
+    private static List<NodeId> coordinators(
+            PutRequest request, PreferenceList list, ClusterState cluster, NodeId self) {
+        Ring settled = cluster.view().topology().settled();
+        NodeId preferred = request.write().options().preferred();
+        List<NodeId> nodes =
+                new ArrayList<>(list.entries().size() + list.spare().size());
+        for (PreferenceList.Entry entry : list.entries()) {
+            NodeId node = entry.node();
+            if (!entry.isPrimary()) {
+                if (!request.isStrict()) {
+                    nodes.add(node);
+                }
+            } else if (node.equals(preferred) && settled.owns(node, list.partition())) {
+                nodes.add(0, node);
+            } else if (node.equals(self) && settled.owns(node, list.partition())) {
+                nodes.add(!nodes.isEmpty() && nodes.get(0).equals(preferred) ? 1 : 0, node);
+            } else {
+                nodes.add(node);
+            }
+        }
+        if (!request.isStrict()) {
+            int listed = nodes.size();
+            for (NodeId node : list.spare()) {
+                nodes.add(node.equals(self) ? listed : nodes.size(), node);
+            }
+        }
+        return nodes;
+    }
+
+    /**
+     * The replicas to read from: this node first if it is one, which takes no message, then the other owners by recent
+     * latency, then fallbacks, then further nodes. A strict get reads from owners only.
+     */
+    public static List<NodeId> replicas(PreferenceList list, NodeId self, boolean strict, PeerLatency latency) {
+        List<NodeId> nodes =
+                new ArrayList<>(list.entries().size() + list.spare().size());
+        int first = 0;
+        for (PreferenceList.Entry entry : list.entries()) {
+            NodeId node = entry.node();
+            if (strict && !entry.isPrimary()) {
+                continue;
+            }
+            if (node.equals(self)) {
+                nodes.add(0, node);
+                first = 1;
+            } else if (latency.hasRoom(node)) {
+                int at = nodes.size();
+                while (entry.isPrimary()
+                        && at > first
+                        && latency.meanNanos(nodes.get(at - 1)) > latency.meanNanos(node)) {
+                    at--;
+                }
+                nodes.add(at, node);
+            }
+        }
+        if (!strict) {
+            for (NodeId node : list.spare()) {
+                if (!node.equals(self) && latency.hasRoom(node)) {
+                    nodes.add(node);
+                }
+            }
+        }
+        return nodes;
+    }
+}

@@ -1,0 +1,63 @@
+package dev.gramme.protocol.coordinator;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.message.Message;
+import java.util.List;
+import java.util.Objects;
+
+/** The client or the peer that waits for a put's outcome. */
+public sealed interface ReplyTarget {
+    void answer(PutOutcome outcome, EventContext event);
+
+    /** Whether the answer may lead to gets of other keys. */
+    default boolean getsOthersNext() {
+        return false;
+    }
+
+    /** A client of this node. */
+    record Client(long request) implements ReplyTarget {
+        @Override
+        public void answer(PutOutcome outcome, EventContext event) {
+            event.out().putDone(request, outcome);
+        }
+    }
+
+    /** A node that has forwarded its client's put. */
+    record Peer(NodeId node, long id) implements ReplyTarget {
+        @Override
+        public void answer(PutOutcome outcome, EventContext event) {
+            event.out().send(node, new Message.CoordinatePutReply(id, outcome));
+        }
+    }
+
+    /** Those who wait for changes that share a version. */
+    record All(List<ReplyTarget> targets) implements ReplyTarget {
+        @Override
+        public void answer(PutOutcome outcome, EventContext event) {
+            targets.forEach(target -> target.answer(outcome, event));
+        }
+    }
+
+    /** A read of a strong key, which has become a command. */
+    record Reader(GetRequest.Requester requester) implements ReplyTarget {
+        @Override
+        public void answer(PutOutcome outcome, EventContext event) {
+            GetOutcome read = switch (outcome) {
+                case PutOutcome.Written written -> Objects.requireNonNull(written.asRead());
+                case PutOutcome.Failed failed -> new GetOutcome.Failed(failed.failure(), failed.detail());
+                case PutOutcome.Indeterminate unknown ->
+                    new GetOutcome.Failed(Failure.UNAVAILABLE, "too few owners of the key have answered");
+            };
+            requester.answer(read, event);
+        }
+
+        @Override
+        public boolean getsOthersNext() {
+            return requester.getsOthersNext();
+        }
+    }
+}

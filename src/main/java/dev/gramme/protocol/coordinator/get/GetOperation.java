@@ -1,0 +1,349 @@
+package dev.gramme.protocol.coordinator.get;
+
+import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.PreferenceList;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.coordinator.Admission;
+import dev.gramme.protocol.coordinator.CoordinatorContext;
+import dev.gramme.protocol.coordinator.GetRequest;
+import dev.gramme.protocol.coordinator.Operation;
+import dev.gramme.protocol.coordinator.ReplicaSelector;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.ReadResult;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One get at the node that the client asked, which coordinates it (DeCandia et al. 2007, 4.5 and 5).
+ *
+ * <ol>
+ *   <li>Ask the R replicas that are likeliest to answer first; this node itself if it is one.
+ *   <li>Ask one more if they are slow (Dean and Barroso 2013, "The Tail at Scale": hedged requests), or in place of one
+ *       whose answer does not count.
+ *   <li>Answer the client with the merged states as soon as R replicas have answered.
+ *   <li>Wait a little for the other replicas that were asked, then send the merged state to the stale ones (read
+ *       repair).
+ * </ol>
+ *
+ * <p>The answer of an incomplete replica does not count. If R others can't be reached, a sloppy get takes it all the
+ * same, rather than none. A strict get never does.
+ */
+public final class GetOperation extends Operation {
+    /** How long an answered get waits for the other replicas it has asked, to repair them. */
+    static final int LINGER_MILLIS = 1_000;
+
+    private final GetRequest request;
+    private final CoordinatorContext context;
+    private final List<NodeId> candidates;
+    private final ReadAttempts attempts;
+    private final GetSchedule timers;
+
+    private int next;
+    private long deadlineNanos;
+    private @Nullable ReadResult own;
+    private long ownDigest;
+    private boolean over;
+    private boolean answered;
+
+    private GetOperation(
+            long id, GetRequest request, List<NodeId> candidates, EventContext event, CoordinatorContext context) {
+        super(id, request.partition(), event.cluster().purgeFences().fence(request.partition()));
+        this.request = request;
+        this.context = context;
+        this.candidates = candidates;
+        this.deadlineNanos = request.deadlineNanos();
+        long purgedFence = event.cluster().purgeFences().purgedFence(partition);
+        this.attempts = new ReadAttempts(partition, request.needed(), purgedFence, context.latency());
+        this.timers = new GetSchedule(
+                event.nanos(), request.deadlineNanos(), context.limits().replicaTimeoutMillis());
+    }
+
+    public static void start(
+            GetRequest.Requester requester, GetCommand command, EventContext event, CoordinatorContext context) {
+        if (event.cluster().policy(command.key()) == ConflictPolicy.STRONG) {
+            context.proposer().get(requester, command, event, context);
+            return;
+        }
+        GetRequest request = GetRequest.of(requester, command, event);
+        GetOutcome.Failed refusal = Admission.refusal(request.needed(), request.strict(), event, context);
+        if (refusal != null) {
+            requester.answer(refusal, event);
+            return;
+        }
+        List<NodeId> replicas = context.incompleteReplicas()
+                .moveBack(replicas(request, event, context), event.cluster(), request.partition(), event.nanos());
+        if (replicas.size() < request.needed()) {
+            requester.answer(
+                    Admission.tooFewReplicas(request.needed(), request.strict(), replicas.size(), event), event);
+            return;
+        }
+        event.out().count(MetricEvent.GET_COORDINATED);
+        context.hedges().earn();
+        GetOperation get =
+                new GetOperation(event.out().nextId(RequestOrigin.COORDINATOR), request, replicas, event, context);
+        context.operations().add(get);
+        get.askUntilEnough(event);
+        for (int i = get.next; i < replicas.size(); i++) {
+            context.latency().skipped(replicas.get(i));
+        }
+        get.answerIfDecided(event);
+        context.operations().stepped(get);
+    }
+
+    private static List<NodeId> replicas(GetRequest request, EventContext event, CoordinatorContext context) {
+        PreferenceList list = event.cluster().forReads(request.partition());
+        return ReplicaSelector.replicas(list, context.self(), request.strict(), context.latency());
+    }
+
+    @Override
+    public @Nullable Key onlyKey() {
+        return request.requester().getsOthersNext() ? null : request.key();
+    }
+
+    /** Asks as many replicas as it takes to have R answers, and sets the time for one more. */
+    private void askUntilEnough(EventContext event) {
+        while (isAnyLeft() && attempts.tracker().isAnotherNeeded()) {
+            askNext(event);
+        }
+        armHedge(event);
+    }
+
+    private boolean isAnyLeft() {
+        return next < candidates.size();
+    }
+
+    private void askNext(EventContext event) {
+        NodeId node = candidates.get(next++);
+        ReadAttempt attempt = attempts.add(node, event.nanos());
+        if (node.equals(context.self())) {
+            own = context.local().read(partition, request.key(), event.cluster());
+            takeOwn(attempt, event);
+            return;
+        }
+        if (!event.cluster().owns(node, partition)) {
+            event.out().count(MetricEvent.FALLBACK_ASKED);
+        }
+        context.latency().sent(node);
+        send(node, event);
+    }
+
+    private void takeOwn(ReadAttempt attempt, EventContext event) {
+        if (own == null) {
+            attempts.refused(attempt);
+            return;
+        }
+        if (own.incomplete()) {
+            event.out().count(MetricEvent.READ_OF_LACKING);
+        }
+        attempts.read(attempt, own, event);
+    }
+
+    /** Sends the digest of this node's own state: a replica with an equal one only confirms that. */
+    private void send(NodeId node, EventContext event) {
+        if (own != null && ownDigest == 0) {
+            ownDigest = StateDigest.of(own.state());
+        }
+        long ring = event.cluster().strictRing(request.strictRing(), node);
+        event.out().send(node, new Message.ReplicaGet(id, request.key(), ownDigest, ring));
+    }
+
+    private void armHedge(EventContext event) {
+        if (isAnyLeft()) {
+            long capNanos = context.limits().hedgeCapMillis() * EventContext.NANOS_PER_MILLI;
+            boolean isFallback = event.cluster().forReads(partition).spare().contains(candidates.get(next));
+            timers.armHedge(event.nanos(), attempts.patienceNanos(capNanos), isFallback);
+        } else {
+            timers.disarmHedge();
+        }
+    }
+
+    @Override
+    public void replied(NodeId from, Message.KeyReply message, EventContext event) {
+        if (message instanceof Message.ReplicaGetReply reply) {
+            ReadAttempt attempt = attempts.answered(from);
+            if (attempt != null) {
+                take(reply, attempt, event);
+                replaceUnlessComplete(attempt, event);
+            }
+        }
+    }
+
+    private void take(Message.ReplicaGetReply reply, ReadAttempt attempt, EventContext event) {
+        if (attempts.purged(reply.purgedFence(), event) && !answered) {
+            askUntilEnough(event);
+        }
+        boolean incomplete = reply.status() == ReplicaStatus.LACKING;
+        if (reply.status() != ReplicaStatus.OK && !incomplete) {
+            attempts.refused(attempt);
+            return;
+        }
+        context.latency().measured(attempt.node, event.nanos() - attempt.askedNanos);
+        if (reply.unchanged()) {
+            event.out().count(MetricEvent.GET_DIGEST_MATCHED);
+        }
+        if (incomplete) {
+            context.incompleteReplicas().add(attempt.node, partition, event.nanos());
+        }
+        VersionSet state = reply.unchanged() && own != null ? own.state() : reply.state();
+        attempts.read(attempt, new ReadResult(state, reply.hinted(), incomplete, reply.fence()), event);
+    }
+
+    @Override
+    public void undeliverable(NodeId to, EventContext event) {
+        ReadAttempt attempt = attempts.answered(to);
+        if (attempt != null) {
+            attempts.refused(attempt);
+            replaceUnlessComplete(attempt, event);
+        }
+    }
+
+    private void replaceUnlessComplete(ReadAttempt attempt, EventContext event) {
+        if (attempt.state != ReadAttempt.State.COMPLETE && !answered) {
+            askUntilEnough(event);
+        }
+        answerIfDecided(event);
+    }
+
+    @Override
+    public void viewChanged(EventContext event) {
+        if (!request.strict() && !answered) {
+            // Owners that were up when the get began may have fallbacks now.
+            for (NodeId node : replicas(request, event, context)) {
+                if (!candidates.contains(node)) {
+                    candidates.add(node);
+                }
+            }
+        }
+        int asked = attempts.all().size();
+        for (int i = 0; i < asked; i++) {
+            NodeId node = attempts.all().get(i).node;
+            if (!event.cluster().view().isReadable(node)) {
+                undeliverable(node, event);
+            }
+        }
+    }
+
+    @Override
+    public void wake(EventContext event) {
+        if (event.nanos() >= deadlineNanos) {
+            if (!answered) {
+                answerFailed(Failure.TIMEOUT, " replicas answered before the deadline", event);
+            }
+            finish(event);
+            return;
+        }
+        if (timers.isRepeatDue(event.nanos())) {
+            repeat(event);
+        }
+        if (timers.isHedgeDue(event.nanos())) {
+            if (!isAnyLeft()) {
+                attempts.measureSilent(event.nanos());
+            } else if (timers.isLate(event.nanos()) || context.hedges().take()) {
+                event.out().count(MetricEvent.GET_HEDGED);
+                attempts.measureSilent(event.nanos());
+                askNext(event);
+            }
+            armHedge(event);
+            answerIfDecided(event);
+        }
+    }
+
+    /** Asks the silent replicas again: a message may be lost, and there may be no other replica. */
+    private void repeat(EventContext event) {
+        for (ReadAttempt attempt : attempts.all()) {
+            if (attempt.isWaiting() && timers.isRepeatDue(attempt.askedNanos, event.nanos())) {
+                event.out().count(MetricEvent.GET_ASKED_AGAIN);
+                send(attempt.node, event);
+            }
+        }
+        timers.repeated(event.nanos());
+    }
+
+    private void answerIfDecided(EventContext event) {
+        GetTracker tracker = attempts.tracker();
+        if (!answered) {
+            if (tracker.isEnough() || isEnoughWithIncomplete(event)) {
+                answerRead(event);
+            } else if (tracker.verdict() == GetTracker.Verdict.UNAVAILABLE) {
+                answerFailed(Failure.UNAVAILABLE, " replicas answered, the others can't be reached", event);
+            }
+        }
+        if (answered && !over && tracker.waiting() == 0) {
+            finish(event);
+        }
+    }
+
+    /** Whether a sloppy get takes answers of incomplete replicas: only if there is no other replica, and late. */
+    private boolean isEnoughWithIncomplete(EventContext event) {
+        GetTracker tracker = attempts.tracker();
+        return !request.strict()
+                && !isAnyLeft()
+                && tracker.isEnoughWithIncomplete()
+                && (tracker.waiting() == 0 || timers.isFallbackTime(event.nanos()));
+    }
+
+    private void answerRead(EventContext event) {
+        answered = true;
+        timers.stop();
+        deadlineNanos = Math.min(deadlineNanos, event.nanosIn(LINGER_MILLIS));
+        VersionSet merged = attempts.tracker().merged();
+        VersionSet resolved = DocumentState.resolve(merged, event.cluster().policy(request.key()));
+        long wallMillis = event.now().wallMillis();
+        if (resolved.unexpired(wallMillis).values().size() > 1) {
+            event.out().count(MetricEvent.GET_SIBLINGS_RETURNED);
+        }
+        int replies = attempts.tracker().replies() + attempts.tracker().incomplete();
+        GetOutcome.Read read = new GetOutcome.Read(
+                resolved, wallMillis, attempts.fastest(), replies, merged, attempts.oldestFence(fence));
+        request.requester().answer(read, event);
+    }
+
+    private void answerFailed(Failure failure, String why, EventContext event) {
+        answered = true;
+        timers.stop();
+        event.out().count(failure == Failure.TIMEOUT ? MetricEvent.REQUEST_TIMED_OUT : MetricEvent.GET_QUORUM_FAILED);
+        String detail = attempts.tracker().replies() + " of " + request.needed() + why;
+        request.requester().answer(new GetOutcome.Failed(failure, detail), event);
+    }
+
+    private void finish(EventContext event) {
+        over = true;
+        GetTracker tracker = attempts.tracker();
+        if (tracker.replies() + tracker.incomplete() > 1) {
+            VersionSet settled = tracker.merged().applyPolicy(event.cluster().policy(request.key()));
+            long oldest = attempts.oldestFence(fence);
+            ReadRepair.repair(attempts, partition, request.key(), settled, oldest, event, context);
+        }
+    }
+
+    @Override
+    public long wakeNanos() {
+        return Math.min(timers.dueNanos(), deadlineNanos);
+    }
+
+    @Override
+    public boolean isAnswered() {
+        return answered;
+    }
+
+    @Override
+    public boolean isFinished() {
+        return over;
+    }
+
+    @Override
+    public void release() {
+        attempts.release();
+    }
+}

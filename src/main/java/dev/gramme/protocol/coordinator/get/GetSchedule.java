@@ -1,0 +1,92 @@
+package dev.gramme.protocol.coordinator.get;
+
+import dev.gramme.protocol.coordinator.HedgeBudget;
+import dev.gramme.protocol.coordinator.Operation;
+import dev.gramme.protocol.core.EventContext;
+
+/** When one get asks one more replica, and when it asks the silent ones again. All times are in nanoseconds. */
+final class GetSchedule {
+    /**
+     * From this time on a fallback may be asked in place of a silent owner. Puts wait as long before they use a
+     * fallback. Asked earlier, a fallback has nothing, and its empty answer would count although the owners are merely
+     * slow.
+     */
+    private final long fallbackNanos;
+
+    /** From this time on, the get asks another replica even if {@link HedgeBudget} has none left. */
+    private final long lateNanos;
+
+    private long hedgeNanos = Operation.NEVER;
+    private long repeatGapNanos;
+    private long repeatNanos;
+
+    GetSchedule(long nowNanos, long deadlineNanos, int replicaTimeoutMillis) {
+        this.repeatGapNanos = replicaTimeoutMillis * EventContext.NANOS_PER_MILLI;
+        this.repeatNanos = nowNanos + repeatGapNanos;
+        this.lateNanos = nowNanos + Math.min(repeatGapNanos, deadlineNanos - nowNanos) / 4;
+        this.fallbackNanos = nowNanos + Math.min(repeatGapNanos, (deadlineNanos - nowNanos) / 2);
+    }
+
+    /**
+     * Sets when the next replica is asked.
+     *
+     * @param patienceNanos how long those that were asked may take
+     * @param isFallback whether the next one is no owner
+     */
+    void armHedge(long nowNanos, long patienceNanos, boolean isFallback) {
+        hedgeNanos = nowNanos + patienceNanos;
+        if (isFallback) {
+            hedgeNanos = Math.max(hedgeNanos, fallbackNanos);
+        }
+    }
+
+    /** No replica is left to ask. */
+    void disarmHedge() {
+        hedgeNanos = Operation.NEVER;
+    }
+
+    boolean isHedgeDue(long nowNanos) {
+        return nowNanos >= hedgeNanos;
+    }
+
+    boolean isLate(long nowNanos) {
+        return nowNanos >= lateNanos;
+    }
+
+    /**
+     * Whether the silent replicas have had their time, so that a get may do without them. If not, {@link #isHedgeDue}
+     * will be true when they have.
+     */
+    boolean isFallbackTime(long nowNanos) {
+        if (nowNanos < fallbackNanos) {
+            hedgeNanos = fallbackNanos;
+            return false;
+        }
+        return true;
+    }
+
+    boolean isRepeatDue(long nowNanos) {
+        return nowNanos >= repeatNanos;
+    }
+
+    /** Whether a replica that was asked at {@code askedNanos} is asked again now. */
+    boolean isRepeatDue(long askedNanos, long nowNanos) {
+        return nowNanos - askedNanos >= repeatGapNanos;
+    }
+
+    /** The silent replicas were asked again. Each wait is twice as long as the one before, to spare a slow replica. */
+    void repeated(long nowNanos) {
+        repeatGapNanos *= 2;
+        repeatNanos = nowNanos + repeatGapNanos;
+    }
+
+    /** The get is answered and asks no replica any more. */
+    void stop() {
+        hedgeNanos = Operation.NEVER;
+        repeatNanos = Operation.NEVER;
+    }
+
+    long dueNanos() {
+        return Math.min(hedgeNanos, repeatNanos);
+    }
+}

@@ -1,0 +1,76 @@
+package dev.gramme.protocol.coordinator.get;
+
+import dev.gramme.model.version.VersionSet;
+
+/**
+ * Counts the replies to one get, as a fold: each result makes the next tracker, and {@link #verdict} tells how the get
+ * stands.
+ *
+ * @param needed R
+ * @param asked how many replicas were asked, with this node itself
+ * @param replies how many of them answered with a state that counts
+ * @param refusals how many of them refused, or can't be reached
+ * @param incomplete how many of them answered with a state that may lack versions: it is merged, and does not count
+ * @param merged all these states, merged
+ */
+public record GetTracker(int needed, int asked, int replies, int refusals, int incomplete, VersionSet merged) {
+    public enum Verdict {
+        UNDECIDED,
+        READ,
+        /** Every replica that was asked has answered, and too few answers count. */
+        UNAVAILABLE
+    }
+
+    public GetTracker {
+        if (replies < 0 || refusals < 0 || incomplete < 0 || replies + refusals + incomplete > asked) {
+            throw new IllegalStateException(replies + " replies, " + refusals + " refusals and " + incomplete
+                    + " incomplete replies, of " + asked + " replicas asked");
+        }
+    }
+
+    public static GetTracker waitingFor(int needed) {
+        return new GetTracker(needed, 0, 0, 0, 0, VersionSet.EMPTY);
+    }
+
+    public GetTracker withAsked() {
+        return new GetTracker(needed, asked + 1, replies, refusals, incomplete, merged);
+    }
+
+    public GetTracker withReply(VersionSet state) {
+        return new GetTracker(needed, asked, replies + 1, refusals, incomplete, merged.mergeAndRemember(state));
+    }
+
+    public GetTracker withRefusal() {
+        return new GetTracker(needed, asked, replies, refusals + 1, incomplete, merged);
+    }
+
+    public GetTracker withIncomplete(VersionSet state) {
+        return new GetTracker(needed, asked, replies, refusals, incomplete + 1, merged.mergeAndRemember(state));
+    }
+
+    public boolean isEnough() {
+        return replies >= needed;
+    }
+
+    /** Whether there would be R replies if the incomplete ones counted. */
+    public boolean isEnoughWithIncomplete() {
+        return replies + incomplete >= needed;
+    }
+
+    /** Whether R replies can't come from the replicas asked so far. */
+    public boolean isAnotherNeeded() {
+        return replies + waiting() < needed;
+    }
+
+    /** How many replicas have not answered. */
+    public int waiting() {
+        return asked - replies - refusals - incomplete;
+    }
+
+    public Verdict verdict() {
+        if (isEnough()) {
+            return Verdict.READ;
+        }
+        return waiting() > 0 ? Verdict.UNDECIDED : Verdict.UNAVAILABLE;
+    }
+}

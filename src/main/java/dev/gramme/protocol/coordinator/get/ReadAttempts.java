@@ -1,0 +1,168 @@
+package dev.gramme.protocol.coordinator.get;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.coordinator.PeerLatency;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.ReadResult;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicas that one get has asked, what they answered, and which answers count. Counts their messages in
+ * {@link PeerLatency}.
+ *
+ * <p>An answer from an incomplete partition does not count towards R, but its state is merged. An answer that is older
+ * than a known purge of tombstones does not count at all, even if it came before this node heard of the purge: it may
+ * hold a value that was deleted.
+ */
+final class ReadAttempts {
+    private final int partition;
+    private final PeerLatency latency;
+    /** In the order in which they were asked. */
+    private final List<ReadAttempt> all = new ArrayList<>(3);
+
+    private GetTracker tracker;
+    private long purgedFence;
+    private @Nullable NodeId fastest;
+
+    /**
+     * @param needed R
+     * @param purgedFence of this node
+     */
+    ReadAttempts(int partition, int needed, long purgedFence, PeerLatency latency) {
+        this.partition = partition;
+        this.tracker = GetTracker.waitingFor(needed);
+        this.purgedFence = purgedFence;
+        this.latency = latency;
+    }
+
+    /** In the order in which they were asked. */
+    List<ReadAttempt> all() {
+        return all;
+    }
+
+    GetTracker tracker() {
+        return tracker;
+    }
+
+    /** The first owner whose answer counted; null if there is none. */
+    @Nullable
+    NodeId fastest() {
+        return fastest;
+    }
+
+    ReadAttempt add(NodeId node, long nowNanos) {
+        ReadAttempt attempt = new ReadAttempt(node, nowNanos);
+        all.add(attempt);
+        tracker = tracker.withAsked();
+        return attempt;
+    }
+
+    /** The attempt that {@code node} has just answered; null if no answer of that node is waited for. */
+    @Nullable
+    ReadAttempt answered(NodeId node) {
+        for (ReadAttempt attempt : all) {
+            if (attempt.node.equals(node) && attempt.isWaiting()) {
+                latency.ended(node);
+                return attempt;
+            }
+        }
+        return null;
+    }
+
+    void refused(ReadAttempt attempt) {
+        attempt.state = ReadAttempt.State.REFUSED;
+        tracker = tracker.withRefusal();
+    }
+
+    void read(ReadAttempt attempt, ReadResult readResult, EventContext event) {
+        attempt.found = readResult.state();
+        attempt.fence = readResult.fence();
+        attempt.state = readResult.incomplete() ? ReadAttempt.State.INCOMPLETE : ReadAttempt.State.COMPLETE;
+        count(attempt, event);
+        boolean isOwner = event.cluster().owns(attempt.node, partition);
+        if (attempt.state == ReadAttempt.State.COMPLETE && fastest == null && isOwner) {
+            fastest = attempt.node;
+        }
+        if (attempt.isMerged() && readResult.hinted()) {
+            event.out().count(MetricEvent.GET_ANSWERED_FROM_HINTS);
+        }
+    }
+
+    private void count(ReadAttempt attempt, EventContext event) {
+        if (attempt.isMerged() && attempt.fence < purgedFence) {
+            event.out().count(MetricEvent.OUTDATED_ANSWER_PASSED_OVER);
+            attempt.state = ReadAttempt.State.REFUSED;
+        }
+        tracker = switch (attempt.state) {
+            case WAITING -> tracker;
+            case COMPLETE -> tracker.withReply(attempt.found);
+            case INCOMPLETE -> tracker.withIncomplete(attempt.found);
+            case REFUSED -> tracker.withRefusal();
+        };
+    }
+
+    /**
+     * A replica has purged tombstones up to {@code fence}: older answers do not count any more.
+     *
+     * @return whether there were any
+     */
+    boolean purged(long fence, EventContext event) {
+        event.cluster().purgeFences().observe(partition, 0, fence);
+        if (fence <= purgedFence) {
+            return false;
+        }
+        purgedFence = fence;
+        boolean isAnyOutdated = false;
+        for (ReadAttempt attempt : all) {
+            isAnyOutdated |= attempt.isMerged() && attempt.fence < fence;
+        }
+        if (isAnyOutdated) {
+            tracker = GetTracker.waitingFor(tracker.needed());
+            for (ReadAttempt attempt : all) {
+                tracker = tracker.withAsked();
+                count(attempt, event);
+            }
+        }
+        return isAnyOutdated;
+    }
+
+    /** The fence of the oldest answer in the merged state, or {@code own}, if that is older. */
+    long oldestFence(long own) {
+        long oldest = own;
+        for (ReadAttempt attempt : all) {
+            oldest = attempt.isMerged() ? Math.min(oldest, attempt.fence) : oldest;
+        }
+        return oldest;
+    }
+
+    /** How long to wait for the silent replicas before another one is asked. */
+    long patienceNanos(long capNanos) {
+        long patience = 0;
+        for (ReadAttempt attempt : all) {
+            if (attempt.isWaiting()) {
+                patience = Math.max(patience, latency.patienceNanos(attempt.node, capNanos));
+            }
+        }
+        return patience;
+    }
+
+    /** The silent replicas take longer than expected: their latency is at least the time since they were asked. */
+    void measureSilent(long nowNanos) {
+        for (ReadAttempt attempt : all) {
+            if (attempt.isWaiting()) {
+                latency.measured(attempt.node, nowNanos - attempt.askedNanos);
+            }
+        }
+    }
+
+    void release() {
+        for (ReadAttempt attempt : all) {
+            if (attempt.isWaiting()) {
+                latency.ended(attempt.node);
+            }
+        }
+    }
+}

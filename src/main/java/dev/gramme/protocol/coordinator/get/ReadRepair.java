@@ -1,0 +1,71 @@
+package dev.gramme.protocol.coordinator.get;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.coordinator.CoordinatorContext;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.message.Message;
+
+/** Brings the replicas up to date that answered a get with a stale state (DeCandia et al. 2007, 5). */
+final class ReadRepair {
+    private ReadRepair() {}
+
+    /**
+     * Only owners are repaired: a fallback keeps what it got as a hint, and nothing else.
+     *
+     * <p>A replica that only lacks versions whose puts may still be under way is not repaired: these bring them. On
+     * keys that are written often, most reads would otherwise send the same once more.
+     *
+     * @param merged the state to which all answers together amount
+     * @param fence of the oldest answer
+     */
+    static void repair(
+            ReadAttempts attempts,
+            int partition,
+            Key key,
+            VersionSet merged,
+            long fence,
+            EventContext event,
+            CoordinatorContext context) {
+        long youngMillis = event.now().wallMillis() - context.limits().replicaTimeoutMillis();
+        for (ReadAttempt attempt : attempts.all()) {
+            boolean isOwner = event.cluster().owns(attempt.node, partition);
+            if (!isOwner
+                    || !attempt.isMerged()
+                    || attempt.found.equals(merged)
+                    || isBeingWritten(attempt.found, merged, youngMillis)) {
+                continue;
+            }
+            event.out().count(MetricEvent.READ_REPAIR);
+            if (attempt.node.equals(context.self())) {
+                context.local().repair(partition, key, merged, fence, event);
+            } else {
+                // No reply is awaited: the next read, or anti-entropy, repairs what this message does not.
+                long id = event.out().nextId(RequestOrigin.COORDINATOR);
+                event.out().send(attempt.node, new Message.ReplicaPut(id, key, merged, null, fence));
+            }
+        }
+    }
+
+    /**
+     * Whether {@code found} lacks versions, and the puts of all of them may still be under way.
+     *
+     * @param youngMillis these were written after this time
+     */
+    static boolean isBeingWritten(VersionSet found, VersionSet merged, long youngMillis) {
+        boolean isAnyMissing = false;
+        for (Version version : merged.siblings()) {
+            if (!found.context().covers(version.dot())) {
+                if (HybridLogicalClock.millis(version.time()) < youngMillis) {
+                    return false;
+                }
+                isAnyMissing = true;
+            }
+        }
+        return isAnyMissing;
+    }
+}

@@ -1,0 +1,147 @@
+package dev.gramme.protocol.coordinator.list;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.coordinator.Admission;
+import dev.gramme.protocol.coordinator.CoordinatorContext;
+import dev.gramme.protocol.coordinator.Operation;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.message.ListReply;
+import dev.gramme.protocol.message.ListRequest;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Asks all members for their last dots. The answer lacks those of members that are down or stay silent.
+ */
+public final class DotsOperation extends Operation {
+    /** Times that a silent member is asked. */
+    private static final int ATTEMPTS = 3;
+
+    private final long client;
+    private final CoordinatorContext context;
+    private final SortedSet<NodeId> waiting = new TreeSet<>();
+    private CausalContext last = CausalContext.EMPTY;
+    private int attempts;
+    private long patienceEndsNanos;
+    private boolean answered;
+
+    private DotsOperation(long client, ListCommand.Dots command, EventContext event, CoordinatorContext context) {
+        super(event.out().nextId(RequestOrigin.COORDINATOR), command.partition(), Long.MAX_VALUE);
+        this.client = client;
+        this.context = context;
+    }
+
+    public static void start(long client, ListCommand.Dots command, EventContext event, CoordinatorContext context) {
+        GetOutcome.Failed refusal = Admission.refusal(1, false, event, context);
+        SortedSet<NodeId> formers = event.cluster().view().nodesNotUnderstanding(MessageCodec.FORMAT_OF_LAST_DOTS);
+        if (refusal == null && !formers.isEmpty()) {
+            refusal = new GetOutcome.Failed(
+                    Failure.UNAVAILABLE, "this is not possible before all members run the new program: " + formers);
+        }
+        if (refusal != null) {
+            event.out().listDone(client, new ListOutcome.Failed(refusal.failure(), refusal.detail()));
+            return;
+        }
+        DotsOperation operation = new DotsOperation(client, command, event, context);
+        context.operations().add(operation);
+        operation.askAll(event);
+        context.operations().stepped(operation);
+    }
+
+    private void askAll(EventContext event) {
+        for (NodeId member : event.cluster().view().topology().members()) {
+            if (!member.equals(context.self()) && event.cluster().view().isReadable(member)) {
+                waiting.add(member);
+            }
+        }
+        if (context.local().list(request(), event) instanceof ListReply.Dots own) {
+            take(own);
+        }
+        ask(event);
+    }
+
+    private ListRequest request() {
+        return new ListRequest.Dots(id, partition);
+    }
+
+    private void ask(EventContext event) {
+        attempts++;
+        patienceEndsNanos = event.nanosIn(context.limits().replicaTimeoutMillis());
+        waiting.forEach(member -> event.out().send(member, request()));
+        answerIfComplete(event);
+    }
+
+    private void take(ListReply.Dots reply) {
+        if (reply.status() == ReplicaStatus.OK) {
+            last = last.join(reply.last());
+        }
+    }
+
+    private void answerIfComplete(EventContext event) {
+        if (waiting.isEmpty() && !answered) {
+            answered = true;
+            event.out().listDone(client, new ListOutcome.Dots(last));
+        }
+    }
+
+    @Override
+    public void replied(NodeId from, Message.KeyReply message, EventContext event) {
+        if (message instanceof ListReply.Dots reply && waiting.remove(from)) {
+            take(reply);
+            answerIfComplete(event);
+        }
+    }
+
+    @Override
+    public void undeliverable(NodeId to, EventContext event) {
+        // The connection may come back at once, so this member is asked again.
+    }
+
+    @Override
+    public void viewChanged(EventContext event) {
+        waiting.removeIf(member -> !event.cluster().view().isReadable(member));
+        answerIfComplete(event);
+    }
+
+    @Override
+    public void wake(EventContext event) {
+        if (event.nanos() < patienceEndsNanos) {
+            return;
+        }
+        if (attempts == ATTEMPTS) {
+            waiting.clear();
+            answerIfComplete(event);
+        } else {
+            ask(event);
+        }
+    }
+
+    @Override
+    public long wakeNanos() {
+        return patienceEndsNanos;
+    }
+
+    @Override
+    public boolean isAnswered() {
+        return answered;
+    }
+
+    @Override
+    public boolean isFinished() {
+        return answered;
+    }
+
+    @Override
+    public void release() {
+        // Holds nothing of the peers' latency.
+    }
+}

@@ -1,0 +1,60 @@
+package dev.gramme.protocol.coordinator.list;
+
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.version.VersionSet;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Merges the pages that several replicas have sent of the same range. */
+final class KeyPageMerge {
+    /** One name as the pages list it, and how many of them do. */
+    private record Agreement(KeyPage.ListedKey key, int pages) {
+        Agreement with(Agreement other) {
+            boolean isSame = key.digest() == other.key.digest();
+            VersionSet state = key.state() == null ? other.key.state() : key.state();
+            return new Agreement(
+                    new KeyPage.ListedKey(
+                            key.name(),
+                            key.certain() && other.key.certain(),
+                            isSame ? key.digest() : 0,
+                            isSame ? state : null),
+                    pages + other.pages);
+        }
+    }
+
+    private KeyPageMerge() {}
+
+    /**
+     * The merged page ends with the first of the pages that were cut: behind it, that replica has said nothing. A key
+     * is certain if all replicas are certain of it. Otherwise it may have been deleted, or one of them has missed it. A
+     * record keeps its state if all replicas have this one.
+     */
+    static KeyPage merge(List<KeyPage> pages, Comparator<FullName> order, int maxKeys) {
+        FullName end = pages.stream()
+                .map(KeyPage::last)
+                .filter(Objects::nonNull)
+                .min(order)
+                .orElse(null);
+        SortedMap<FullName, Agreement> byName = new TreeMap<>(order);
+        for (KeyPage page : pages) {
+            for (KeyPage.ListedKey key : page.keys()) {
+                if (end == null || order.compare(key.name(), end) <= 0) {
+                    byName.merge(key.name(), new Agreement(key, 1), Agreement::with);
+                }
+            }
+        }
+        List<KeyPage.ListedKey> keys = new ArrayList<>(Math.min(maxKeys, byName.size()));
+        for (Agreement found : byName.values()) {
+            if (keys.size() == maxKeys) {
+                return new KeyPage(keys, keys.getLast().name());
+            }
+            keys.add(found.pages == pages.size() ? found.key : new KeyPage.ListedKey(found.key.name(), false));
+        }
+        return new KeyPage(keys, end);
+    }
+}

@@ -1,0 +1,364 @@
+package dev.gramme.protocol.coordinator.list;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.coordinator.Admission;
+import dev.gramme.protocol.coordinator.CoordinatorContext;
+import dev.gramme.protocol.coordinator.GetRequest;
+import dev.gramme.protocol.coordinator.Operation;
+import dev.gramme.protocol.coordinator.QuorumRules;
+import dev.gramme.protocol.coordinator.ReplicaSelector;
+import dev.gramme.protocol.coordinator.get.GetOperation;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.message.ListReply;
+import dev.gramme.protocol.message.ListRequest;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One page of a listing, in one partition, at the node that the client asked.
+ *
+ * <ol>
+ *   <li>Ask R owners for their pages, and others in place of those that do not answer. A strict listing asks so many
+ *       that one of them has each acknowledged write.
+ *   <li>Merge the pages, as far as the shortest one reaches.
+ *   <li>Get each key on which the owners differ ({@link ListedKeyReads}): one of them may have missed its last write or
+ *       its delete. That also repairs the stale one.
+ * </ol>
+ *
+ * <p>So a listing shows what gets with the same quorum would find. A key that R owners hold with values only needs no
+ * get: whatever their merged state is, it has a value. The sizes of buckets are estimates, so one owner suffices.
+ *
+ * <p>If the client wants values, the first owner sends the states of records, and the others their digests. A record on
+ * which they agree needs no get either, unless its bucket is strong: a page does not tell whether a state is settled.
+ *
+ * <p>The page of an incomplete owner does not count. If R others can't be reached, a sloppy listing takes what there
+ * is. A strict one never does. Fallbacks are not asked: they have only hints, which lie in no order of keys.
+ */
+public final class ListOperation extends Operation {
+    private final long client;
+    private final ListCommand.Page command;
+    private final CoordinatorContext context;
+    private final int needed;
+    private final boolean strict;
+    private final long strictRing;
+    private final List<NodeId> candidates;
+    private final long deadlineNanos;
+
+    private int next;
+    private final SortedSet<NodeId> waiting = new TreeSet<>();
+    private final List<ListReply> complete = new ArrayList<>();
+    private final List<ListReply> incomplete = new ArrayList<>();
+    private boolean isAnyBuildingIndex;
+    private long patienceNanos;
+    private long askAgainNanos;
+    /** The states in the pages are not older than this fence. */
+    private long oldestFence = Long.MAX_VALUE;
+
+    private @Nullable ListedKeyReads reads;
+    private boolean answered;
+
+    private ListOperation(
+            long client,
+            ListCommand.Page command,
+            int needed,
+            List<NodeId> candidates,
+            EventContext event,
+            CoordinatorContext context) {
+        // A page is no state that could undo a purge. The gets have fences of their own.
+        super(event.out().nextId(RequestOrigin.COORDINATOR), command.partition(), Long.MAX_VALUE);
+        this.client = client;
+        this.command = command;
+        this.context = context;
+        this.needed = needed;
+        this.strict = command.options().strict();
+        this.strictRing = strict ? event.cluster().view().ring().version() : 0;
+        this.candidates = candidates;
+        this.deadlineNanos = event.nanosIn(command.options().timeoutMillis());
+        this.patienceNanos = context.limits().replicaTimeoutMillis() * EventContext.NANOS_PER_MILLI;
+        this.askAgainNanos = event.nanos() + patienceNanos;
+    }
+
+    public static void start(long client, ListCommand.Page command, EventContext event, CoordinatorContext context) {
+        ClusterState cluster = event.cluster();
+        boolean strict = command.options().strict();
+        int asked = needed(command, cluster);
+        GetOutcome.Failed refusal = Admission.refusal(asked, strict, event, context);
+        // If there are fewer owners than that, no other node can have missed or kept a write.
+        int needed = Math.min(
+                asked, cluster.view().ring().owners(command.partition()).size());
+        List<NodeId> owners = refusal != null ? List.of() : owners(command.partition(), event, context);
+        SortedSet<NodeId> formers = cluster.view().nodesNotUnderstanding(MessageCodec.FORMAT_OF_LISTINGS);
+        List<NodeId> candidates =
+                owners.stream().filter(owner -> !formers.contains(owner)).toList();
+        int least = strict ? needed : Math.clamp(owners.size(), 1, needed);
+        if (refusal == null && candidates.size() < least) {
+            refusal = candidates.size() < owners.size()
+                    ? new GetOutcome.Failed(
+                            Failure.UNAVAILABLE,
+                            "keys can't be listed before all members run the new program: " + formers)
+                    : Admission.tooFewReplicas(needed, strict, candidates.size(), event);
+        }
+        if (refusal != null) {
+            event.out().listDone(client, new ListOutcome.Failed(refusal.failure(), refusal.detail()));
+            return;
+        }
+        ListOperation listing = new ListOperation(client, command, needed, candidates, event, context);
+        context.operations().add(listing);
+        listing.askUntilEnough(event);
+        listing.mergeIfEnough(event);
+        context.operations().stepped(listing);
+    }
+
+    private static int needed(ListCommand.Page command, ClusterState cluster) {
+        return switch (command) {
+            case ListCommand.Keys keys -> {
+                BucketProperties bucket = cluster.bucket(keys.range().bucket());
+                // So many owners that one of them has each write that W owners have acknowledged.
+                int all = cluster.view().ring().replicas() - bucket.w() + 1;
+                int r = keys.options().strict() ? Math.max(bucket.r(), all) : bucket.r();
+                yield QuorumRules.effective(keys.options().r(), r);
+            }
+            case ListCommand.Buckets ignored -> 1;
+        };
+    }
+
+    private static List<NodeId> owners(int partition, EventContext event, CoordinatorContext context) {
+        List<NodeId> owners =
+                ReplicaSelector.replicas(event.cluster().forReads(partition), context.self(), true, context.latency());
+        return context.incompleteReplicas().moveBack(owners, event.cluster(), partition, event.nanos());
+    }
+
+    private void askUntilEnough(EventContext event) {
+        while (next < candidates.size() && complete.size() + waiting.size() < needed) {
+            ask(candidates.get(next++), event);
+        }
+    }
+
+    private void ask(NodeId node, EventContext event) {
+        long ring = event.cluster().strictRing(strictRing, node);
+        ListRequest request = switch (command) {
+            case ListCommand.Keys keys ->
+                new ListRequest.Keys(id, partition, ring, keys.range(), keys.limit(), sendsStates(node, keys, event));
+            case ListCommand.Buckets buckets -> new ListRequest.Buckets(id, partition, buckets.after());
+        };
+        if (node.equals(context.self())) {
+            take(node, context.local().list(request, event), event);
+        } else {
+            waiting.add(node);
+            event.out().send(node, request);
+        }
+    }
+
+    private boolean sendsStates(NodeId node, ListCommand.Keys keys, EventContext event) {
+        return keys.values()
+                && keys.range().hasRecords()
+                && node.equals(candidates.getFirst())
+                && event.cluster().bucket(keys.range().bucket()).policy() != ConflictPolicy.STRONG;
+    }
+
+    @Override
+    public void replied(NodeId from, Message.KeyReply message, EventContext event) {
+        if (message instanceof ListReply reply && waiting.remove(from) && reads == null) {
+            take(from, reply, event);
+            askUntilEnough(event);
+            mergeIfEnough(event);
+        }
+    }
+
+    private void take(NodeId from, ListReply reply, EventContext event) {
+        switch (reply.status()) {
+            case OK -> complete.add(reply);
+            case LACKING -> {
+                if (!from.equals(context.self())) {
+                    context.incompleteReplicas().add(from, partition, event.nanos());
+                }
+                incomplete.add(reply);
+            }
+            default -> isAnyBuildingIndex |= reply.status() == ReplicaStatus.OVERLOADED;
+        }
+    }
+
+    @Override
+    public void undeliverable(NodeId to, EventContext event) {
+        if (waiting.remove(to)) {
+            askUntilEnough(event);
+            mergeIfEnough(event);
+        }
+    }
+
+    @Override
+    public void viewChanged(EventContext event) {
+        for (NodeId node : List.copyOf(waiting)) {
+            if (!event.cluster().view().isReadable(node)) {
+                undeliverable(node, event);
+            }
+        }
+    }
+
+    private void mergeIfEnough(EventContext event) {
+        if (reads != null || answered) {
+            return;
+        }
+        if (complete.size() >= needed) {
+            merge(complete, event);
+        } else if (waiting.isEmpty() && next == candidates.size()) {
+            mergeWhatThereIs(event);
+        }
+    }
+
+    /** No further owner can be asked: a sloppy listing takes the pages that it has. */
+    private void mergeWhatThereIs(EventContext event) {
+        List<ListReply> all = new ArrayList<>(complete);
+        all.addAll(incomplete);
+        // An owner that builds its index can be asked soon, and may have keys that these pages lack.
+        if (!strict && !all.isEmpty() && !isAnyBuildingIndex) {
+            merge(all, event);
+        } else if (isAnyBuildingIndex) {
+            String detail = "the index of partition " + partition + " is still being built: try again later";
+            answer(new ListOutcome.Failed(Failure.OVERLOADED, detail), event);
+        } else {
+            event.out().count(MetricEvent.GET_QUORUM_FAILED);
+            answerFailed(Failure.UNAVAILABLE, " owners answered, the others can't be reached", event);
+        }
+    }
+
+    private void merge(List<ListReply> replies, EventContext event) {
+        switch (command) {
+            case ListCommand.Keys keys -> {
+                List<KeyPage> pages = new ArrayList<>(replies.size());
+                for (ListReply reply : replies) {
+                    if (reply instanceof ListReply.Keys page) {
+                        pages.add(page.page());
+                        oldestFence = Math.min(oldestFence, page.fence());
+                    }
+                }
+                long halfTime = event.nanos() + (deadlineNanos - event.nanos()) / 2;
+                reads = new ListedKeyReads(
+                        KeyPageMerge.merge(pages, keys.range().order(), keys.limit()),
+                        keys.values(),
+                        halfTime,
+                        (key, then, at) -> get(keys, key, then, at));
+                readOn(event);
+            }
+            case ListCommand.Buckets ignored -> {
+                if (replies.getFirst() instanceof ListReply.Buckets page) {
+                    answer(new ListOutcome.Buckets(page.page()), event);
+                }
+            }
+        }
+    }
+
+    private void get(ListCommand.Keys keys, KeyPage.ListedKey key, GetRequest.Requester then, EventContext event) {
+        VersionSet agreed = key.state();
+        if (agreed != null && complete.size() >= needed) {
+            VersionSet resolved = DocumentState.resolve(
+                    agreed, event.cluster().bucket(keys.range().bucket()).policy());
+            then.answer(
+                    new GetOutcome.Read(resolved, event.now().wallMillis(), null, needed, agreed, oldestFence), event);
+            return;
+        }
+        long leftMillis = (deadlineNanos - event.nanos()) / EventContext.NANOS_PER_MILLI;
+        RequestOptions asked = keys.options();
+        GetCommand get = new GetCommand(
+                Key.of(
+                        keys.range().bucket(),
+                        key.name(),
+                        event.cluster().view().ring().partitions()),
+                new RequestOptions(
+                        needed, asked.w(), asked.strict(), (int) Math.max(1, leftMillis), asked.preferred()));
+        GetOperation.start(then, get, event, context);
+    }
+
+    private void readOn(EventContext event) {
+        ListedKeyReads reading = reads;
+        if (reading == null || answered) {
+            return;
+        }
+        reading.readOn(
+                (ignored, at) -> {
+                    readOn(at);
+                    context.operations().stepped(this);
+                },
+                event);
+        ListOutcome outcome = reading.outcome();
+        if (outcome != null && !answered) {
+            answer(outcome, event);
+        }
+    }
+
+    @Override
+    public void wake(EventContext event) {
+        if (event.nanos() >= deadlineNanos) {
+            event.out().count(MetricEvent.REQUEST_TIMED_OUT);
+            answerFailed(Failure.TIMEOUT, " owners answered before the deadline", event);
+        } else if (reads == null && event.nanos() >= askAgainNanos) {
+            askAgain(event);
+        }
+    }
+
+    /** Asks one more owner, and the silent ones again: a message may be lost. */
+    private void askAgain(EventContext event) {
+        boolean isOnlySilentLeft = next == candidates.size();
+        if (isOnlySilentLeft && !strict && complete.size() + incomplete.size() > 0) {
+            mergeWhatThereIs(event);
+            return;
+        }
+        patienceNanos *= 2;
+        askAgainNanos = event.nanos() + patienceNanos;
+        List.copyOf(waiting).forEach(node -> ask(node, event));
+        if (!isOnlySilentLeft) {
+            ask(candidates.get(next++), event);
+            mergeIfEnough(event);
+        }
+    }
+
+    private void answerFailed(Failure failure, String why, EventContext event) {
+        answer(new ListOutcome.Failed(failure, complete.size() + " of " + needed + why), event);
+    }
+
+    private void answer(ListOutcome outcome, EventContext event) {
+        answered = true;
+        event.out().listDone(client, outcome);
+    }
+
+    @Override
+    public long wakeNanos() {
+        return reads == null ? Math.min(askAgainNanos, deadlineNanos) : deadlineNanos;
+    }
+
+    @Override
+    public boolean isAnswered() {
+        return answered;
+    }
+
+    @Override
+    public boolean isFinished() {
+        return answered;
+    }
+
+    @Override
+    public void release() {
+        // Holds nothing of the peers' latency: a page takes longer than a get.
+    }
+}

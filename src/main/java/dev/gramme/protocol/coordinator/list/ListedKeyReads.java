@@ -1,0 +1,133 @@
+package dev.gramme.protocol.coordinator.list;
+
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.coordinator.GetRequest;
+import dev.gramme.protocol.core.EventContext;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gets those keys of a page on which the replicas differ, and all of them if the client wants their values. The gets
+ * also repair what is stale.
+ */
+final class ListedKeyReads {
+    private static final int MAX_UNDER_WAY = 16;
+    /** The page ends early when its values have this size. */
+    private static final int MAX_VALUE_BYTES = 1 << 20;
+
+    /** Begins the get of one key, and passes its outcome to {@code then}, maybe at once. */
+    interface Getter {
+        void get(KeyPage.ListedKey key, GetRequest.Requester then, EventContext event);
+    }
+
+    private final KeyPage page;
+    private final boolean withValues;
+    /** After this time the page ends early, so that the client has it before its deadline. */
+    private final long untilNanos;
+
+    private final Getter getter;
+    /** By position in the page: keys of which a get has found no value. */
+    private final BitSet gone = new BitSet();
+    /** By position in the page, what the gets have found, if the client wants that. */
+    private final GetOutcome.@Nullable Read[] found;
+
+    private int next;
+    private int underWay;
+    private long valueBytes;
+    private boolean isBeginning;
+    private boolean hasBegunAll;
+    private GetOutcome.@Nullable Failed failure;
+
+    ListedKeyReads(KeyPage page, boolean withValues, long untilNanos, Getter getter) {
+        this.page = page;
+        this.withValues = withValues;
+        this.untilNanos = untilNanos;
+        this.getter = getter;
+        this.found = new GetOutcome.Read[page.keys().size()];
+    }
+
+    /**
+     * Begins as many gets as may be under way.
+     *
+     * @param then runs after each of them has ended
+     */
+    void readOn(GetRequest.Requester then, EventContext event) {
+        if (isBeginning) {
+            // A get was answered at once, while others are being begun.
+            return;
+        }
+        isBeginning = true;
+        while (underWay < MAX_UNDER_WAY && isMoreWanted(event)) {
+            int position = next++;
+            KeyPage.ListedKey key = page.keys().get(position);
+            if (needsGet(key)) {
+                underWay++;
+                getter.get(
+                        key,
+                        new GetRequest.Requester() {
+                            @Override
+                            public void answer(GetOutcome outcome, EventContext at) {
+                                ended(position, outcome);
+                                then.answer(outcome, at);
+                            }
+
+                            @Override
+                            public boolean getsOthersNext() {
+                                return true;
+                            }
+                        },
+                        event);
+            }
+        }
+        isBeginning = false;
+        hasBegunAll = !isMoreWanted(event);
+    }
+
+    private boolean needsGet(KeyPage.ListedKey key) {
+        return withValues || !key.certain();
+    }
+
+    private boolean isMoreWanted(EventContext event) {
+        return failure == null
+                && next < found.length
+                && (next == 0 || (valueBytes < MAX_VALUE_BYTES && event.nanos() < untilNanos));
+    }
+
+    private void ended(int position, GetOutcome outcome) {
+        underWay--;
+        switch (outcome) {
+            case GetOutcome.Read read -> {
+                gone.set(position, read.visible().values().isEmpty());
+                if (withValues) {
+                    found[position] = read;
+                    valueBytes += StateCodec.sizeHint(read.versions());
+                }
+            }
+            case GetOutcome.Failed failed -> failure = failed;
+        }
+    }
+
+    /** The page, or why it can't be answered; null while gets are under way. */
+    @Nullable
+    ListOutcome outcome() {
+        if (failure != null) {
+            return new ListOutcome.Failed(failure.failure(), failure.detail());
+        }
+        if (isBeginning || underWay > 0 || !hasBegunAll) {
+            return null;
+        }
+        List<ListOutcome.Entry> entries = new ArrayList<>(next);
+        for (int i = 0; i < next; i++) {
+            if (!gone.get(i)) {
+                entries.add(new ListOutcome.Entry(page.keys().get(i).name(), found[i]));
+            }
+        }
+        boolean isCut = next < found.length;
+        return new ListOutcome.Keys(entries, isCut ? page.keys().get(next - 1).name() : page.last());
+    }
+}

@@ -1,0 +1,5 @@
+/** Coordinates one page of a listing. Start with {@code ListOperation}. */
+@NullMarked
+package dev.gramme.protocol.coordinator.list;
+
+import org.jspecify.annotations.NullMarked;

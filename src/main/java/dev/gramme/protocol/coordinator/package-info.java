@@ -1,0 +1,57 @@
+/**
+ * Coordinates clients' gets and puts: sloppy quorums with hinted handoff, hedged reads and read repair (DeCandia et al.
+ * 2007, 4.5, 4.6, 5).
+ *
+ * <h2>Where to start</h2>
+ *
+ * <p>{@link Coordinator} starts each request, and hands every later event to the operation that
+ * waits for it. {@code PutOperation} and {@code GetOperation} tell a put and a get from the first message to the last.
+ * A put that another node should coordinate is a {@code ForwardedPut}. A {@code ListOperation} answers one page of a
+ * listing: it merges the pages of R owners, and gets the keys on which they differ. The decisions are pure helpers:
+ * {@code ReplicaSelector} (which nodes, in which order), {@code WritePlan} (which of them get a version, and for which
+ * owner), and the two trackers, which count replies as folds, after Riak's {@code riak_kv_put_core} and {@code
+ * riak_kv_get_core}.
+ *
+ * <p>The id of an operation is the id of every message that it sends. Messages may be lost, duplicated and reordered:
+ * an operation takes a reply only from a node that it has asked and that has not answered yet.
+ *
+ * <h2>What it guarantees</h2>
+ *
+ * <ul>
+ *   <li>An acknowledged put is durable at W nodes. With R + W &gt; N and all owners up, each read meets it.
+ *   <li>Each owner that did not store the put has a hint at some node, unless the coordinator stops before it has tried
+ *       everything.
+ *   <li>A put is reported as failed only if no node has written anything. If W nodes can't be counted after the version
+ *       was written, the put is indeterminate: it may appear later.
+ *   <li>A put that two nodes coordinate is one write: both versions bear its idempotency key and collapse into one.
+ *   <li>No request outlives its deadline, or waits for nodes that the failure detector suspects. The number of requests
+ *       under way is bounded, and so is the number of messages in flight to one peer.
+ * </ul>
+ *
+ * <h2>While the ring changes</h2>
+ *
+ * <p>There are two sets of owners then ({@link dev.gramme.model.ring.Topology}). A put goes to both and needs W places
+ * of each. A get asks only the owners by the ring that this node reads from, and meets every put that way.
+ *
+ * <ul>
+ *   <li>Few nodes may be up. So an owner by one ring may also be the fallback for an owner by the other: it keeps its
+ *       own copy, with a hint that points to it ({@link dev.gramme.model.ring.PreferenceList.Entry#places}). This holds
+ *       for owners that are down when the put begins. One that fails later is replaced by a node that is no owner.
+ *   <li>A new owner refuses writes until it knows which tombstones were purged, mostly for some 50 ms. There may be no
+ *       fallback for it, so a put that needs it asks it again.
+ *   <li>Members begin and end a change one after the other. A new owner that has not heard of the change is asked again
+ *       until the deadline. A former owner that has ended the change needs no copy ({@code NonOwner}).
+ *   <li>A request keeps the owners with which it began. {@link Coordinator#isCaughtUp} tells
+ *       when no unanswered request of an earlier topology is left. Only then does this node tell other members that it
+ *       has entered the next phase.
+ *   <li>Old owners are preferred as coordinators. A new owner that has not received the partition yet would write a
+ *       correct version, but could not tell the client about its siblings.
+ * </ul>
+ *
+ * <p>A strict request counts only owners by the very ring with which it began, and only if they agree that they are: a
+ * member may have been removed while it was cut off, and not know that others own the key now.
+ */
+@NullMarked
+package dev.gramme.protocol.coordinator;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,259 @@
+package dev.gramme.protocol.coordinator.put;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.coordinator.CoordinatorContext;
+import dev.gramme.protocol.coordinator.CoordinatorLimits;
+import dev.gramme.protocol.coordinator.Operation;
+import dev.gramme.protocol.coordinator.PutRequest;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client's put that this node forwards to a coordinator. If one does not answer, or refuses, the next candidate gets
+ * the put.
+ *
+ * <p>Two coordinators may both write the put. That is safe: their versions bear the same idempotency key and collapse
+ * into one. So this node also tries the next candidate when a coordinator answers that the outcome is indeterminate.
+ * The client hears "failed" only if no candidate can have written anything: each refused the put, or was never reached.
+ */
+public final class ForwardedPut extends Operation {
+    public static final PutOutcome.Failed UNREACHABLE =
+            new PutOutcome.Failed(Failure.UNAVAILABLE, "no node that can coordinate the put can be reached");
+
+    private final PutRequest request;
+    private final PutCommand command;
+    private final List<NodeId> candidates;
+    private final CoordinatorContext context;
+    /** Candidates that have the put and have not answered. */
+    private final List<NodeId> silent = new ArrayList<>(2);
+
+    private int next;
+    private long retryNanos = NEVER;
+    private PutOutcome.Failed refusal;
+    private PutOutcome.@Nullable Indeterminate indeterminate;
+    private boolean answered;
+
+    private ForwardedPut(
+            long id,
+            PutRequest request,
+            List<NodeId> candidates,
+            PutOutcome.Failed refusal,
+            long fence,
+            CoordinatorContext context) {
+        super(id, request.partition(), fence);
+        this.request = request;
+        this.command = (PutCommand) request.write();
+        this.candidates = candidates;
+        this.refusal = refusal;
+        this.context = context;
+    }
+
+    /**
+     *
+     * @param candidates best first; this node may be one of them
+     * @param refusal the client's answer if no candidate can be reached
+     */
+    public static void start(
+            PutRequest request,
+            List<NodeId> candidates,
+            PutOutcome.Failed refusal,
+            EventContext event,
+            CoordinatorContext context) {
+        long fence = event.cluster().purgeFences().fence(request.partition());
+        ForwardedPut put = new ForwardedPut(
+                event.out().nextId(RequestOrigin.COORDINATOR), request, candidates, refusal, fence, context);
+        context.operations().add(put);
+        put.tryNext(event);
+        context.operations().stepped(put);
+    }
+
+    @Override
+    public @Nullable Key onlyKey() {
+        return request.replyTarget().getsOthersNext() ? null : request.key();
+    }
+
+    private void tryNext(EventContext event) {
+        retryNanos = NEVER;
+        while (next < candidates.size()) {
+            NodeId candidate = candidates.get(next++);
+            if (candidate.equals(context.self())) {
+                PutOutcome.Failed refused = context.operations().startInPlaceOf(this, () -> startHere(event));
+                if (refused == null) {
+                    answered = true; // The new operation answers the client.
+                    return;
+                }
+                refused(refused);
+            } else if (context.latency().hasRoom(candidate)) {
+                forward(candidate, event);
+                return;
+            }
+        }
+        if (silent.isEmpty()) {
+            answer(indeterminate == null ? refusal : indeterminate, event);
+        } else if (isNobodyReachable(event)) {
+            answerIndeterminate("no answer from " + silent + ", which can no longer be reached", event);
+        }
+    }
+
+    private PutOutcome.@Nullable Failed startHere(EventContext event) {
+        if (request.isStrong()) {
+            return context.proposer().propose(request, !silent.isEmpty() || indeterminate != null, event, context);
+        }
+        // The table must not fill up between two records of a batch.
+        return request.key().isRecord()
+                ? context.operations().admitted(() -> PutOperation.start(request, event, context))
+                : PutOperation.start(request, event, context);
+    }
+
+    /** Longer than a coordinator takes to replace a replica. A proposer replaces none, and any owner can read. */
+    private long patienceMillis() {
+        CoordinatorLimits limits = context.limits();
+        if (request.isRead()) {
+            return 3L * limits.hedgeCapMillis();
+        }
+        return (request.isStrong() ? 1L : 3L) * limits.replicaTimeoutMillis();
+    }
+
+    private void forward(NodeId candidate, EventContext event) {
+        event.out().count(silent.isEmpty() && next == 1 ? MetricEvent.PUT_FORWARDED : MetricEvent.PUT_FORWARD_RETRIED);
+        long leftMillis = Math.max(1, (request.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI);
+        if (next < candidates.size()) {
+
+            retryNanos = event.nanosIn(Math.min(leftMillis / 2, patienceMillis()));
+        }
+        silent.add(candidate);
+        context.latency().sent(candidate);
+        PutCommand rest = command.withTimeoutMillis((int) leftMillis);
+        long runId = event.cluster().view().runId(candidate);
+        event.out().send(candidate, new Message.CoordinatePut(id, rest, fence, runId));
+    }
+
+    @Override
+    public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
+        if (answered || !silent.contains(from)) {
+            return;
+        }
+        if (reply instanceof Message.Outdated) {
+            String detail = from + " has purged tombstones since the put began: try again";
+            refused(new PutOutcome.Failed(Failure.UNAVAILABLE, detail));
+            failedAt(from, event);
+        } else if (reply instanceof Message.CoordinatePutReply coordinated) {
+            switch (coordinated.outcome()) {
+                case PutOutcome.Written written -> answer(written, event);
+                case PutOutcome.Indeterminate unknown -> {
+                    indeterminate = unknown;
+                    failedAt(from, event);
+                }
+                // The key remembers the refusal, so no other proposer carries the put out.
+                case PutOutcome.Failed failed
+                when request.isStrong() && failed.failure().isSameEverywhere() -> answer(failed, event);
+                case PutOutcome.Failed failed -> {
+                    refused(failed);
+                    failedAt(from, event);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void undeliverable(NodeId to, EventContext event) {
+        if (!answered && silent.contains(to)) {
+            refusal = new PutOutcome.Failed(Failure.UNAVAILABLE, to + " can't be reached");
+            failedAt(to, event);
+        }
+    }
+
+    private void refused(PutOutcome.Failed failed) {
+        refusal = failed;
+        if (failed.failure().isSameEverywhere()) {
+            next = candidates.size();
+        }
+    }
+
+    /** {@code node} will not write the put any more: tries the next candidate, if there is time. */
+    private void failedAt(NodeId node, EventContext event) {
+        silent.remove(node);
+        context.latency().ended(node);
+        if (event.nanos() < request.deadlineNanos()) {
+            tryNext(event);
+        } else if (silent.isEmpty()) {
+            answer(indeterminate == null ? refusal : indeterminate, event);
+        }
+    }
+
+    @Override
+    public void viewChanged(EventContext event) {
+        if (!answered && !silent.isEmpty() && isNobodyReachable(event)) {
+            tryNext(event);
+        }
+    }
+
+    private boolean isNobodyReachable(EventContext event) {
+        for (NodeId node : silent) {
+            if (event.cluster().view().isReadable(node)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public void wake(EventContext event) {
+        if (answered) {
+            return;
+        }
+        if (event.nanos() >= request.deadlineNanos()) {
+            event.out().count(MetricEvent.REQUEST_TIMED_OUT);
+            answerIndeterminate("no answer from " + silent + " before the deadline", event);
+        } else if (event.nanos() >= retryNanos) {
+            tryNext(event);
+        }
+    }
+
+    private void answerIndeterminate(String why, EventContext event) {
+        event.out().count(MetricEvent.PUT_INDETERMINATE);
+        String detail = why + "; retry with the same idempotency key";
+        answer(new PutOutcome.Indeterminate(0, request.needed(), detail), event);
+    }
+
+    private void answer(PutOutcome outcome, EventContext event) {
+        answered = true;
+        if (outcome instanceof PutOutcome.Failed failed) {
+            request.refuse(failed, context.local(), event);
+        } else {
+            request.answer(outcome, event);
+        }
+    }
+
+    @Override
+    public long wakeNanos() {
+        return Math.min(retryNanos, request.deadlineNanos());
+    }
+
+    @Override
+    public boolean isAnswered() {
+        return answered;
+    }
+
+    @Override
+    public boolean isFinished() {
+        return answered;
+    }
+
+    @Override
+    public void release() {
+        for (NodeId node : silent) {
+            context.latency().ended(node);
+        }
+        silent.clear();
+    }
+}

@@ -1,0 +1,93 @@
+package dev.gramme.protocol.coordinator.put;
+
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Terms;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.coordinator.QuorumRules;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayDeque;
+import java.util.HashSet;
+import java.util.Set;
+
+/**
+ * Drops forwarded puts that this node must not coordinate: duplicates, and messages that were delayed for too long.
+ *
+ * <p>The network may duplicate a message and deliver the copy late. By then the put's version may have been replaced,
+ * deleted and purged, here or by another coordinator, and the copy would bring it back. Or this node refused the put,
+ * and the client was told that it failed.
+ *
+ * <p>The filter remembers the last {@value #REMEMBERED} forwarded puts in memory. A put also names the run of this node
+ * that it is meant for, so a later run, which remembers nothing, does not carry it out either.
+ */
+public final class ForwardedPutFilter {
+    static final int REMEMBERED = 8_192;
+
+    private record Request(NodeId from, long id) {}
+
+    private final NodeId self;
+    private final Set<Request> known = new HashSet<>();
+    private final ArrayDeque<Request> inOrder = new ArrayDeque<>();
+
+    public ForwardedPutFilter(NodeId self) {
+        this.self = self;
+    }
+
+    /**
+     * Whether this node received the message before. Ask this once for each message, before anything answers it: even a
+     * put that was refused must not be carried out when its copy arrives.
+     */
+    public boolean isCopy(NodeId from, Message.CoordinatePut message) {
+        Request request = new Request(from, message.id());
+        if (!known.add(request)) {
+            return true;
+        }
+        inOrder.add(request);
+        if (inOrder.size() > REMEMBERED) {
+            known.remove(inOrder.remove());
+        }
+        return false;
+    }
+
+    /**
+     * Refuses a put that is meant for an earlier run of this node, or is older than a purge. Returns whether it did.
+     */
+    public boolean turnsAway(NodeId from, Message.CoordinatePut message, EventContext event) {
+        return refusesPreviousRun(from, message, event) || refusesOutdated(from, message, event);
+    }
+
+    /** The earlier run may have written the put or refused it. This run can't know, so it reports neither. */
+    private boolean refusesPreviousRun(NodeId from, Message.CoordinatePut message, EventContext event) {
+        if (message.runId() == 0 || message.runId() == event.cluster().view().runId(self)) {
+            return false;
+        }
+        event.out().count(MetricEvent.FORMER_LIFE_REFUSED);
+        int bucketW = event.cluster().bucket(message.key().bucket()).w();
+        PutOutcome.Indeterminate unknown = new PutOutcome.Indeterminate(
+                0,
+                QuorumRules.effective(message.command().options().w(), bucketW),
+                self + " was restarted after the put was sent to it; retry with the same idempotency key");
+        event.out().send(from, new Message.CoordinatePutReply(message.id(), unknown));
+        return true;
+    }
+
+    /** While the message was on its way, the value may have been written by another node, deleted and purged. */
+    private boolean refusesOutdated(NodeId from, Message.CoordinatePut message, EventContext event) {
+        int partition = event.cluster().partitionOf(message.key());
+        PurgeFences fences = event.cluster().purgeFences();
+        fences.observe(partition, message.fence(), 0);
+        long minimum = event.cluster().owns(self, partition)
+                ? fences.minimumMergeFence(partition)
+                : fences.minimumHintFence(partition);
+        // A read of a strong key brings no value along.
+        if (message.fence() >= minimum || Terms.READ.equals(message.command().terms())) {
+            return false;
+        }
+        event.out().count(MetricEvent.OUTDATED_REFUSED);
+        long fence = fences.fence(partition);
+        event.out().send(from, new Message.Outdated(message.id(), partition, fence, fences.purgedFence(partition)));
+        return true;
+    }
+}

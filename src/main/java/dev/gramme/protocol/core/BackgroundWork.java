@@ -1,0 +1,28 @@
+package dev.gramme.protocol.core;
+
+/**
+ * The kinds of work besides clients' requests, as the metrics name them. Each loop and thread with work gets a slice in
+ * turn, whatever kind of work it does.
+ */
+public enum BackgroundWork {
+    /** Reads pages of partitions for their new owners. */
+    RANGES_GIVEN,
+    /** Fetches and writes pages of partitions that this node is to own. */
+    RANGES_TAKEN,
+    /** Builds Merkle trees, compares them with other owners', and repairs what differs, for either side. */
+    EXCHANGES,
+    /** Looks for old tombstones, and purges them. */
+    PURGES,
+    /** Delivers hints to their owners. */
+    HINTS,
+    /** Reads everything on the disk to find damage. */
+    SCRUB,
+    /** Writes states from memory into the partitions' files, and builds the indexes of files that have none. */
+    CHECKPOINTS,
+    /** Reads pages for a backup. */
+    BACKUP,
+    /** Lists keys for background deletes, and deletes them. */
+    DELETES,
+    /** Builds secondary indexes, compares them with the values, and removes those that were dropped. */
+    INDEXES
+}

@@ -1,0 +1,79 @@
+package dev.gramme.protocol.core;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.PreferenceList;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.codec.MessageCodec;
+import java.util.SortedMap;
+
+/**
+ * The cluster as one loop knows it while it handles an event. Every decision gets it as an argument, so none looks up a
+ * hidden "current ring".
+ *
+ * @param buckets the properties of the buckets that have any; unmodifiable
+ * @param purgeFences of the loop's partitions; not a snapshot, but always up to date
+ */
+public record ClusterState(ClusterView view, SortedMap<String, BucketProperties> buckets, PurgeFences purgeFences) {
+    /** Of a cluster that never purges tombstones. */
+    public ClusterState(ClusterView view, SortedMap<String, BucketProperties> buckets) {
+        this(view, buckets, PurgeFences.NONE);
+    }
+
+    public ClusterState withView(ClusterView next) {
+        return new ClusterState(next, buckets, purgeFences);
+    }
+
+    public ClusterState withBuckets(SortedMap<String, BucketProperties> next) {
+        return new ClusterState(view, next, purgeFences);
+    }
+
+    public int partitionOf(Key key) {
+        return view.ring().partitionOf(key);
+    }
+
+    /** Whether {@code node} owns the partition: by either ring, while a change is under way. */
+    public boolean owns(NodeId node, int partition) {
+        return view.topology().owns(node, partition);
+    }
+
+    /**
+     * The version of the ring whose owners a strict request counts, as a message to {@code node} names it.
+     *
+     * @return {@code ring}, or 0 if {@code node} runs an older program, which knows no such messages
+     */
+    public long strictRing(long ring, NodeId node) {
+        return view.understands(node, MessageCodec.FORMAT_OF_STRICT_RINGS) ? ring : 0;
+    }
+
+    public BucketProperties bucket(String bucket) {
+        BucketProperties set = buckets.get(bucket);
+        return set != null ? set : BucketProperties.defaults(bucket, view.ring().replicas());
+    }
+
+    public ConflictPolicy policy(Key key) {
+        return bucket(key.bucket()).policy();
+    }
+
+    public boolean hasStrongBuckets() {
+        return buckets.values().stream().anyMatch(bucket -> bucket.policy() == ConflictPolicy.STRONG);
+    }
+
+    /**
+     * Whether an incomplete partition must stay so until the ring is settled here. The new owners may have decided
+     * strong keys alone, and the old owners, from which this node would fill its copy, know nothing of that.
+     */
+    public boolean mustStayIncomplete(int partition) {
+        return view.topology().mayHaveMoved(partition) && hasStrongBuckets();
+    }
+
+    public PreferenceList forReads(int partition) {
+        return view.forReads(partition);
+    }
+
+    public PreferenceList forWrites(int partition) {
+        return view.forWrites(partition);
+    }
+}

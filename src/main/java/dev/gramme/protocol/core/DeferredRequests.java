@@ -1,0 +1,65 @@
+package dev.gramme.protocol.core;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+
+/**
+ * Requests of other nodes that wait for the {@linkplain BackgroundBudget budget} of background work, first come, first
+ * served. A new request replaces an earlier one from the same node about the same partition: that node no longer waits
+ * for the earlier one. Not thread-safe.
+ */
+public final class DeferredRequests<R extends Message.PartitionRequest> {
+    /** More would still wait when their senders ask again. */
+    public static final int MAX_REQUESTS = 64;
+
+    /** @param sinceNanos when the request came */
+    public record Deferred<R>(NodeId from, R request, long sinceNanos) {}
+
+    private record Requester(NodeId from, int partition) {}
+
+    private final Map<Requester, Deferred<R>> held = new LinkedHashMap<>();
+
+    public boolean isEmpty() {
+        return held.isEmpty();
+    }
+
+    /** @return false if too many requests wait already, and this one does not */
+    public boolean add(NodeId from, R request, long nowNanos) {
+        Requester requester = new Requester(from, request.partition());
+        if (held.size() >= MAX_REQUESTS && !held.containsKey(requester)) {
+            return false;
+        }
+        held.put(requester, new Deferred<>(from, request, nowNanos));
+        return true;
+    }
+
+    /** Removes the first request. */
+    public Deferred<R> removeFirst() {
+        Iterator<Deferred<R>> all = held.values().iterator();
+        if (!all.hasNext()) {
+            throw new NoSuchElementException("no request waits");
+        }
+        Deferred<R> first = all.next();
+        all.remove();
+        return first;
+    }
+
+    /** Removes the requests that have waited for {@code ageNanos} or longer. */
+    public List<Deferred<R>> removeOlderThan(long ageNanos, long nowNanos) {
+        List<Deferred<R>> old = new ArrayList<>();
+        for (Iterator<Deferred<R>> all = held.values().iterator(); all.hasNext(); ) {
+            Deferred<R> next = all.next();
+            if (nowNanos - next.sinceNanos() >= ageNanos) {
+                old.add(next);
+                all.remove();
+            }
+        }
+        return old;
+    }
+}

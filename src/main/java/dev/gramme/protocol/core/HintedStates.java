@@ -1,0 +1,19 @@
+package dev.gramme.protocol.core;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.VersionSet;
+import org.jspecify.annotations.Nullable;
+
+/** Port: the states that this node keeps as hints. */
+public interface HintedStates {
+    /** Returns all hints for {@code key}, merged; empty if there are none. A fallback answers reads with that. */
+    VersionSet read(int partition, Key key);
+
+    /**
+     * Returns the state of the hint for {@code key} and {@code owner}: empty if it points to this node's own state,
+     * null if there is no hint.
+     */
+    @Nullable
+    VersionSet read(int partition, Key key, NodeId owner);
+}

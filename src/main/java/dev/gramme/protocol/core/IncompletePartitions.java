@@ -1,0 +1,79 @@
+package dev.gramme.protocol.core;
+
+/**
+ * Port: the partitions that are <em>incomplete</em> at this node, because it may have lost some of what it had stored
+ * and acknowledged as an owner. All others are complete.
+ *
+ * <p>An owner whose partition is incomplete takes writes and takes part in exchanges. But its answers do not count for
+ * reads, and no new owner copies the partition from it.
+ *
+ * <p>Each loss has a number. So a rebuild that repairs one loss does not mark the partition complete if there was
+ * another loss meanwhile. A new data directory marks every partition incomplete, because the node may have lost an
+ * earlier disk.
+ *
+ * <p>Contract: a partition is marked incomplete, here and on the disk, before any read can find that something is
+ * missing. If the mark can't be written, the lost data must not look empty: reads fail as from a broken store.
+ */
+public interface IncompletePartitions {
+    /** The number that stands for no loss. */
+    long NONE = 0;
+
+    /**
+     * The number of the loss that made {@code partition} incomplete; {@link #NONE} if it is complete. May be called
+     * from any thread, and never blocks.
+     */
+    long lossOf(int partition);
+
+    default boolean isIncomplete(int partition) {
+        return lossOf(partition) != NONE;
+    }
+
+    /**
+     * Marks {@code partition} incomplete. The mark is on the disk when this returns.
+     *
+     * @throws RuntimeException the store's, if the mark can't be written
+     */
+    void markIncomplete(int partition);
+
+    /**
+     * Marks every partition incomplete. The marks are on the disk when this returns. Needed when this node adopts a
+     * ring that lists it as a member and that it does not know: then it was a member before and has lost its disk. Only
+     * that ring names the other owners.
+     *
+     * @param epoch of the first topology by which a partition can be rebuilt: {@link #markComplete} does nothing for an
+     *     earlier one
+     * @throws RuntimeException as {@link #markIncomplete}
+     */
+    void markAllIncomplete(long epoch);
+
+    /**
+     * Marks {@code partition} complete, unless it had another loss after {@code loss}. A crash may undo this. To be
+     * called from the loop that owns the partition.
+     *
+     * @param epoch of the topology whose owners the partition was compared with
+     */
+    void markComplete(int partition, long loss, long epoch);
+
+    /** Of a node that never loses anything. */
+    IncompletePartitions ALL_COMPLETE = new IncompletePartitions() {
+        @Override
+        public long lossOf(int partition) {
+            return NONE;
+        }
+
+        @Override
+        public void markIncomplete(int partition) {
+            throw new IllegalStateException("a loss in partition " + partition + ", where there can be none");
+        }
+
+        @Override
+        public void markAllIncomplete(long epoch) {
+            throw new IllegalStateException("a loss in all partitions, where there can be none");
+        }
+
+        @Override
+        public void markComplete(int partition, long loss, long epoch) {
+            throw new IllegalStateException("partition " + partition + " was never incomplete");
+        }
+    };
+}

@@ -1,0 +1,49 @@
+package dev.gramme.protocol.core;
+
+import dev.gramme.model.request.ClientWrite;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.message.ListReply;
+import dev.gramme.protocol.message.ListRequest;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Port: the keys that this node holds itself, as an owner and as hints for others. */
+public interface LocalReplica {
+    /** Whether the disk takes writes. */
+    boolean isWritable();
+
+    /** Null if the partition's store can't be read. */
+    @Nullable
+    ReadResult read(int partition, Key key, ClusterState clusterState);
+
+    /** A page of a listing, as another node would get it. */
+    ListReply list(ListRequest request, EventContext event);
+
+    /**
+     * Fixes the time of a client's put, and with it the expiry. The node that the client asked does this once, so that
+     * a copy that is coordinated late makes a version as old as the request.
+     */
+    PutCommand withRequestTime(PutCommand command, EventContext event);
+
+    /**
+     * Writes a client's put as a new version, or renews the expiry of what the client has read.
+     *
+     * @param hintFor the owner for which this node keeps the write as a hint; null if this node owns the key
+     * @param unserved further owners for which this node keeps a hint
+     */
+    WriteResult write(
+            ClientWrite write, int partition, @Nullable NodeId hintFor, List<NodeId> unserved, EventContext event);
+
+    /**
+     * Keeps {@code state} as a hint for {@code owner}. The state is no older than {@code fence}.
+     *
+     * @return the token of the write; 0 if nothing was written
+     */
+    long keepHint(int partition, Key key, NodeId owner, VersionSet state, long fence, EventContext event);
+
+    /** Merges what a read has found into this node's own state. It is no older than {@code fence}. */
+    void repair(int partition, Key key, VersionSet state, long fence, EventContext event);
+}

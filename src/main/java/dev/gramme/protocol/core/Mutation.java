@@ -1,0 +1,87 @@
+package dev.gramme.protocol.core;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.message.KeyDigest;
+import java.util.List;
+
+/**
+ * One change to what a node stores; the unit of the commit log. Each holds a whole state, not a difference, so the last
+ * one of a kind wins.
+ */
+public sealed interface Mutation {
+    int partition();
+
+    /** A change to one key. */
+    sealed interface KeyMutation extends Mutation {
+        Key key();
+    }
+
+    /** Stores the state that this node holds of the key as an owner. */
+    record SetState(int partition, Key key, VersionSet state) implements KeyMutation {}
+
+    /**
+     * Stores a hint for {@code owner}, in place of an earlier one for the same key and owner. An empty state points to
+     * this node's own state of the key.
+     */
+    record SetHint(int partition, Key key, NodeId owner, VersionSet state) implements KeyMutation {}
+
+    /** Removes a hint that was delivered. */
+    record DropHint(int partition, Key key, NodeId owner) implements KeyMutation {}
+
+    /**
+     * Notes a state that this node must bring to an entry of an index, in place of an earlier one ({@link Debts}).
+     *
+     * @param partition of the value, not of the entry
+     */
+    record SetDebt(int partition, Key entry, VersionSet state) implements Mutation {}
+
+    /** Removes a debt that was paid. */
+    record DropDebt(int partition, Key entry) implements Mutation {}
+
+    /** Removes all that this node holds of the partition as an owner, because it no longer owns it. Hints stay. */
+    record DropPartition(int partition) implements Mutation {}
+
+    /**
+     * Does as {@link DropPartition}, but moves the data to the quarantine on the disk, for an operator to look at. The
+     * partition is marked incomplete ({@link IncompletePartitions}) before this is written. In the same atomic step the
+     * purged fence of the partition rises to {@code purgedFence}, if it was lower.
+     */
+    record QuarantinePartition(int partition, long purgedFence) implements Mutation {
+        /** Leaves the purged fence as it is. */
+        public QuarantinePartition(int partition) {
+            this(partition, 0);
+        }
+    }
+
+    /** Changes nothing. When it is durable, so is everything written before it. */
+    record Barrier(int partition) implements Mutation {}
+
+    /**
+     * Removes those of {@code keys} whose state still has the given digest when this is carried out. In the same atomic
+     * step the purged fence of the partition rises to {@code purgedFence}, if it was lower.
+     */
+    record Purge(int partition, long purgedFence, List<KeyDigest> keys) implements Mutation {}
+
+    /**
+     * Promises that this node keeps no hint of the partition that is older than {@code fence}. The highest promise
+     * holds, even after the partition was dropped.
+     */
+    record PromiseFence(int partition, long fence) implements Mutation {}
+
+    /**
+     * Whether the log must be forced before this record is reported as durable, whatever durability clients chose. That
+     * is so for promises, purges and votes on strong keys, because other nodes rely on them for good.
+     */
+    static boolean mustBeForced(List<Mutation> record) {
+        for (Mutation mutation : record) {
+            if (mutation instanceof PromiseFence
+                    || mutation instanceof Purge
+                    || (mutation instanceof SetState set && set.state().register() != null)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,71 @@
+package dev.gramme.protocol.core;
+
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.List;
+
+/** Collects the effects that a state machine asks for. They are carried out after it has handled its event. */
+public interface Outbox {
+    /** Sends a message, which may be lost. */
+    void send(NodeId to, Message message);
+
+    /**
+     * Makes the mutations visible at once, and durable soon.
+     *
+     * @return a token, under which the log will report that they are durable, or never will be
+     */
+    long persist(List<Mutation> mutations);
+
+    /** Has {@code waiter} told when the write with this token has ended. Several may wait for one write. */
+    void await(long token, WriteWaiter waiter);
+
+    /** Counts an event. */
+    void count(MetricEvent metricEvent);
+
+    /** Reports that two copies of one version of {@code key} differ, so one of them was altered by a fault. */
+    void versionAltered(Key key);
+
+    /**
+     * A new id for a request of {@code origin} to a peer. The reply goes there. No other loop, and no earlier run of
+     * this node, has used the id.
+     */
+    long nextId(RequestOrigin origin);
+
+    /** Answers a client of this node. */
+    void putDone(long request, PutOutcome outcome);
+
+    /** Answers a client of this node. */
+    void getDone(long request, GetOutcome outcome);
+
+    /** Answers a client of this node. */
+    void listDone(long request, ListOutcome outcome);
+
+    /** Reports that {@code bytes} more of the partition have arrived. */
+    void transferProgressed(Proposal.Id proposal, int partition, long bytes);
+
+    /**
+     * Reports that {@code source} can't send the partition. It will be asked again.
+     *
+     * @param why its store can't be read, or the partition is incomplete there
+     */
+    void transferRefused(Proposal.Id proposal, int partition, NodeId source, ReplicaStatus why);
+
+    /** Reports that this node has received the whole partition, and that it is durable. */
+    void partitionReceived(Proposal.Id proposal, int partition, long keys, long bytes);
+
+    /**
+     * Reports the end of an exchange.
+     *
+     * @param left how many exchanges that an operator asked for have not ended yet
+     */
+    void exchangeEnded(ExchangeReport exchangeReport, int left);
+
+    /** Reports the end of a purge round that this node leads. */
+    void purgeRoundEnded(PurgeReport purgeReport);
+}

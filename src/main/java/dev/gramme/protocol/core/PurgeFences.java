@@ -1,0 +1,79 @@
+package dev.gramme.protocol.core;
+
+/**
+ * How old the states may be that this node sends and accepts, for each partition. This is what keeps deleted values
+ * from coming back after their tombstones were purged: the essay of {@code dev.gramme.tombstone} tells how.
+ *
+ * <p>A fence is a number. Higher ones are newer, and begin with a time ({@link FenceTimestamps}); 0 is older than any
+ * purge.
+ */
+public interface PurgeFences {
+    /** Higher than any fence. As a minimum it refuses every state; as the fence of a state it passes every minimum. */
+    long HIGHEST = Long.MAX_VALUE;
+
+    /** Of a cluster that never purges tombstones. */
+    PurgeFences NONE = new PurgeFences() {
+        @Override
+        public long fence(int partition) {
+            return 0;
+        }
+
+        @Override
+        public long promisedFence(int partition) {
+            return 0;
+        }
+
+        @Override
+        public long minimumHintFence(int partition) {
+            return 0;
+        }
+
+        @Override
+        public long purgedFence(int partition) {
+            return 0;
+        }
+
+        @Override
+        public long minimumMergeFence(int partition) {
+            return 0;
+        }
+
+        @Override
+        public void observe(int partition, long fence, long purgedFence) {}
+    };
+
+    /** The present fence: of requests that begin now, and of states that this node reads now as an owner. */
+    long fence(int partition);
+
+    /**
+     * The fence that this node has promised: none of its hints is older. The promise is on the disk, or on its way
+     * there. Messages that are made from hints bear this fence.
+     */
+    long promisedFence(int partition);
+
+    /**
+     * The oldest fence of a write that this node may keep as a hint or coordinate as a fallback. That is the promised
+     * one, or {@link #HIGHEST} while this node does not know enough.
+     */
+    long minimumHintFence(int partition);
+
+    /**
+     * The fence of the last purge that this node carried out as an owner, or that the owners had carried out when it
+     * became one; 0 if there was none.
+     */
+    long purgedFence(int partition);
+
+    /**
+     * The oldest fence of a state that this node may merge as an owner. That is the purged one, or a higher one while
+     * this node becomes an owner and does not know enough.
+     */
+    long minimumMergeFence(int partition);
+
+    /**
+     * Takes note of the fences that another node has named.
+     *
+     * @param fence its present fence; 0 if unknown
+     * @param purgedFence its purged fence; 0 if unknown
+     */
+    void observe(int partition, long fence, long purgedFence);
+}

@@ -1,0 +1,18 @@
+package dev.gramme.protocol.core;
+
+import dev.gramme.model.ring.NodeId;
+import java.util.List;
+
+/**
+ * The result of a purge round, as its leader reports it to operators.
+ *
+ * @param committed whether the tombstones were purged; else the round was given up
+ * @param keys how many keys the round was about
+ * @param waitedFor members that had not answered; empty if the round was committed, or if a member refused for now
+ * @param atMillis wall-clock time
+ */
+public record PurgeReport(int partition, boolean committed, int keys, List<NodeId> waitedFor, long atMillis) {
+    public PurgeReport {
+        waitedFor = List.copyOf(waitedFor);
+    }
+}

@@ -1,0 +1,34 @@
+package dev.gramme.protocol.core;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.VersionSet;
+
+/** The result of a client's write at the coordinator's own replica. */
+public sealed interface WriteResult {
+
+    /** Nothing was written. */
+    record Refused(Failure failure, String detail) implements WriteResult {}
+
+    /**
+     * The version is visible at this node, and will soon be durable.
+     *
+     * @param token names the write when the log reports that it is durable, or never will be
+     * @param state what this node holds of the key now
+     * @param context what the client has seen now, for its next write
+     * @param siblings how many values a reader would see now, with the new version if it is a tombstone
+     * @param expiresMillis wall-clock time at which the version expires; 0 for never, or if no node knows it any more
+     * @param fence {@code state} is no older ({@link PurgeFences})
+     */
+    record Written(
+            long token,
+            VersionSet state,
+            Dot dot,
+            long time,
+            CausalContext context,
+            int siblings,
+            long expiresMillis,
+            long fence)
+            implements WriteResult {}
+}

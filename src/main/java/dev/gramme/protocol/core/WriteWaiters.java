@@ -1,0 +1,61 @@
+package dev.gramme.protocol.core;
+
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Tells those who wait for a write of one loop when it has ended.
+ *
+ * <p>Mostly only the part that asked for the write waits for it. But a merge may find its state written and not durable
+ * yet, and then waits for that write too. Not thread-safe.
+ */
+public final class WriteWaiters {
+    /** The waiters for one write, in the order in which they came. While a disk stalls there may be thousands. */
+    private static final class Several implements WriteWaiter {
+        private final List<WriteWaiter> all = new ArrayList<>();
+
+        @Override
+        public void writeEnded(long token, ReplicaStatus status, EventContext event) {
+            all.forEach(waiter -> waiter.writeEnded(token, status, event));
+        }
+
+        @Override
+        public boolean mayWaitForDisk() {
+            return all.stream().anyMatch(WriteWaiter::mayWaitForDisk);
+        }
+    }
+
+    private final Map<Long, WriteWaiter> byToken = new HashMap<>();
+
+    public void add(long token, WriteWaiter waiter) {
+        byToken.merge(token, waiter, WriteWaiters::both);
+    }
+
+    private static WriteWaiter both(WriteWaiter known, WriteWaiter next) {
+        if (known instanceof Several several) {
+            several.all.add(next);
+            return several;
+        }
+        Several two = new Several();
+        two.all.add(known);
+        two.all.add(next);
+        return two;
+    }
+
+    /** Whether {@link #ended} may wait for the disk although the write is durable. */
+    public boolean mayWaitForDisk(long token) {
+        WriteWaiter waiter = byToken.get(token);
+        return waiter != null && waiter.mayWaitForDisk();
+    }
+
+    /** Tells all who wait for the write that it has ended. */
+    public void ended(long token, ReplicaStatus status, EventContext event) {
+        WriteWaiter waiter = byToken.remove(token);
+        if (waiter != null) {
+            waiter.writeEnded(token, status, event);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package dev.gramme.protocol.deletion;
+
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
+
+/**
+ * A background delete: the keys to delete, and how far it has got.
+ *
+ * @param id names it in links
+ * @param began the versions from before this moment are deleted
+ * @param r the number of owners whose listings are merged
+ * @param node carries it out
+ * @param revision grows whenever the record is saved
+ * @param partition the partition to go on with; those before it are done
+ * @param range the keys to delete
+ * @param left those that are left in this partition
+ * @param deleted the number of keys that were deleted
+ * @param problem why it can't go on now; empty if it can
+ */
+public record BackgroundDelete(
+        String id,
+        Moment began,
+        int r,
+        State state,
+        NodeId node,
+        long revision,
+        int partition,
+        KeyRange range,
+        KeyRange left,
+        long deleted,
+        String problem) {
+    /** The order of the constants is part of the format of records. */
+    public enum State {
+        RUNNING,
+        DONE,
+        CANCELLED
+    }
+
+    public boolean isOver() {
+        return state != State.RUNNING;
+    }
+
+    /** Whether this record of a delete counts more than {@code other}, and not the other way round. */
+    boolean overrides(BackgroundDelete other) {
+        if ((state == State.CANCELLED) != (other.state == State.CANCELLED)) {
+            return state == State.CANCELLED;
+        }
+        if (began.wallMillis() != other.began.wallMillis()) {
+            // Two nodes have begun it for the same client, which may have written something in between.
+            return began.wallMillis() < other.began.wallMillis();
+        }
+        if (isOver() != other.isOver()) {
+            return isOver();
+        }
+        return revision != other.revision ? revision > other.revision : node.compareTo(other.node) > 0;
+    }
+
+    BackgroundDelete savedBy(NodeId saver) {
+        return new BackgroundDelete(id, began, r, state, saver, revision + 1, partition, range, left, deleted, problem);
+    }
+
+    /** Its last dots are not needed any more. */
+    BackgroundDelete over(State end) {
+        Moment time = new Moment(CausalContext.EMPTY, began.wallMillis());
+        return new BackgroundDelete(id, time, r, end, node, revision, partition, range, left, deleted, "");
+    }
+
+    BackgroundDelete behind(FullName last) {
+        return new BackgroundDelete(
+                id, began, r, state, node, revision, partition, range, left.behind(last), deleted, "");
+    }
+
+    BackgroundDelete inNextPartition() {
+        return new BackgroundDelete(id, began, r, state, node, revision, partition + 1, range, range, deleted, "");
+    }
+
+    BackgroundDelete withOneMore() {
+        return new BackgroundDelete(id, began, r, state, node, revision, partition, range, left, deleted + 1, problem);
+    }
+
+    BackgroundDelete waitingBecause(String reason) {
+        return new BackgroundDelete(id, began, r, state, node, revision, partition, range, left, deleted, reason);
+    }
+}

@@ -1,0 +1,286 @@
+package dev.gramme.protocol.deletion;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.core.BackgroundBudget;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * The background deletes of a node: begins them, shows and cancels those of all nodes, and carries on those of nodes
+ * that have stopped. Not thread-safe.
+ */
+public final class BackgroundDeletes {
+    /** The key whose siblings are the {@linkplain DeleteRecords records}. */
+    public static final Key RECORDS = Key.of("gramme-deletes", "records");
+
+    /** The most deletes that can run in the cluster at the same time. */
+    static final int MAX_RUNNING = 16;
+    /** The number of deletes that are remembered when they are over. */
+    static final int MAX_OVER = 32;
+
+    private static final Comparator<BackgroundDelete> NEWEST_FIRST = Comparator.comparingLong(
+                    (BackgroundDelete delete) -> delete.began().wallMillis())
+            .reversed();
+
+    /** A running delete of another node. Its record has had this revision since then. */
+    private record Watched(long revision, long sinceNanos) {}
+
+    private final NodeId self;
+    private final int partitions;
+    private final DeletionSettings settings;
+    private final LocalClient client;
+    private final BackgroundBudget budget;
+    private final DeleteRecords records;
+    private final SortedMap<String, DeleteRun> runs = new TreeMap<>();
+    private final SortedMap<String, Watched> watched = new TreeMap<>();
+
+    /** @param partitions Q */
+    public BackgroundDeletes(
+            NodeId self, int partitions, DeletionSettings settings, LocalClient client, BackgroundBudget budget) {
+        this.self = self;
+        this.partitions = partitions;
+        this.settings = settings;
+        this.client = client;
+        this.budget = budget;
+        this.records = new DeleteRecords(client, settings.requestMillis());
+    }
+
+    /**
+     * So many owners must list their keys that one of them has each write that W owners have acknowledged.
+     *
+     * @param replicas N
+     * @param members of the ring; a small one has fewer owners than N
+     */
+    public static int ownersToAsk(int replicas, int w, int members) {
+        return Math.min(replicas - w + 1, members);
+    }
+
+    /** Begins to look for deletes that this node must carry on. */
+    public void start() {
+        client.after(settings.retryMillis(), this::look);
+    }
+
+    private void look(Now now) {
+        records.read(
+                (entries, at) -> {
+                    watched.keySet().retainAll(entries.keySet());
+                    runs.values().removeIf(DeleteRun::isStopped);
+                    entries.values().forEach(entry -> look(entry, at));
+                    client.after(settings.lookMillis(), this::look);
+                },
+                // The node has only just started, or is cut off.
+                failed -> client.after(settings.retryMillis(), this::look));
+    }
+
+    private void look(DeleteRecords.Entry entry, Now now) {
+        BackgroundDelete delete = entry.delete();
+        if (delete.isOver()) {
+            if (entry.versions().size() > 1) {
+                // Somebody saved the running delete at the moment at which it ended.
+                records.write(delete.savedBy(self), List.of(entry), (outcome, at) -> {});
+            }
+        } else if (!runs.containsKey(delete.id())) {
+            Watched before = watched.get(delete.id());
+            if (before == null || before.revision() != delete.revision()) {
+                before = new Watched(delete.revision(), now.nanos());
+                watched.put(delete.id(), before);
+            }
+            // Nobody else is this node: it has restarted.
+            boolean isOwn = delete.node().equals(self);
+            if (isOwn || now.nanos() - before.sinceNanos() >= settings.takeOverMillis() * 1_000_000L) {
+                run(delete, now);
+            }
+        }
+    }
+
+    private void run(BackgroundDelete delete, Now now) {
+        watched.remove(delete.id());
+        DeleteRun before = runs.get(delete.id());
+        if (before != null && !before.isStopped()) {
+            // This node has found its own record before it knew that it was written.
+            return;
+        }
+        DeleteRun run = new DeleteRun(self, partitions, settings, client, records, budget, delete);
+        runs.put(delete.id(), run);
+        run.start(now);
+    }
+
+    /**
+     * Begins a delete, unless there is one with this id already.
+     *
+     * @param r from {@link #ownersToAsk}
+     */
+    public void begin(String id, KeyRange range, int r, Consumer<DeleteAnswer> then) {
+        records.read(
+                (entries, now) -> {
+                    DeleteRecords.Entry known = entries.get(id);
+                    long running = entries.values().stream()
+                            .filter(entry -> !entry.delete().isOver())
+                            .count();
+                    if (known != null) {
+                        then.accept(repeated(latest(known), range));
+                    } else if (running >= MAX_RUNNING) {
+                        String detail = running + " background deletes are running, which is the most:"
+                                + " wait until one is done, or cancel one";
+                        then.accept(new DeleteAnswer.Failed(Failure.OVERLOADED, detail, false));
+                    } else {
+                        beginUnlessOver(id, range, r, forgotten(entries), then);
+                    }
+                },
+                failed -> then.accept(refused(failed)));
+    }
+
+    /**
+     * Returns what this node knows of its own delete, unless the record counts more: another node may have cancelled
+     * it.
+     */
+    private BackgroundDelete latest(DeleteRecords.Entry known) {
+        DeleteRun own = runs.get(known.delete().id());
+        return own == null || own.isStopped() || known.delete().overrides(own.delete()) ? known.delete() : own.delete();
+    }
+
+    private static DeleteAnswer repeated(BackgroundDelete known, KeyRange range) {
+        KeyRange before = known.range();
+        // The bucket may have got its records since.
+        boolean isSame = range.isOfOneKey() || before.isOfOneKey()
+                ? before.equals(range)
+                : before.bucket().equals(range.bucket()) && before.prefix().equals(range.prefix());
+        return isSame
+                ? new DeleteAnswer.Found(known)
+                : new DeleteAnswer.Failed(
+                        Failure.IDEMPOTENCY_KEY_REUSED, "the idempotency key was used for another delete", false);
+    }
+
+    /** Returns the oldest deletes that are over, so that the new one can take their place. */
+    private static List<DeleteRecords.Entry> forgotten(SortedMap<String, DeleteRecords.Entry> entries) {
+        List<DeleteRecords.Entry> over = new ArrayList<>(entries.values());
+        over.removeIf(entry -> !entry.delete().isOver());
+        over.sort(Comparator.comparing(DeleteRecords.Entry::delete, NEWEST_FIRST));
+        return over.subList(Math.min(over.size(), MAX_OVER), over.size());
+    }
+
+    private void beginUnlessOver(
+            String id, KeyRange range, int r, List<DeleteRecords.Entry> replaced, Consumer<DeleteAnswer> then) {
+        records.readLasting(
+                id,
+                (over, now) -> {
+                    if (over == null) {
+                        begin(id, range, r, replaced, then);
+                    } else {
+                        then.accept(repeated(over, range));
+                    }
+                },
+                failed -> then.accept(refused(failed)));
+    }
+
+    private void begin(
+            String id, KeyRange range, int r, List<DeleteRecords.Entry> replaced, Consumer<DeleteAnswer> then) {
+        client.list(new ListCommand.Dots(0), (outcome, now) -> {
+            switch (outcome) {
+                case ListOutcome.Dots dots -> {
+                    Moment began = new Moment(dots.last(), now.wallMillis());
+                    save(
+                            new BackgroundDelete(
+                                    id,
+                                    began,
+                                    r,
+                                    BackgroundDelete.State.RUNNING,
+                                    self,
+                                    1,
+                                    range.firstPartition(partitions),
+                                    range,
+                                    range,
+                                    0,
+                                    ""),
+                            replaced,
+                            then);
+                }
+                case ListOutcome.Failed failed ->
+                    then.accept(new DeleteAnswer.Failed(failed.failure(), failed.detail(), false));
+                case ListOutcome.Keys other -> throw new IllegalStateException("not the last dots: " + other);
+                case ListOutcome.Buckets other -> throw new IllegalStateException("not the last dots: " + other);
+            }
+        });
+    }
+
+    private void save(BackgroundDelete delete, List<DeleteRecords.Entry> replaced, Consumer<DeleteAnswer> then) {
+        records.write(delete, replaced, (outcome, now) -> {
+            if (outcome instanceof PutOutcome.Written) {
+                run(delete, now);
+            }
+            then.accept(answer(delete, outcome));
+        });
+    }
+
+    private static DeleteAnswer answer(BackgroundDelete delete, PutOutcome outcome) {
+        return switch (outcome) {
+            case PutOutcome.Written written -> new DeleteAnswer.Found(delete);
+            case PutOutcome.Failed failed -> new DeleteAnswer.Failed(failed.failure(), failed.detail(), false);
+            case PutOutcome.Indeterminate unknown ->
+                new DeleteAnswer.Failed(Failure.UNAVAILABLE, unknown.detail(), true);
+        };
+    }
+
+    private static DeleteAnswer refused(GetOutcome.Failed failed) {
+        return new DeleteAnswer.Failed(failed.failure(), failed.detail(), false);
+    }
+
+    /** Tells how far a delete has got. */
+    public void find(String id, Consumer<DeleteAnswer> then) {
+        records.read(
+                (entries, now) -> {
+                    DeleteRecords.Entry known = entries.get(id);
+                    then.accept(known == null ? new DeleteAnswer.Unknown() : new DeleteAnswer.Found(latest(known)));
+                },
+                failed -> then.accept(refused(failed)));
+    }
+
+    /** Finds the deletes of a bucket. */
+    public void findAll(String bucket, Consumer<DeleteAnswer> then) {
+        records.read(
+                (entries, now) -> then.accept(new DeleteAnswer.All(entries.values().stream()
+                        .map(this::latest)
+                        .filter(delete -> delete.range().bucket().equals(bucket))
+                        .sorted(NEWEST_FIRST)
+                        .toList())),
+                failed -> then.accept(refused(failed)));
+    }
+
+    /** Ends a delete. If another node carries it out, that one stops when it saves its record next. */
+    public void cancel(String id, Consumer<DeleteAnswer> then) {
+        records.read(
+                (entries, now) -> {
+                    DeleteRecords.Entry known = entries.get(id);
+                    DeleteRun own = runs.get(id);
+                    if (known == null) {
+                        then.accept(new DeleteAnswer.Unknown());
+                        return;
+                    }
+                    BackgroundDelete last = latest(known);
+                    if (last.isOver()) {
+                        then.accept(new DeleteAnswer.Found(last));
+                        return;
+                    }
+                    if (own != null) {
+                        own.stop();
+                    }
+                    BackgroundDelete cancelled =
+                            last.over(BackgroundDelete.State.CANCELLED).savedBy(self);
+                    records.writeOver(
+                            cancelled, List.of(known), (outcome, at) -> then.accept(answer(cancelled, outcome)));
+                },
+                failed -> then.accept(refused(failed)));
+    }
+}

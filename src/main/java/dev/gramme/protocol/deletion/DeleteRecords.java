@@ -1,0 +1,166 @@
+package dev.gramme.protocol.deletion;
+
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.ContextCodec;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Now;
+import dev.gramme.model.version.ReplacedWrites;
+import dev.gramme.model.version.Version;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The records of all background deletes. They are the siblings of one key, so a node finds them all with one get, and
+ * each can be replaced without the others.
+ *
+ * <p>A delete that is over is forgotten when many others have followed. But a node that was cut off may still hold an
+ * earlier record of it, and a client may repeat its request. So each delete that is over also has a lasting record,
+ * under a key of its own.
+ */
+final class DeleteRecords {
+    /**
+     * The record of one delete that counts.
+     *
+     * @param versions those that hold records of this delete: several if two nodes have saved it at the same time
+     */
+    record Entry(BackgroundDelete delete, List<Version> versions) {
+        private Entry with(Entry other) {
+            List<Version> all = new ArrayList<>(versions);
+            all.addAll(other.versions);
+            return new Entry(other.delete.overrides(delete) ? other.delete : delete, all);
+        }
+    }
+
+    interface Reader {
+        /** @param entries by the id of the delete */
+        void read(SortedMap<String, Entry> entries, Now now);
+    }
+
+    private static final int DONE_SECONDS =
+            (int) TimeUnit.MILLISECONDS.toSeconds(ReplacedWrites.REPLACED_WINDOW_MILLIS);
+
+    private final LocalClient client;
+    private final RequestOptions options;
+
+    DeleteRecords(LocalClient client, int requestMillis) {
+        this.client = client;
+        this.options = RequestOptions.DEFAULT.withTimeoutMillis(requestMillis).withTtlSeconds(TimeToLive.UNLIMITED);
+    }
+
+    void read(Reader then, Consumer<GetOutcome.Failed> otherwise) {
+        client.get(new GetCommand(BackgroundDeletes.RECORDS, options), (outcome, now) -> {
+            switch (outcome) {
+                case GetOutcome.Read read -> then.read(entries(read.versions().values()), now);
+                case GetOutcome.Failed failed -> otherwise.accept(failed);
+            }
+        });
+    }
+
+    private static SortedMap<String, Entry> entries(List<Version> versions) {
+        SortedMap<String, Entry> entries = new TreeMap<>();
+        for (Version version : versions) {
+            try {
+                BackgroundDelete delete =
+                        DeleteRecordCodec.decode(version.content().value());
+                entries.merge(delete.id(), new Entry(delete, List.of(version)), Entry::with);
+            } catch (MalformedException | IllegalArgumentException foreign) {
+                // A newer program wrote it, or a client. It stays.
+                continue;
+            }
+        }
+        return entries;
+    }
+
+    /** Looks for the lasting record of a delete; null if the delete is not over, or unknown. */
+    void readLasting(
+            String id, BiConsumer<@Nullable BackgroundDelete, Now> then, Consumer<GetOutcome.Failed> otherwise) {
+        client.get(new GetCommand(keyOfLasting(id), options), (outcome, now) -> {
+            switch (outcome) {
+                case GetOutcome.Read read -> {
+                    Entry found = entries(read.versions().values()).get(id);
+                    then.accept(found == null ? null : found.delete(), now);
+                }
+                case GetOutcome.Failed failed -> otherwise.accept(failed);
+            }
+        });
+    }
+
+    /**
+     * Saves a delete that is over, first in its lasting record. That of a cancelled one is never deleted. That of
+     * another one only has to recognise a repeated request, as nodes recognise those of other writes.
+     */
+    void writeOver(BackgroundDelete delete, Collection<Entry> replaced, BiConsumer<PutOutcome, Now> then) {
+        boolean isCancelled = delete.state() == BackgroundDelete.State.CANCELLED;
+        RequestOptions lasting = isCancelled ? options : options.withTtlSeconds(DONE_SECONDS);
+        write(keyOfLasting(delete.id()), delete, List.of(), lasting, (outcome, now) -> {
+            if (outcome instanceof PutOutcome.Written) {
+                write(delete, replaced, then);
+            } else {
+                then.accept(outcome, now);
+            }
+        });
+    }
+
+    private static Key keyOfLasting(String id) {
+        return Key.of(BackgroundDeletes.RECORDS.bucket(), "over-" + id);
+    }
+
+    /** Saves a record in place of others. */
+    void write(BackgroundDelete delete, Collection<Entry> replaced, BiConsumer<PutOutcome, Now> then) {
+        List<Version> versions =
+                replaced.stream().flatMap(entry -> entry.versions().stream()).toList();
+        write(BackgroundDeletes.RECORDS, delete, versions, options, then);
+    }
+
+    private void write(
+            Key key,
+            BackgroundDelete delete,
+            List<Version> replaced,
+            RequestOptions with,
+            BiConsumer<PutOutcome, Now> then) {
+        Bytes record = DeleteRecordCodec.encode(delete);
+        CausalContext seen = contextOf(replaced);
+        Content content = Content.value(record, "application/octet-stream")
+                .withIdempotencyKey(idempotencyKey(delete.id(), record, seen));
+        client.put(new PutCommand(key, seen, latestTime(replaced), content, with), then);
+    }
+
+    /**
+     * Makes an idempotency key of all that a write says, so that no other write to the same key of the store has it.
+     * Nodes on both sides of a network split may save the same delete under the same revision.
+     */
+    static Bytes idempotencyKey(String delete, Bytes value, CausalContext seen) {
+        ByteWriter write = new ByteWriter(128).bytes(value);
+        ContextCodec.writeContext(write, seen);
+        ContextCodec.writeRanges(write, seen);
+        return Bytes.utf8(
+                delete + '/' + HexFormat.of().formatHex(write.toBytes().sha256().array(), 0, 16));
+    }
+
+    /** Covers these versions and no others. */
+    static CausalContext contextOf(List<Version> versions) {
+        return CausalContext.EMPTY.withDots(versions.stream().map(Version::dot).toList());
+    }
+
+    static long latestTime(List<Version> versions) {
+        return versions.stream().mapToLong(Version::time).max().orElse(0);
+    }
+}

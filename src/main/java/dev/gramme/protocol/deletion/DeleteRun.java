@@ -1,0 +1,257 @@
+package dev.gramme.protocol.deletion;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Now;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.core.BackgroundBudget;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out one background delete: lists some keys, deletes them, and goes on with the next ones. Meanwhile it saves
+ * its record again and again, and stops if that was overridden.
+ */
+final class DeleteRun {
+    /** A put that arrives so late is not dated later than what its coordinator holds: see {@code VersionWriter}. */
+    private static final long LATE_MILLIS = 1_000;
+
+    /**
+     * The oldest date of a tombstone. Backups rely on dates that are right to the hour, clocks included ({@link
+     * dev.gramme.protocol.core.FenceTimestamps}).
+     */
+    private static final long MAX_AGE_MILLIS = TimeUnit.MINUTES.toMillis(30);
+
+    private final NodeId self;
+    private final int partitions;
+    private final DeletionSettings settings;
+    private final LocalClient client;
+    private final DeleteRecords records;
+    private final BackgroundBudget budget;
+    private BackgroundDelete delete;
+    private int underWay;
+    private String failure = "";
+    private boolean isDeleting;
+    private boolean isStopped;
+
+    /** @param partitions Q */
+    DeleteRun(
+            NodeId self,
+            int partitions,
+            DeletionSettings settings,
+            LocalClient client,
+            DeleteRecords records,
+            BackgroundBudget budget,
+            BackgroundDelete delete) {
+        this.self = self;
+        this.partitions = partitions;
+        this.settings = settings;
+        this.client = client;
+        this.records = records;
+        this.budget = budget;
+        this.delete = delete;
+    }
+
+    BackgroundDelete delete() {
+        return delete;
+    }
+
+    boolean isStopped() {
+        return isStopped;
+    }
+
+    /** Saves the record, and begins to delete if no other one counts more. */
+    void start(Now now) {
+        save(now);
+    }
+
+    void stop() {
+        isStopped = true;
+    }
+
+    private void listNext(Now now) {
+        if (isStopped || delete.isOver()) {
+            return;
+        }
+        if (!budget.isOpen(now.nanos())) {
+            client.after(BackgroundBudget.RETRY_MILLIS, this::listNext);
+            return;
+        }
+        int keys = budget.sliceBytes(settings.keysAtOnce() * BackgroundBudget.KEY_COST_BYTES)
+                / BackgroundBudget.KEY_COST_BYTES;
+        RequestOptions strict = new RequestOptions(delete.r(), 0, true, settings.requestMillis(), null);
+        client.list(
+                new ListCommand.Keys(delete.partition(), delete.left(), Math.max(1, keys), true, strict), this::listed);
+    }
+
+    private void listed(ListOutcome outcome, Now now) {
+        switch (outcome) {
+            case ListOutcome.Keys page -> deleteAll(page, now);
+            case ListOutcome.Failed failed -> tryAgain(failed.detail());
+            case ListOutcome.Buckets other -> throw new IllegalStateException("not a page of keys: " + other);
+            case ListOutcome.Dots other -> throw new IllegalStateException("not a page of keys: " + other);
+        }
+    }
+
+    private void deleteAll(ListOutcome.Keys page, Now now) {
+        if (isStopped) {
+            return;
+        }
+        List<PutCommand> deletes = new ArrayList<>(page.entries().size());
+        long bytes = BackgroundBudget.KEY_COST_BYTES;
+        for (ListOutcome.Entry entry : page.entries()) {
+            GetOutcome.Read found = entry.value();
+            PutCommand command = found == null ? null : deleteOf(entry.name(), found, now);
+            if (found != null && command != null) {
+                deletes.add(command);
+                bytes += BackgroundBudget.KEY_COST_BYTES + StateCodec.sizeHint(found.versions());
+            }
+        }
+        budget.used(bytes, now.nanos());
+        underWay = deletes.size();
+        failure = "";
+        deletes.forEach(command -> client.put(command, (outcome, at) -> deleted(outcome, page.last(), at)));
+        if (deletes.isEmpty()) {
+            goOnBehind(page.last(), now);
+        }
+    }
+
+    /** Returns the delete of all versions from before the beginning; null if the key has no value of that time. */
+    private @Nullable PutCommand deleteOf(FullName name, GetOutcome.Read found, Now now) {
+        VersionSet versions = found.versions();
+        List<Version> earlier =
+                versions.siblings().stream().filter(delete.began()::isAfter).toList();
+        if (earlier.stream().allMatch(version -> version.content().tombstone())) {
+            return null;
+        }
+        boolean isAll = earlier.size() == versions.siblings().size();
+        CausalContext seen = isAll ? versions.context() : DeleteRecords.contextOf(earlier);
+        // The same for each node that repeats it.
+        Bytes idempotencyKey = DeleteRecords.idempotencyKey(delete.id(), Bytes.EMPTY, seen);
+        RequestOptions options = new RequestOptions(0, 0, false, settings.requestMillis(), found.fastest());
+        PutCommand command = new PutCommand(
+                        Key.of(delete.range().bucket(), name, partitions),
+                        seen,
+                        DeleteRecords.latestTime(earlier),
+                        Content.delete().withIdempotencyKey(idempotencyKey),
+                        options)
+                .withRequestTime(HybridLogicalClock.firstOf(dateOfTombstones(now)), 0);
+        boolean isDocument = found.replicaState().siblings().stream()
+                .anyMatch(version -> version.content().isOfDocument());
+        return isDocument ? command.withFound(found) : command;
+    }
+
+    /** If the last write wins, a tombstone must not beat a later write that the listing has not found yet. */
+    private long dateOfTombstones(Now now) {
+        return Math.max(delete.began().wallMillis() - LATE_MILLIS, now.wallMillis() - MAX_AGE_MILLIS);
+    }
+
+    private void deleted(PutOutcome outcome, @Nullable FullName last, Now now) {
+        switch (outcome) {
+            case PutOutcome.Written written -> delete = delete.withOneMore();
+            // A key of a strong bucket was written since it was listed, so it is spared.
+            case PutOutcome.Failed failed when failed.failure() == Failure.CONDITION_FAILED -> {}
+            case PutOutcome.Failed failed -> failure = failed.detail();
+            case PutOutcome.Indeterminate unknown ->
+                failure = "only " + unknown.acks() + " of " + unknown.needed() + " nodes have confirmed a delete";
+        }
+        underWay--;
+        if (underWay > 0 || isStopped) {
+            return;
+        }
+        if (failure.isEmpty()) {
+            goOnBehind(last, now);
+        } else {
+            tryAgain(failure);
+        }
+    }
+
+    /** @param last the last key that is done; null at the end of the partition */
+    private void goOnBehind(@Nullable FullName last, Now now) {
+        delete = last == null ? delete.inNextPartition() : delete.behind(last);
+        if (delete.partition() == delete.range().endPartition(partitions)) {
+            delete = delete.over(BackgroundDelete.State.DONE);
+        }
+        listNext(now);
+    }
+
+    /** Lists the same keys again after a while, without those that were deleted. */
+    private void tryAgain(String problem) {
+        delete = delete.waitingBecause(problem);
+        client.after(settings.retryMillis(), this::listNext);
+    }
+
+    private void save(Now now) {
+        if (isStopped) {
+            return;
+        }
+        records.read(
+                (entries, at) -> {
+                    DeleteRecords.Entry known = entries.get(delete.id());
+                    if (known != null && known.delete().overrides(delete)) {
+                        delete = known.delete();
+                        stop();
+                    } else {
+                        saveUnlessOver(known == null ? List.of() : List.of(known));
+                    }
+                },
+                failed -> saveLater());
+    }
+
+    private void saveUnlessOver(List<DeleteRecords.Entry> known) {
+        records.readLasting(
+                delete.id(),
+                (over, at) -> {
+                    if (over != null) {
+                        // The other records of it are older, or forgotten. If this write fails, a later run repeats it.
+                        delete = over.savedBy(self);
+                        stop();
+                        records.write(delete, known, (outcome, later) -> {});
+                    } else if (!isStopped) {
+                        save(known);
+                    }
+                },
+                failed -> saveLater());
+    }
+
+    private void save(List<DeleteRecords.Entry> known) {
+        delete = delete.savedBy(self);
+        if (delete.isOver()) {
+            records.writeOver(delete, known, (outcome, now) -> {
+                if (outcome instanceof PutOutcome.Written) {
+                    stop();
+                } else {
+                    saveLater();
+                }
+            });
+            return;
+        }
+        records.write(delete, known, (outcome, now) -> {
+            if (outcome instanceof PutOutcome.Written && !isDeleting) {
+                isDeleting = true;
+                listNext(now);
+            }
+            saveLater();
+        });
+    }
+
+    private void saveLater() {
+        client.after(settings.saveMillis(), this::save);
+    }
+}

@@ -1,0 +1,16 @@
+package dev.gramme.protocol.deletion;
+
+/**
+ * The pace of background deletes. Only tests change it.
+ *
+ * @param keysAtOnce the most keys that one delete lists, and then deletes, at once
+ * @param requestMillis the deadline of each request
+ * @param retryMillis the pause after a request that failed
+ * @param saveMillis the time between two records of a running delete
+ * @param lookMillis the time after which a node looks for deletes that need it
+ * @param takeOverMillis the time after which another node carries on a delete whose record stays the same
+ */
+public record DeletionSettings(
+        int keysAtOnce, int requestMillis, int retryMillis, int saveMillis, int lookMillis, int takeOverMillis) {
+    public static final DeletionSettings DEFAULT = new DeletionSettings(64, 10_000, 1_000, 1_000, 15_000, 30_000);
+}

@@ -1,0 +1,173 @@
+package dev.gramme.protocol.hints;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Outbox;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Ends the hints for an owner that stays away, when they exceed the size or the age of {@link HintLimits}.
+ *
+ * <p>The owner will receive these writes anyway: when it is back, it compares its Merkle trees with those of all other
+ * owners. But a hint may be one of the W copies that an acknowledgement counted, and another owner may not have the
+ * state. So the hint is dropped in the same record that creates hints for all other owners of the key, and only while
+ * these are all up. Each of them then has the state soon. A hint that points to this node's own state is no copy, and
+ * is just dropped.
+ *
+ * <p>No hint expires while its owner is up or the ring changes. The hint is then about to be delivered, or the node
+ * that takes the owner's place needs it.
+ *
+ * <p>Not thread-safe: one per loop.
+ */
+final class HintExpiry {
+    /**
+     * The most hints that expire in one turn. The turn ends earlier after a slice of background work.
+     */
+    static final int HINTS_PER_TURN = 16;
+
+    /**
+     * The pause between two turns once hints are too old. In the meantime, many writes of a key become one hint, which
+     * expires once.
+     */
+    static final int PAUSE_MILLIS = 10_000;
+
+    /** A node outside the ring ends its hints when their owner has been away for this time. */
+    static final int OUTSIDE_MILLIS = 10_000;
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    /** The absence of an owner, since hints began to wait for it. */
+    private static final class Absence {
+        final long sinceNanos;
+        long nextNanos = Long.MIN_VALUE;
+        boolean limitReached;
+
+        Absence(long sinceNanos) {
+            this.sinceNanos = sinceNanos;
+        }
+    }
+
+    private final Hints hints;
+    private final HintDelivery.Holder holder;
+    private final HintReassignment reassignment;
+    private final NodeId self;
+    private final HintLimits limits;
+    private final int loop;
+    private final int loops;
+    private final BackgroundBudget backgroundBudget;
+    private final SortedMap<NodeId, Absence> absences = new TreeMap<>();
+
+    HintExpiry(
+            Hints hints,
+            HintDelivery.Holder holder,
+            HintReassignment reassignment,
+            NodeId self,
+            HintLimits limits,
+            int loop,
+            int loops,
+            BackgroundBudget backgroundBudget) {
+        this.hints = hints;
+        this.holder = holder;
+        this.reassignment = reassignment;
+        this.self = self;
+        this.limits = limits;
+        this.loop = loop;
+        this.loops = loops;
+        this.backgroundBudget = backgroundBudget;
+    }
+
+    /** Ends the absence of owners that are back. Call this in each tick, before {@link #check}. */
+    void tick(ClusterState clusterState) {
+        absences.keySet().removeIf(owner -> clusterState.view().isWritable(owner));
+    }
+
+    /** Ends hints for {@code owner} if they exceed a limit. Returns whether that took a turn of background work. */
+    boolean check(NodeId owner, ClusterState clusterState, Now now, Outbox out) {
+        if (owner.equals(self) || clusterState.view().isWritable(owner)) {
+            return false;
+        }
+        Absence absence = absences.computeIfAbsent(owner, o -> new Absence(now.nanos()));
+        if (now.nanos() < absence.nextNanos) {
+            return false;
+        }
+        long absentMillis = (now.nanos() - absence.sinceNanos) / NANOS_PER_MILLI;
+        boolean isOld = absentMillis >= limits.ageMillis();
+        boolean isLimitReached = isOld || hints.bytes(owner) > limits.bytesPerOwner();
+        if (isLimitReached && !absence.limitReached) {
+            out.count(MetricEvent.HINT_BOUND_MET);
+        }
+        absence.limitReached = isLimitReached;
+        // A node outside the ring may stop or join again soon, so the other owners get its hints before a limit is
+        // reached. But an owner that misses a single ping keeps its own.
+        boolean isOutside = !clusterState.view().serves(self);
+        boolean mayExpire = clusterState.view().topology().target() == null
+                && (isOutside || clusterState.view().isWritable(self));
+        if (!mayExpire || !(isLimitReached || isOutside && absentMillis >= OUTSIDE_MILLIS)) {
+            absence.nextNanos = now.nanos() + HintDelivery.IDLE_MILLIS * NANOS_PER_MILLI;
+        } else if (backgroundBudget.isOpen(now.nanos())) {
+            if (!expire(owner, clusterState, now, out)) {
+                absence.nextNanos = now.nanos() + (isOld ? PAUSE_MILLIS : HintDelivery.IDLE_MILLIS) * NANOS_PER_MILLI;
+            }
+            return true;
+        }
+        return false;
+    }
+
+    /**
+     * Ends some hints. Returns whether there may be more. If a hint of a partition can't be ended now, its other hints
+     * wait for a later turn.
+     */
+    private boolean expire(NodeId owner, ClusterState clusterState, Now now, Outbox out) {
+        Topology topology = clusterState.view().topology();
+        int partitions = topology.settled().partitions();
+        int maxBytes = backgroundBudget.sliceBytes(HintDelivery.MAX_BATCH_BYTES);
+        int expired = 0;
+        long readBytes = 0;
+        long sentBytes = 0;
+        for (int p = loop; p < partitions && expired < HINTS_PER_TURN && readBytes < maxBytes; p += loops) {
+            List<NodeId> others = others(topology, p, owner);
+            if (!others.isEmpty() && others.stream().allMatch(other -> isUp(other, clusterState))) {
+                long room = maxBytes - readBytes;
+                for (Hints.Hint hint : hints.next(owner, p, partitions, HINTS_PER_TURN - expired, room)) {
+                    if (!expire(hint, others, clusterState, out)) {
+                        break;
+                    }
+                    expired++;
+                    readBytes += StateCodec.sizeHint(hint.state());
+                    sentBytes += (long) StateCodec.sizeHint(hint.state()) * others.size();
+                }
+            }
+        }
+        backgroundBudget.used(sentBytes, now.nanos());
+        return expired == HINTS_PER_TURN || readBytes >= maxBytes;
+    }
+
+    private boolean isUp(NodeId node, ClusterState clusterState) {
+        return node.equals(self) || clusterState.view().isWritable(node);
+    }
+
+    /** Returns the other owners; none if {@code owner} is no owner itself, because its hints are reassigned anyway. */
+    private static List<NodeId> others(Topology topology, int partition, NodeId owner) {
+        List<NodeId> owners = topology.settled().owners(partition);
+        return owners.contains(owner)
+                ? owners.stream().filter(other -> !other.equals(owner)).toList()
+                : List.of();
+    }
+
+    private boolean expire(Hints.Hint hint, List<NodeId> others, ClusterState clusterState, Outbox out) {
+        boolean pointer = hint.state().isEmpty() && others.contains(self);
+        if (!(pointer ? holder.drop(hint, out) : holder.reassign(hint, others, clusterState, out))) {
+            return false;
+        }
+        reassignment.forget(hint.state());
+        out.count(MetricEvent.HINT_RETIRED);
+        return true;
+    }
+}

@@ -1,0 +1,156 @@
+package dev.gramme.protocol.hints;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.Now;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Outbox;
+import dev.gramme.protocol.core.UnreadableException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what happens to a hint that its owner has received or no longer needs. Normally the hint is dropped. If the
+ * owner is giving the partition away, the node that takes its place may have copied the key before the hint arrived, so
+ * the hint goes on to that node. A hint for a node that owns the partition by neither ring goes to all nodes that do.
+ */
+final class HintReassignment {
+    private final Hints hints;
+    private final HintDelivery.Holder holder;
+    private final int loop;
+    private final int loops;
+    private final BackgroundBudget backgroundBudget;
+
+    private boolean tookTurn;
+
+    HintReassignment(Hints hints, HintDelivery.Holder holder, int loop, int loops, BackgroundBudget backgroundBudget) {
+        this.hints = hints;
+        this.holder = holder;
+        this.loop = loop;
+        this.loops = loops;
+        this.backgroundBudget = backgroundBudget;
+    }
+
+    /** Whether the last call of {@link #reassign} took a turn of background work. */
+    boolean tookTurn() {
+        return tookTurn;
+    }
+
+    /**
+     * Returns the nodes that must receive the hint next, once {@code owner} has it or no longer owns the partition;
+     * null if no owner is known.
+     */
+    static @Nullable List<NodeId> recipients(Topology topology, int partition, NodeId owner) {
+        if (!topology.owns(owner, partition)) {
+            List<NodeId> owners = topology.owners(partition);
+            return owners.isEmpty() ? null : owners;
+        }
+        NodeId successor = topology.successor(partition, owner);
+        return successor == null ? List.of() : List.of(successor);
+    }
+
+    /**
+     * Ends a hint whose owner has stored the state durably. If the hint was rewritten in the meantime, it stays and is
+     * delivered again.
+     *
+     * @param sent digest of the state that was sent
+     * @param pointer whether the hint pointed to this node's own state at that time
+     */
+    void delivered(Hints.Hint hint, long sent, boolean pointer, ClusterState clusterState, Outbox out) {
+        VersionSet newest;
+        try {
+            newest = hints.read(hint.partition(), hint.key(), hint.owner());
+        } catch (UnreadableException e) {
+            // The hint stays, and is delivered again when it can be read.
+            return;
+        }
+        if (newest == null || newest.isEmpty() != pointer) {
+            return;
+        }
+        VersionSet held = pointer ? holder.ownState(hint.partition(), hint.key()) : newest;
+        if (held == null || StateDigest.of(held) != sent) {
+            return;
+        }
+        List<NodeId> recipients = recipients(clusterState.view().topology(), hint.partition(), hint.owner());
+        if (recipients == null) {
+            return;
+        }
+        Hints.Hint latest = new Hints.Hint(hint.partition(), hint.key(), hint.owner(), newest);
+        if (recipients.isEmpty() ? holder.drop(latest, out) : holder.reassign(latest, recipients, clusterState, out)) {
+            if (!recipients.isEmpty()) {
+                out.count(MetricEvent.HINT_MOVED);
+            }
+            forget(newest);
+        }
+    }
+
+    /**
+     * Reassigns hints for {@code owner} in partitions that it owns by neither ring: at most {@code limit} hints, or a
+     * slice of background work. After a node has left, these can be many at once. Returns whether there may be more.
+     *
+     * @param state has the partition to go on with, so that hints that can't be written delay no others
+     */
+    boolean reassign(NodeId owner, DeliveryState state, int limit, ClusterState clusterState, Now now, Outbox out) {
+        Topology topology = clusterState.view().topology();
+        int partitions = topology.settled().partitions();
+        int maxBytes = backgroundBudget.sliceBytes(HintDelivery.MAX_BATCH_BYTES);
+        boolean isAdmitted = false;
+        tookTurn = false;
+        int reassigned = 0;
+        long bytes = 0;
+        for (int looked = loop; looked < partitions && reassigned < limit && bytes < maxBytes; looked += loops) {
+            int p = state.reassignPartition < partitions ? Math.max(loop, state.reassignPartition) : loop;
+            state.reassignPartition = p + loops;
+            List<NodeId> recipients = topology.owns(owner, p) ? null : recipients(topology, p, owner);
+            if (recipients != null && !hints.next(owner, p, partitions, 1, 1).isEmpty()) {
+                // Asks only when there is a hint. Otherwise each look for one would use up a turn.
+                if (!isAdmitted && !backgroundBudget.isOpen(now.nanos())) {
+                    state.reassignPartition = p;
+                    return true;
+                }
+                isAdmitted = true;
+                long costOfKey = (long) BackgroundBudget.KEY_COST_BYTES * recipients.size();
+                int most = Math.clamp((maxBytes - bytes) / costOfKey, 1, limit - reassigned);
+                List<Hints.Hint> next = hints.next(owner, p, partitions, most, (maxBytes - bytes) / recipients.size());
+                // Count what was read even if it could not be written. Otherwise a full disk would make this loop read
+                // all hints over and over.
+                for (Hints.Hint hint : next) {
+                    bytes += costOfKey + (long) recipients.size() * StateCodec.sizeHint(hint.state());
+                }
+                reassigned += reassign(next, recipients, clusterState, out);
+            }
+        }
+        if (isAdmitted) {
+            backgroundBudget.used(bytes, now.nanos());
+            tookTurn = true;
+        }
+        return reassigned == limit || bytes >= maxBytes;
+    }
+
+    private int reassign(List<Hints.Hint> next, List<NodeId> recipients, ClusterState clusterState, Outbox out) {
+        int reassigned = 0;
+        for (Hints.Hint hint : next) {
+            if (holder.reassign(hint, recipients, clusterState, out)) {
+                out.count(MetricEvent.HINT_HANDED_ON);
+                forget(hint.state());
+                reassigned++;
+            }
+        }
+        return reassigned;
+    }
+
+    /**
+     * Notes that a hint was dropped. If the current hint actor created versions in it, that actor must create no more
+     * for the key.
+     */
+    void forget(VersionSet hint) {
+        if (hint.context().counterOf(holder.hintActor()) > 0) {
+            holder.renewHintActor();
+        }
+    }
+}

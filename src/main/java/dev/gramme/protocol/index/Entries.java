@@ -1,0 +1,127 @@
+package dev.gramme.protocol.index;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.ClusterState;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Names the entries of indexes, and finds those of a value.
+ *
+ * <p>An index's bucket is named {@code #BUCKET#INDEX#TIME}. The key of an entry is its {@linkplain Field#name first
+ * field}. Its sort key {@linkplain FullName#joined joins} four parts: the {@linkplain Field#ordered second field}, the
+ * key and the sort key of the value, and the {@linkplain Field#spelling spelling} of the first field.
+ */
+public final class Entries {
+    /** No client's bucket has it in its name, and it comes before all characters that they have. */
+    static final String HIDDEN = "#";
+
+    /** Comes after all hidden buckets, and before those of clients. */
+    public static final String AFTER_HIDDEN = "$";
+
+    private static final int TIME_RADIX = 36;
+
+    /** The parts of an entry's sort key. */
+    record Parts(FullName value, Bytes spelling) {
+        static Parts of(Bytes sort) {
+            FullName key = FullName.split(FullName.split(sort.array(), 0).sort().array(), 0);
+            FullName rest = FullName.split(key.sort().array(), 0);
+            return new Parts(new FullName(key.key(), rest.key()), rest.sort());
+        }
+    }
+
+    private Entries() {}
+
+    /** Whether the bucket belongs to indexes, and so to no client. */
+    public static boolean isHidden(String bucket) {
+        return bucket.startsWith(HIDDEN);
+    }
+
+    /** Returns the hidden bucket of an index. */
+    public static String bucketOf(String bucket, Index index) {
+        return HIDDEN + bucket + HIDDEN + index.name() + HIDDEN + Long.toString(index.createdTime(), TIME_RADIX);
+    }
+
+    /**
+     * Whether this is the bucket of an index that was dropped. It is not if this node has yet to hear of the index.
+     *
+     * @param hidden any hidden bucket
+     */
+    static boolean isDropped(String hidden, ClusterState cluster) {
+        String[] parts = hidden.split(HIDDEN, -1);
+        if (parts.length != 4) {
+            return false;
+        }
+        BucketProperties bucket = cluster.bucket(parts[1]);
+        Index index = bucket.indexes().named(parts[2]);
+        long createdTime = Long.parseLong(parts[3], TIME_RADIX);
+        return bucket.time() >= createdTime && (index == null || index.createdTime() != createdTime);
+    }
+
+    /**
+     * Returns the key of the value that an entry stands for.
+     *
+     * @param partitions Q
+     */
+    public static Key valueOf(Key entry, int partitions) {
+        String bucket = entry.bucket().substring(1, entry.bucket().indexOf(HIDDEN, 1));
+        return Key.of(bucket, Parts.of(entry.sort()).value, partitions);
+    }
+
+    /**
+     * Returns the entries of a value, each with the value's time.
+     *
+     * @param resolved the state as readers see it
+     * @param partitions Q
+     */
+    public static Map<Key, EntryState> of(Key key, VersionSet resolved, List<Index> indexes, int partitions) {
+        Map<Key, EntryState> entries = new LinkedHashMap<>();
+        for (Version sibling : resolved.siblings()) {
+            Map<String, Field> fields = JsonFields.of(sibling.content(), indexes);
+            EntryState present = new EntryState(
+                    resolved.latestTime(), true, sibling.content().expiresMillis());
+            for (Index index : indexes) {
+                Field first = fields.get(index.fields().getFirst());
+                Field last = fields.get(index.fields().getLast());
+                if (first != null && last != null) {
+                    Bytes sort = sortKey(index.isOrdered() ? last.ordered() : Bytes.EMPTY, key, first.spelling());
+                    Key entry = Key.of(bucketOf(key.bucket(), index), new FullName(first.name(), sort), partitions);
+                    entries.merge(entry, present, EntryState::orLonger);
+                }
+            }
+        }
+        return entries;
+    }
+
+    /** Returns the entries of a value as an owner stores it. */
+    static Map<Key, EntryState> ofStored(Key key, VersionSet state, List<Index> indexes, ClusterState cluster) {
+        return of(
+                key,
+                DocumentState.resolve(state, cluster.policy(key)),
+                indexes,
+                cluster.view().ring().partitions());
+    }
+
+    /** Returns the key of the entries whose first field is this text or number. */
+    public static Bytes keyOf(Bytes first) {
+        return new Field(first, false).name();
+    }
+
+    /** Returns the bytes with which the sort keys of all entries with this second field begin. */
+    public static Bytes beginningOfSortKeys(Bytes second, boolean isNumber) {
+        return FullName.of(new Field(second, isNumber).ordered()).joined();
+    }
+
+    private static Bytes sortKey(Bytes second, Key key, Bytes spelling) {
+        Bytes rest = new FullName(key.sort(), spelling).joined();
+        return new FullName(second, new FullName(key.name(), rest).joined()).joined();
+    }
+}

@@ -1,0 +1,129 @@
+package dev.gramme.protocol.index;
+
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.FenceTimestamps;
+import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.WriteWaiter;
+import dev.gramme.protocol.message.IndexReply;
+import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Answers the items of an {@link IndexRequest} that belong to one loop, when what they have written is durable. */
+final class EntryResponder implements WriteWaiter {
+    private final NodeId from;
+    private final IndexRequest request;
+    private final List<IndexReply.Answer> answers = new ArrayList<>();
+    private int writes;
+    private boolean hasFailed;
+
+    private EntryResponder(NodeId from, IndexRequest request) {
+        this.from = from;
+        this.request = request;
+    }
+
+    static void answer(
+            NodeId from, IndexRequest request, NodeId self, IndexStore store, Ledger ledger, EventContext event) {
+        EntryResponder responder = new EntryResponder(from, request);
+        List<Message.KeyState> states = new ArrayList<>();
+        Ledger.Notes doubts = ledger.notes();
+        try {
+            for (IndexRequest.Item item : request.items()) {
+                boolean isOwner = store.isWritable() && responder.accepts(item, self, event.cluster());
+                long fence = isOwner ? event.cluster().purgeFences().minimumMergeFence(item.partition()) : 0;
+                boolean isDone = isOwner && !mayUndoPurge(item, fence);
+                long contradictedAt = 0;
+                if (isDone && item.state().isEmpty()) {
+                    doubtUnlessTrue(item, store, doubts, event.cluster());
+                } else if (isDone) {
+                    contradictedAt = contradiction(store.read(item.partition(), item.entry()), item.state());
+                    states.add(new Message.KeyState(item.entry(), 0, item.state()));
+                }
+                responder.answers.add(new IndexReply.Answer(item.number(), isDone, contradictedAt, fence));
+            }
+            for (long token : store.merge(states, event)) {
+                responder.writes++;
+                event.out().await(token, responder);
+            }
+        } catch (UnreadableException e) {
+            responder.hasFailed = true;
+        }
+        doubts.persist(event.out());
+        responder.replyIfDone(event);
+    }
+
+    private boolean accepts(IndexRequest.Item item, NodeId self, ClusterState cluster) {
+        int partitions = cluster.view().ring().partitions();
+        if (request.rings() != EntryRequests.rings(cluster)
+                || !Entries.isHidden(item.entry().bucket())) {
+            return false;
+        }
+        Key owned = item.state().isEmpty() ? Entries.valueOf(item.entry(), partitions) : item.entry();
+        // A debt is news of any age. But a new owner merges nothing before it knows the fences.
+        return cluster.partitionOf(owned) == item.partition()
+                && cluster.owns(self, item.partition())
+                && cluster.purgeFences().minimumMergeFence(item.partition()) < PurgeFences.HIGHEST;
+    }
+
+    /**
+     * Whether the item may be a late copy of a message that would bring back an entry whose removal was purged. Its
+     * sender learns the fence from the answer, and sends it again if it still owes it.
+     */
+    private static boolean mayUndoPurge(IndexRequest.Item item, long fence) {
+        EntryState state = EntryState.of(item.state());
+        return state.isPresent()
+                && item.fence() != fence
+                && HybridLogicalClock.millis(state.time()) < FenceTimestamps.millisOf(fence);
+    }
+
+    private static long contradiction(VersionSet held, VersionSet sent) {
+        EntryState winner = EntryState.of(held.merge(sent));
+        return winner.agreesWith(EntryState.of(sent)) ? 0 : winner.time();
+    }
+
+    private static void doubtUnlessTrue(
+            IndexRequest.Item item, IndexStore store, Ledger.Notes doubts, ClusterState cluster) {
+        Key key = Entries.valueOf(item.entry(), cluster.view().ring().partitions());
+        List<Index> indexes = cluster.bucket(key.bucket()).indexes().all();
+        boolean isKnown = indexes.stream()
+                .anyMatch(index -> Entries.bucketOf(key.bucket(), index)
+                        .equals(item.entry().bucket()));
+        if (isKnown
+                && !Entries.ofStored(key, store.read(item.partition(), key), indexes, cluster)
+                        .containsKey(item.entry())) {
+            doubts.owe(item.partition(), item.entry(), EntryState.DOUBTED, null);
+        }
+    }
+
+    @Override
+    public void writeEnded(long token, ReplicaStatus status, EventContext event) {
+        writes--;
+        hasFailed |= status != ReplicaStatus.OK;
+        replyIfDone(event);
+    }
+
+    private void replyIfDone(EventContext event) {
+        if (writes == 0) {
+            List<IndexReply.Answer> all = hasFailed
+                    ? request.items().stream()
+                            .map(item -> new IndexReply.Answer(item.number(), false, 0, 0))
+                            .toList()
+                    : answers;
+            event.out().send(from, new IndexReply(request.id(), all));
+        }
+    }
+
+    @Override
+    public boolean mayWaitForDisk() {
+        return false;
+    }
+}

@@ -1,0 +1,69 @@
+package dev.gramme.protocol.index;
+
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.OrderedNumbers;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The value of an indexed field: a text or a number. The words true and false count as texts.
+ *
+ * @param text as it is written
+ * @param isNumber whether the JSON has a number here, and not a text that looks like one
+ */
+record Field(Bytes text, boolean isNumber) {
+    /** The order of longer texts depends only on their beginning. */
+    static final int MAX_ORDERED_BYTES = 2_048;
+
+    /** Begins the bytes of a text, so that all numbers come before it. */
+    static final byte TEXT = OrderedNumbers.POSITIVE + 1;
+
+    private static final byte HASH = TEXT + 1;
+
+    /** A longer text is found by its hash. */
+    private static final int MAX_NAME_BYTES = 256;
+
+    private static final int MAX_NUMBER_BYTES = 200;
+    private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9]{1,9})?");
+
+    /** Returns null if the text is no JSON number of a sensible size. */
+    @Nullable
+    BigDecimal number() {
+        byte first = text.isEmpty() ? 0 : text.array()[0];
+        boolean mayBe = (first == '-' || (first >= '0' && first <= '9')) && text.size() <= MAX_NUMBER_BYTES;
+        return mayBe && NUMBER.matcher(text.text()).matches() ? new BigDecimal(text.text()).stripTrailingZeros() : null;
+    }
+
+    /**
+     * Returns the key of the entries that have this as their first field. A query does not say whether 1.50 is a text
+     * or a number, so both have the key of the number 1.5, and {@link #spelling} tells them apart.
+     */
+    Bytes name() {
+        BigDecimal number = number();
+        if (number != null) {
+            return OrderedNumbers.of(number);
+        }
+        Bytes name = text.size() <= MAX_NAME_BYTES ? text : text.sha256();
+        return tagged(text.size() <= MAX_NAME_BYTES ? TEXT : HASH, name.array(), name.size());
+    }
+
+    /** Returns the text if it only looks like a number; otherwise nothing. */
+    Bytes spelling() {
+        return !isNumber && number() != null ? text : Bytes.EMPTY;
+    }
+
+    /** Returns bytes in the order of second fields: numbers by their value, and then texts by their bytes. */
+    Bytes ordered() {
+        BigDecimal number = isNumber ? number() : null;
+        return number != null
+                ? OrderedNumbers.of(number)
+                : tagged(TEXT, text.array(), Math.min(text.size(), MAX_ORDERED_BYTES));
+    }
+
+    private static Bytes tagged(byte tag, byte[] bytes, int size) {
+        return Bytes.of(
+                ByteBuffer.allocate(size + 1).put(tag).put(bytes, 0, size).array());
+    }
+}

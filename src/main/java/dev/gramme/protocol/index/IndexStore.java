@@ -1,0 +1,43 @@
+package dev.gramme.protocol.index;
+
+import dev.gramme.model.request.BucketPage;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.message.Message;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Port: what the upkeep of indexes needs of its loop. Reads do not show the writes of the current event, and throw an
+ * {@link UnreadableException} while the partition can't be read.
+ */
+public interface IndexStore {
+    /** Returns the state that this node holds as an owner. */
+    VersionSet read(int partition, Key key);
+
+    /** Returns the first names of the range that readers see here. */
+    KeyPage list(int partition, KeyRange range, int maxKeys, long wallMillis);
+
+    /** Returns the first buckets behind {@code after} of which the partition holds anything. */
+    BucketPage buckets(int partition, String after);
+
+    boolean isIncomplete(int partition);
+
+    boolean isWritable();
+
+    /**
+     * Merges states of any of this loop's partitions, in one write.
+     *
+     * @return the tokens of the writes to wait for
+     */
+    List<Long> merge(List<Message.KeyState> states, EventContext event);
+
+    /** Reads a key of one of this loop's partitions as a client would. The answer may come at once. */
+    void get(GetCommand command, Consumer<GetOutcome> then, EventContext event);
+}

@@ -1,0 +1,147 @@
+package dev.gramme.protocol.index;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Debts;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.message.IndexReply;
+import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.message.Message;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps the indexes of one loop's values up to date, and stores the entries in its partitions. Not thread-safe. */
+public final class IndexUpkeep {
+    private final NodeId self;
+    private final IndexStore store;
+    private final BackgroundBudget budget;
+    private final Ledger ledger;
+    private final EntryRequests requests = new EntryRequests();
+    private final Payments payments;
+    private final Passes passes;
+
+    /** The states of indexed values that the current event has written, which the store does not show yet. */
+    private final Map<Key, VersionSet> written = new HashMap<>();
+
+    private boolean isInUse;
+
+    /** @param partitions Q */
+    public IndexUpkeep(
+            NodeId self, int loop, int loops, int partitions, IndexStore store, Debts debts, BackgroundBudget budget) {
+        this.self = self;
+        this.store = store;
+        this.budget = budget;
+        this.ledger = new Ledger(debts, loop, loops, partitions);
+        this.payments = new Payments(self, store, ledger, requests);
+        this.passes = new Passes(self, loop, loops, partitions, store, ledger, requests);
+    }
+
+    /** Whether any bucket has ever had an index. If not, there is nothing to do. */
+    public boolean isInUse() {
+        return isInUse;
+    }
+
+    public boolean isBusy() {
+        return !ledger.isEmpty() || ledger.isSearching() || passes.isBusy();
+    }
+
+    /** Must be called with each new view and each change of the buckets. */
+    public void clusterChanged(ClusterState cluster) {
+        isInUse = cluster.buckets().values().stream()
+                .anyMatch(bucket -> bucket.indexes().wereAny());
+        ledger.searchAgain();
+        passes.lookAgain();
+    }
+
+    /**
+     * Returns a record of the log with the debts that its states cause. Must be called for each record of an event in
+     * turn, at the event's end, and then {@link #eventEnded}.
+     */
+    public List<Mutation> withDebts(long token, List<Mutation> record, EventContext event) {
+        Ledger.Notes notes = ledger.notes();
+        for (Mutation mutation : record) {
+            if (mutation instanceof Mutation.SetState set) {
+                BucketProperties bucket =
+                        event.cluster().buckets().get(set.key().bucket());
+                if (bucket != null && !bucket.indexes().isEmpty()) {
+                    owe(set, bucket.indexes().all(), notes, event.cluster());
+                }
+            }
+        }
+        if (notes.mutations().isEmpty()) {
+            return record;
+        }
+        event.out().await(token, notes);
+        return Stream.concat(record.stream(), notes.mutations().stream()).toList();
+    }
+
+    private void owe(Mutation.SetState set, List<Index> indexes, Ledger.Notes notes, ClusterState cluster) {
+        VersionSet before = before(set);
+        if (before.siblings().equals(set.state().siblings())) {
+            return;
+        }
+        // Also the entries that stay: another owner may have seen a state between the two, and lose its disk.
+        Map<Key, EntryState> owed = Entries.ofStored(set.key(), set.state(), indexes, cluster);
+        EntryState absent = EntryState.absent(set.state().latestTime());
+        Entries.ofStored(set.key(), before, indexes, cluster)
+                .keySet()
+                .forEach(entry -> owed.putIfAbsent(entry, absent));
+        owed.forEach((entry, state) -> notes.owe(set.partition(), entry, state, null));
+    }
+
+    private VersionSet before(Mutation.SetState set) {
+        VersionSet before = written.put(set.key(), set.state());
+        try {
+            return before != null ? before : store.read(set.partition(), set.key());
+        } catch (UnreadableException e) {
+            // It was read a moment ago. The next pass finds the entries that are left over.
+            return VersionSet.EMPTY;
+        }
+    }
+
+    public void eventEnded() {
+        written.clear();
+    }
+
+    /** Must come first in a tick, while the store shows all writes. */
+    public void tick(EventContext event) {
+        if (!isInUse) {
+            return;
+        }
+        requests.giveUpOverdue(event);
+        ledger.search(budget, event);
+        payments.tick(event);
+        passes.tick(budget, event);
+        requests.sendAll(event);
+        payments.readContradicted(event);
+    }
+
+    /** Compares the indexes with their values now. {@code bucket} is null for all. */
+    public void repair(@Nullable String bucket) {
+        passes.repair(bucket);
+    }
+
+    public void asked(NodeId from, IndexRequest request, EventContext event) {
+        EntryResponder.answer(from, request, self, store, ledger, event);
+    }
+
+    public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
+        if (reply instanceof IndexReply answers) {
+            requests.replied(from, answers, event);
+        }
+    }
+
+    public void undeliverable(long id, EventContext event) {
+        requests.giveUp(id, event);
+    }
+}

@@ -1,0 +1,186 @@
+package dev.gramme.protocol.index;
+
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.message.IndexReply;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Walks through ranges of one partition, and does something for the index about each name in them. It reads the next
+ * page when all that is done, and the same page again if something has failed.
+ */
+final class Pass implements Debt.Watcher, EntryRequests.Asker {
+    private static final int MAX_PAGE = 128;
+    private static final int RETRY_MILLIS = 1_000;
+
+    /** Each owner of an entry reads and writes it, outside its own budget. */
+    private static final int ENTRY_COST_BYTES = 3 * BackgroundBudget.KEY_COST_BYTES;
+
+    sealed interface Step {}
+
+    /** Owes all entries of the values in the range. */
+    record Values(KeyRange range, List<Index> indexes) implements Step {}
+
+    /** Asks an owner of each entry's value whether it is still right. */
+    record Doubts(KeyRange range) implements Step {}
+
+    /** Removes the entries and marks in the range that belong to dropped indexes. */
+    record Removal(KeyRange range) implements Step {}
+
+    /** Says that the steps before are done. */
+    record Mark(Key mark) implements Step {}
+
+    final int partition;
+
+    private final IndexStore store;
+    private final Ledger ledger;
+    private final EntryRequests requests;
+    private final ArrayDeque<Step> steps;
+
+    /** Behind this name the first step goes on; null at its beginning. */
+    private @Nullable FullName done;
+
+    /** The last name of the page under way; null if the step ends with it. */
+    private @Nullable FullName last;
+
+    private boolean hasPage;
+    private int waiting;
+    private boolean hasFailed;
+    private long nextNanos = Long.MIN_VALUE;
+
+    Pass(int partition, List<Step> steps, IndexStore store, Ledger ledger, EntryRequests requests) {
+        this.partition = partition;
+        this.steps = new ArrayDeque<>(steps);
+        this.store = store;
+        this.ledger = ledger;
+        this.requests = requests;
+    }
+
+    boolean isOver() {
+        return steps.isEmpty();
+    }
+
+    /** @throws UnreadableException if the partition can't be read */
+    void tick(BackgroundBudget budget, EventContext event) {
+        if (waiting > 0) {
+            return;
+        }
+        if (hasPage) {
+            endPage(event);
+        }
+        if (!steps.isEmpty() && event.nanos() >= nextNanos && budget.isOpen(event.nanos())) {
+            Ledger.Notes notes = ledger.notes();
+            try {
+                long read = beginPage(
+                        Math.max(1, budget.sliceBytes(MAX_PAGE * ENTRY_COST_BYTES) / ENTRY_COST_BYTES), notes, event);
+                budget.used(read + (long) waiting * ENTRY_COST_BYTES, event.nanos());
+            } finally {
+                notes.persist(event.out());
+            }
+        }
+    }
+
+    private void endPage(EventContext event) {
+        hasPage = false;
+        if (hasFailed) {
+            hasFailed = false;
+            nextNanos = event.nanosIn(RETRY_MILLIS);
+            return;
+        }
+        done = last;
+        if (last == null && steps.remove() instanceof Mark) {
+            event.out().count(MetricEvent.INDEX_PARTITION_PASSED);
+        }
+    }
+
+    /** Returns how many bytes it has read. */
+    private long beginPage(int size, Ledger.Notes notes, EventContext event) {
+        hasPage = true;
+        last = null;
+        long bytes = BackgroundBudget.KEY_COST_BYTES;
+        switch (steps.element()) {
+            case Values values -> {
+                for (Key key : page(values.range, Math.max(1, size / values.indexes.size()), event)) {
+                    VersionSet state = store.read(partition, key);
+                    bytes += BackgroundBudget.KEY_COST_BYTES + StateCodec.sizeHint(state);
+                    Entries.ofStored(key, state, values.indexes, event.cluster())
+                            .forEach((entry, present) -> owe(entry, present, notes));
+                }
+            }
+            case Doubts doubts -> page(doubts.range, size, event).forEach(entry -> doubt(entry, event));
+            case Removal removal -> {
+                for (Key entry : page(removal.range, size, event)) {
+                    if (Entries.isDropped(PassMarks.indexOf(entry), event.cluster())) {
+                        owe(
+                                entry,
+                                EntryState.DOUBTED.after(
+                                        store.read(partition, entry).latestTime()),
+                                notes);
+                    }
+                }
+            }
+            case Mark mark -> {
+                EntryState now =
+                        new EntryState(HybridLogicalClock.firstOf(event.now().wallMillis()), true, 0);
+                owe(mark.mark, now.after(store.read(partition, mark.mark).latestTime()), notes);
+            }
+        }
+        return bytes;
+    }
+
+    private List<Key> page(KeyRange range, int size, EventContext event) {
+        KeyPage page = store.list(
+                partition,
+                done == null ? range : range.behind(done),
+                size,
+                event.now().wallMillis());
+        last = page.last();
+        int partitions = event.cluster().view().ring().partitions();
+        return page.keys().stream()
+                .map(listed -> Key.of(range.bucket(), listed.name(), partitions))
+                .toList();
+    }
+
+    private void owe(Key entry, EntryState state, Ledger.Notes notes) {
+        waiting++;
+        notes.owe(partition, entry, state, this);
+    }
+
+    private void doubt(Key entry, EventContext event) {
+        ClusterView view = event.cluster().view();
+        int ofValue =
+                event.cluster().partitionOf(Entries.valueOf(entry, view.ring().partitions()));
+        NodeId owner = view.firstWritableOwner(ofValue);
+        if (owner == null) {
+            hasFailed = true;
+        } else {
+            waiting++;
+            requests.add(owner, ofValue, entry, VersionSet.EMPTY, this, event);
+        }
+    }
+
+    @Override
+    public void ended(boolean isDelivered) {
+        waiting--;
+        hasFailed |= !isDelivered;
+    }
+
+    @Override
+    public void answered(NodeId node, IndexReply.Answer answer, EventContext event) {
+        ended(answer.isDone());
+    }
+}

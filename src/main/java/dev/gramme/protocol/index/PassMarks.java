@@ -1,0 +1,49 @@
+package dev.gramme.protocol.index;
+
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+
+/**
+ * Names the marks that {@linkplain Pass passes} leave. A mark is an entry like others. It lies in the partition that
+ * was passed, beneath the first whole number whose key falls into it, and its sort key is the index's bucket.
+ */
+public final class PassMarks {
+    private static final String BUCKET = Entries.HIDDEN;
+
+    /** By partition. */
+    private final Bytes[] names;
+
+    /** @param partitions Q */
+    public PassMarks(int partitions) {
+        names = new Bytes[partitions];
+        for (int number = 0, found = 0; found < partitions; number++) {
+            Key key = Key.of(BUCKET, String.valueOf(number));
+            int partition = key.token().partition(partitions);
+            if (names[partition] == null) {
+                names[partition] = key.name();
+                found++;
+            }
+        }
+    }
+
+    /** @param hidden the bucket of an index */
+    public Key of(String hidden, int partition) {
+        return Key.of(BUCKET, new FullName(names[partition], Bytes.utf8(hidden)), names.length);
+    }
+
+    /** Returns all marks of a partition. */
+    KeyRange all(int partition) {
+        return KeyRange.ofRecords(BUCKET, names[partition], Bytes.EMPTY, null, false);
+    }
+
+    /** Returns the bucket of the index to which an entry or a mark belongs. */
+    static String indexOf(Key entry) {
+        return isMark(entry) ? entry.sort().text() : entry.bucket();
+    }
+
+    static boolean isMark(Key entry) {
+        return entry.bucket().equals(BUCKET);
+    }
+}

@@ -1,0 +1,211 @@
+package dev.gramme.protocol.index;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.bucket.Indexes;
+import dev.gramme.model.request.BucketPage;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.UnreadableException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides which {@linkplain Pass passes} are due in one loop. It looks at one partition after the other, if this node
+ * is its first owner that is up: whenever the buckets or the members change, and at least every hour.
+ */
+final class Passes {
+    static final long CHECK_AFTER_MILLIS = 24 * 3_600_000L;
+
+    /** Entries may still arrive for an index that was just dropped. So the pauses between two looks begin short. */
+    private static final int FIRST_PAUSE_MILLIS = 5_000;
+
+    private static final int MAX_PAUSE_MILLIS = 3_600_000;
+
+    /** If a partition was incomplete or could not be read. */
+    private static final int LOOK_AGAIN_MILLIS = 2_000;
+
+    /** A pass mostly waits for other nodes, so several take turns. */
+    private static final int MAX_AT_ONCE = 4;
+
+    private final NodeId self;
+    private final int loop;
+    private final int loops;
+    private final int partitions;
+    private final IndexStore store;
+    private final Ledger ledger;
+    private final EntryRequests requests;
+    private final ArrayDeque<Pass> running = new ArrayDeque<>();
+
+    /** By partition, the buckets whose indexes an operator wants checked. */
+    private final Map<Integer, Predicate<String>> repairs = new HashMap<>();
+
+    private @Nullable PassMarks marks;
+    private long lookNanos = Long.MIN_VALUE;
+    private int pauseMillis = FIRST_PAUSE_MILLIS;
+
+    /** The next partition to look at; beyond the last one between two looks. */
+    private int next = Integer.MAX_VALUE;
+
+    /** @param partitions Q */
+    Passes(NodeId self, int loop, int loops, int partitions, IndexStore store, Ledger ledger, EntryRequests requests) {
+        this.self = self;
+        this.loop = loop;
+        this.loops = loops;
+        this.partitions = partitions;
+        this.store = store;
+        this.ledger = ledger;
+        this.requests = requests;
+    }
+
+    void lookAgain() {
+        pauseMillis = FIRST_PAUSE_MILLIS;
+        lookNanos = Long.MIN_VALUE;
+    }
+
+    /** @param bucket null for all */
+    void repair(@Nullable String bucket) {
+        for (int partition = loop; partition < partitions; partition += loops) {
+            repairs.merge(partition, name -> bucket == null || bucket.equals(name), Predicate::or);
+        }
+        lookAgain();
+    }
+
+    boolean isBusy() {
+        return next < partitions || !running.isEmpty();
+    }
+
+    void tick(BackgroundBudget budget, EventContext event) {
+        if (!isBusy() && event.nanos() >= lookNanos) {
+            lookNanos = event.nanosIn(pauseMillis);
+            pauseMillis = Math.min(MAX_PAUSE_MILLIS, 4 * pauseMillis);
+            next = loop;
+        }
+        for (int left = running.size(); left > 0; left--) {
+            Pass pass = running.remove();
+            if (goesOn(pass, budget, event)) {
+                running.add(pass);
+            }
+        }
+        while (next < partitions && !self.equals(event.cluster().view().firstWritableOwner(next))) {
+            repairs.remove(next);
+            next += loops;
+        }
+        if (next < partitions && running.size() < MAX_AT_ONCE && budget.isOpen(event.nanos())) {
+            lookAt(next, event);
+            budget.used(16L * BackgroundBudget.KEY_COST_BYTES, event.nanos());
+            next += loops;
+        }
+    }
+
+    private boolean goesOn(Pass pass, BackgroundBudget budget, EventContext event) {
+        try {
+            if (isWhole(pass.partition, event)) {
+                pass.tick(budget, event);
+                return !pass.isOver();
+            }
+        } catch (UnreadableException e) {
+            lookAgainSoon(event);
+        }
+        return false;
+    }
+
+    private boolean isWhole(int partition, EventContext event) {
+        boolean isWhole = event.cluster().view().topology().settled().owns(self, partition)
+                && !store.isIncomplete(partition)
+                && store.isWritable();
+        if (!isWhole) {
+            lookAgainSoon(event);
+        }
+        return isWhole;
+    }
+
+    private void lookAgainSoon(EventContext event) {
+        lookNanos = Math.min(lookNanos, event.nanosIn(LOOK_AGAIN_MILLIS));
+    }
+
+    private void lookAt(int partition, EventContext event) {
+        if (!isWhole(partition, event)) {
+            return;
+        }
+        try {
+            List<Pass.Step> steps = new ArrayList<>();
+            event.cluster().buckets().values().forEach(bucket -> addDue(bucket, partition, steps, event));
+            addRemovals(partition, steps, event);
+            repairs.remove(partition);
+            if (!steps.isEmpty()) {
+                running.add(new Pass(partition, steps, store, ledger, requests));
+            }
+        } catch (UnreadableException e) {
+            lookAgainSoon(event);
+        }
+    }
+
+    private void addDue(BucketProperties bucket, int partition, List<Pass.Step> steps, EventContext event) {
+        boolean isAsked = repairs.getOrDefault(partition, name -> false).test(bucket.bucket());
+        List<Index> due = new ArrayList<>();
+        List<Pass.Step> afterwards = new ArrayList<>();
+        for (Index index : bucket.indexes().all()) {
+            String hidden = Entries.bucketOf(bucket.bucket(), index);
+            Key mark = marks().of(hidden, partition);
+            EntryState passed = EntryState.of(store.read(partition, mark));
+            // An index that began with its bucket is built without a pass.
+            boolean isBuilt = passed.isPresent() || index.isBuilt();
+            long ageMillis =
+                    event.now().wallMillis() - HybridLogicalClock.millis(Math.max(passed.time(), index.createdTime()));
+            if (isAsked || !isBuilt || ageMillis >= CHECK_AFTER_MILLIS) {
+                due.add(index);
+                if (isBuilt) {
+                    afterwards.add(new Pass.Doubts(entriesOf(hidden)));
+                }
+                afterwards.add(new Pass.Mark(mark));
+            }
+        }
+        if (!due.isEmpty()) {
+            steps.add(new Pass.Values(KeyRange.all(bucket.bucket()).in(bucket), due));
+            steps.addAll(afterwards);
+        }
+    }
+
+    private void addRemovals(int partition, List<Pass.Step> steps, EventContext event) {
+        KeyRange all = marks().all(partition);
+        if (store.list(partition, all, Indexes.MAX_OF_CLUSTER, event.now().wallMillis()).keys().stream()
+                .anyMatch(mark -> Entries.isDropped(mark.name().sort().text(), event.cluster()))) {
+            steps.add(new Pass.Removal(all));
+        }
+        // Hidden buckets come before all others.
+        for (String after = ""; after.isEmpty() || Entries.isHidden(after); ) {
+            BucketPage page = store.buckets(partition, after);
+            for (BucketPage.BucketSize bucket : page.buckets()) {
+                after = bucket.bucket();
+                if (Entries.isHidden(after) && Entries.isDropped(after, event.cluster())) {
+                    steps.add(new Pass.Removal(entriesOf(after)));
+                }
+            }
+            if (page.complete()) {
+                return;
+            }
+        }
+    }
+
+    private static KeyRange entriesOf(String hidden) {
+        return new KeyRange(hidden, Bytes.EMPTY, FullName.FIRST, null, true, false);
+    }
+
+    private PassMarks marks() {
+        PassMarks known = marks == null ? new PassMarks(partitions) : marks;
+        marks = known;
+        return known;
+    }
+}

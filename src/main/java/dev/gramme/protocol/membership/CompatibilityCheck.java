@@ -1,0 +1,82 @@
+package dev.gramme.protocol.membership;
+
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.Message.Exchange;
+import dev.gramme.protocol.message.Rumour;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Checks that another node belongs to this cluster, and that its record makes sense. */
+public record CompatibilityCheck(String cluster, int partitions, int replicas) {
+    private static final Pattern ADDRESS =
+            Pattern.compile("(?:\\[[0-9A-Za-z:.%]{2,64}]|[^:\\s\\[\\]/]{1,255}):([0-9]{1,5})");
+
+    private static final int MAX_PORT = 65_535;
+
+    /** The longest zone or program version, in characters. */
+    private static final int MAX_NAME = 64;
+
+    private static final int MAX_ADDRESS = 300;
+
+    /**
+     * No clock is this far ahead. It is lower than {@link MemberRecord#MAX_INCARNATION}, which messages can carry, so
+     * that a node beyond it is refused with a reason.
+     */
+    private static final long MAX_INCARNATION = MemberRecord.MAX_INCARNATION / 2;
+
+    /** Returns why the sender can't be a member of this cluster, as text for its operator; empty if it can. */
+    public String objection(Exchange exchange) {
+        if (!exchange.cluster().equals(cluster)) {
+            return "it belongs to cluster '" + exchange.cluster() + "', and this node to cluster '" + cluster
+                    + "'. Correct its cluster name, or its list of members or seeds";
+        }
+        if (exchange.partitions() != partitions) {
+            return "it has Q = " + exchange.partitions() + " partitions, and this cluster has " + partitions
+                    + ". Q can't change: start the node with the cluster's Q and an empty data directory";
+        }
+        if (exchange.replicas() != replicas) {
+            return "it has N = " + exchange.replicas() + " replicas, and this cluster has " + replicas
+                    + ". Start the node with the cluster's N";
+        }
+        return "";
+    }
+
+    /** Returns what is impossible in a member's record, as text for its operator; empty if nothing is. */
+    public static String objection(MemberRecord record) {
+        if (!isAddress(record.bridge())) {
+            return "its address is '" + record.bridge() + "', which is not a host:port that other nodes can connect to";
+        }
+        if (record.weight() < 1 || record.weight() > RingMember.MAX_WEIGHT) {
+            return "its weight is " + record.weight() + ": it must be 1 to " + RingMember.MAX_WEIGHT;
+        }
+        if (record.zone().length() > MAX_NAME || record.program().length() > MAX_NAME) {
+            return "its zone or version has more than " + MAX_NAME + " characters";
+        }
+        if (record.http().length() > MAX_ADDRESS) {
+            return "its address has more than " + MAX_ADDRESS + " characters";
+        }
+        if (record.incarnation() > MAX_INCARNATION) {
+            return "its incarnation is " + record.incarnation() + ": its clock is thousands of years ahead";
+        }
+        return "";
+    }
+
+    /**
+     * Whether the member in question can still refute this rumour with a higher incarnation, again and again. If
+     * incarnations above half of the limit were accepted, the member would run out of higher ones.
+     */
+    static boolean isRefutable(Rumour rumour) {
+        return rumour.incarnation() < MAX_INCARNATION / 2;
+    }
+
+    /** Whether this is a {@code host:port} that a node can connect to. */
+    static boolean isAddress(String text) {
+        Matcher matcher = ADDRESS.matcher(text);
+        if (!matcher.matches()) {
+            return false;
+        }
+        int port = Integer.parseInt(matcher.group(1));
+        return port >= 1 && port <= MAX_PORT;
+    }
+}

@@ -1,0 +1,128 @@
+package dev.gramme.protocol.membership;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.message.Gossip;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.Rumour;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the messages of the membership protocol, each with some rumours. */
+final class GossipSender implements DirectProbes.Actions {
+    private final Members members;
+    private final MembershipOutbox membershipOutbox;
+    private final boolean informsSuspects;
+    private long ringHash;
+    private long bucketsHash;
+
+    /**
+     * @param informsSuspects whether every message to a suspect tells it about the suspicion (Lifeguard's buddy system)
+     */
+    GossipSender(Members members, MembershipOutbox membershipOutbox, boolean informsSuspects) {
+        this.members = members;
+        this.membershipOutbox = membershipOutbox;
+        this.informsSuspects = informsSuspects;
+    }
+
+    void setTableHashes(long ring, long buckets) {
+        ringHash = ring;
+        bucketsHash = buckets;
+    }
+
+    /** Sends fresh rumours to a few random members. */
+    void spread(int fanout) {
+        for (NodeId id : members.order().sample(fanout, members::isAlive)) {
+            membershipOutbox.send(id, new Message.Rumours(gossipFor(id)));
+        }
+    }
+
+    /** Returns everything that this node knows of members, for an exchange. */
+    Gossip fullGossip() {
+        return gossip(members.membershipTable().allRumours());
+    }
+
+    /** Returns this node's own record and, if there is one, the accusation against {@code to}. */
+    Gossip introduction(@Nullable NodeId to) {
+        List<Rumour> rumours = new ArrayList<>();
+        rumours.add(new Rumour.Alive(members.localRecord()));
+        Rumour accusation = to == null ? null : members.accusationOf(to);
+        if (accusation != null) {
+            rumours.add(accusation);
+        }
+        return gossip(rumours);
+    }
+
+    private Gossip gossipFor(NodeId to) {
+        List<Rumour> rumours =
+                members.dissemination().take(members.membershipTable().size());
+        Rumour accusation = informsSuspects ? members.accusationOf(to) : null;
+        if (accusation != null && !rumours.contains(accusation)) {
+            rumours = new ArrayList<>(rumours);
+            rumours.add(accusation);
+        }
+        return gossip(rumours);
+    }
+
+    private Gossip gossip(List<Rumour> rumours) {
+        long runId = members.localRecord().runId();
+        return new Gossip(
+                runId, ringHash, bucketsHash, members.membershipTable().hash(), rumours);
+    }
+
+    @Override
+    public void ping(NodeId to, long sequence) {
+        membershipOutbox.send(to, new Message.Ping(sequence, gossipFor(to)));
+    }
+
+    /** Sends a ping with this node's own record, to a node that may not know this one. */
+    void pingUnknown(NodeId to, long sequence) {
+        membershipOutbox.send(to, new Message.Ping(sequence, introduction(to)));
+    }
+
+    @Override
+    public void pingRequest(NodeId to, long sequence, NodeId target) {
+        membershipOutbox.send(to, new Message.PingRequest(sequence, target, gossipFor(to)));
+    }
+
+    @Override
+    public void ack(NodeId to, long sequence) {
+        membershipOutbox.send(to, new Message.Ack(sequence, gossipFor(to)));
+    }
+
+    @Override
+    public void nack(NodeId to, long sequence) {
+        membershipOutbox.send(to, new Message.Nack(sequence, gossipFor(to)));
+    }
+
+    @Override
+    public List<NodeId> proxies(NodeId target, int count) {
+        return members.order()
+                .sample(
+                        count,
+                        id -> !id.equals(target)
+                                && members.isAlive(id)
+                                && members.membershipTable().status(id) == MemberStatus.ALIVE
+                                && !members.reachability().peer(id).isUnreachable());
+    }
+
+    @Override
+    public void recordAnswer(NodeId target) {
+        members.reachability().recordAnswer(target);
+    }
+
+    @Override
+    public void recordMiss(NodeId target) {
+        members.reachability().recordMiss(target);
+    }
+
+    @Override
+    public void recordSendFailure(NodeId target) {
+        members.reachability().recordSendFailure(target);
+    }
+
+    @Override
+    public void startSuspicion(NodeId target) {
+        members.accuse(target, false);
+    }
+}

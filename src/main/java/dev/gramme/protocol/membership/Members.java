@@ -1,0 +1,341 @@
+package dev.gramme.protocol.membership;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberRecord.Standing;
+import dev.gramme.protocol.message.Rumour;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members as this node knows them. Each rumour that brings news changes the table and is passed on. An accusation
+ * against another member also starts a suspicion, which marks that member as down if it is not refuted in time. An
+ * accusation against this node is refuted at once.
+ */
+final class Members {
+    /** After a pause of this length, connections may have ended. They are made again first. */
+    private static final long RECONNECT_NANOS = 2_000_000_000L;
+
+    /** The most members that are accepted, because a broken or hostile node can invent ids. */
+    static final int MAX_MEMBERS = 4_096;
+
+    private final Timings timings;
+    private final LocalHealth health;
+    private final MembershipTable membershipTable = new MembershipTable();
+    private final Dissemination dissemination = new Dissemination();
+    private final ProbeOrder order;
+    private final Suspicions suspicions = new Suspicions();
+    private final Reachability reachability = new Reachability();
+    /** Kept apart, so that looking for unavailable members costs little in a large cluster. */
+    private final SortedSet<NodeId> downOrRestarting = new TreeSet<>();
+
+    /** When each unknown member was first accused, by id. */
+    private final SortedMap<NodeId, Long> unknownSince = new TreeMap<>();
+
+    private final RemovedMembers removedMembers;
+    private MemberRecord localRecord;
+    private boolean isYielding;
+    private long nowNanos;
+    private long changes;
+    private long changedNanos;
+
+    Members(MemberRecord localRecord, Timings timings, LocalHealth health, SplittableRandom random, long nowNanos) {
+        this.localRecord = localRecord;
+        this.timings = timings;
+        this.health = health;
+        this.order = new ProbeOrder(random);
+        this.removedMembers = new RemovedMembers(timings);
+        this.nowNanos = nowNanos;
+        announce();
+    }
+
+    /** Sets the current time. Call this first in each event. */
+    void setNow(long now) {
+        nowNanos = now;
+    }
+
+    MemberRecord localRecord() {
+        return localRecord;
+    }
+
+    MembershipTable membershipTable() {
+        return membershipTable;
+    }
+
+    Dissemination dissemination() {
+        return dissemination;
+    }
+
+    ProbeOrder order() {
+        return order;
+    }
+
+    /** A number that grows with each change. */
+    long changes() {
+        return changes;
+    }
+
+    long changedNanos() {
+        return changedNanos;
+    }
+
+    /** This node's own observations of the others. */
+    Reachability reachability() {
+        return reachability;
+    }
+
+    boolean isRestarting(NodeId id) {
+        MemberRecord record = membershipTable.record(id);
+        return record != null && record.standing() == Standing.LEAVING_FOR_RESTART;
+    }
+
+    /** Returns the members that are suspected or down. */
+    List<NodeId> suspectedOrDown() {
+        List<NodeId> accused = new ArrayList<>(suspicions.members());
+        downOrRestarting.stream()
+                .filter(id -> membershipTable.status(id) == MemberStatus.DOWN)
+                .forEach(accused::add);
+        return accused;
+    }
+
+    /** Members that are down or about to restart. */
+    SortedSet<NodeId> downOrRestarting() {
+        return downOrRestarting;
+    }
+
+    /** Whether the member is neither down nor about to restart. */
+    boolean isAlive(NodeId id) {
+        return membershipTable.status(id) != MemberStatus.DOWN && !isRestarting(id);
+    }
+
+    /** Announces {@code next} as this node's record, with a higher incarnation than before. */
+    void updateLocalRecord(MemberRecord next) {
+        localRecord = next.withIncarnation(localRecord.incarnation() + 1);
+        announce();
+    }
+
+    /** Sets whether another process with this node's id is the member. Then this node does not reclaim the id. */
+    void setYielding(boolean yielding) {
+        isYielding = yielding;
+    }
+
+    private void announce() {
+        membershipTable.learn(localRecord);
+        dissemination.add(new Rumour.Alive(localRecord));
+        changed();
+    }
+
+    private void changed() {
+        changes++;
+        changedNanos = nowNanos;
+    }
+
+    void learn(Rumour rumour) {
+        boolean aboutSelf = rumour.member().equals(localRecord.id());
+        switch (rumour) {
+            case Rumour.Alive alive -> {
+                if (aboutSelf) {
+                    supersedePreviousRun(alive.record());
+                } else {
+                    learn(alive.record());
+                }
+            }
+            case Rumour.Accused accused -> {
+                if (!CompatibilityCheck.isRefutable(accused)) {
+                    return;
+                }
+                if (aboutSelf) {
+                    refute(accused);
+                } else {
+                    learn(accused);
+                }
+            }
+        }
+    }
+
+    /**
+     * Announces an incarnation above that of an earlier run of this node. Otherwise the others would keep the older
+     * record.
+     */
+    private void supersedePreviousRun(MemberRecord record) {
+        boolean above = record.incarnation() >= localRecord.incarnation()
+                && CompatibilityCheck.isRefutable(new Rumour.Alive(record));
+        if (record.runId() != localRecord.runId() && above && !isYielding) {
+            localRecord = localRecord.withIncarnation(record.incarnation() + 1);
+            announce();
+        }
+    }
+
+    private void refute(Rumour.Accused accused) {
+        if (accused.incarnation() >= localRecord.incarnation() && !isYielding) {
+            health.worsen(1);
+            localRecord = localRecord.withIncarnation(accused.incarnation() + 1);
+            announce();
+        } else if (!isYielding && !dissemination.isQueued(localRecord)) {
+            // The accuser has not heard the refutation, because every message that carried it may have been lost. So it
+            // is sent again.
+            dissemination.add(new Rumour.Alive(localRecord));
+        }
+    }
+
+    /** Accepts this member's own word again, although the cluster has forgotten it after a long absence. */
+    void readmit(NodeId id) {
+        removedMembers.readmit(id);
+    }
+
+    private void learn(MemberRecord record) {
+        NodeId id = record.id();
+        MemberRecord before = membershipTable.record(id);
+        boolean valid = CompatibilityCheck.objection(record).isEmpty();
+        boolean room = before != null || membershipTable.size() < MAX_MEMBERS;
+        if (!valid || !room || removedMembers.covers(new Rumour.Alive(record)) || !membershipTable.learn(record)) {
+            return;
+        }
+        if (before == null) {
+            order.add(id);
+            unknownSince.remove(id);
+        }
+        if (before == null
+                || before.runId() != record.runId()
+                || !before.bridge().equals(record.bridge())) {
+            reachability.startConnecting(id, nowNanos);
+        }
+        dissemination.add(new Rumour.Alive(record));
+        updateSuspicion(id);
+        changed();
+    }
+
+    private void learn(Rumour.Accused accused) {
+        NodeId id = accused.member();
+        MemberRecord record = membershipTable.record(id);
+        if (record != null && accused.incarnation() < record.incarnation()) {
+            return;
+        }
+        if (removedMembers.covers(accused) || (record == null && !awaitRecord(id))) {
+            return;
+        }
+        if (membershipTable.learn(accused)) {
+            dissemination.add(accused);
+            updateSuspicion(id);
+            changed();
+        }
+        confirm(accused);
+    }
+
+    /**
+     * Notes a member that others accuse before its own record has arrived here. Returns false if too many are noted
+     * already.
+     */
+    private boolean awaitRecord(NodeId id) {
+        if (unknownSince.size() < MAX_MEMBERS) {
+            unknownSince.putIfAbsent(id, nowNanos);
+        }
+        return unknownSince.containsKey(id);
+    }
+
+    private void confirm(Rumour.Accused accused) {
+        boolean suspected = membershipTable.status(accused.member()) == MemberStatus.SUSPECT;
+        if (suspected && timings.lifeguard() && suspicions.addConfirmation(accused)) {
+            dissemination.add(accused);
+        }
+    }
+
+    /** Starts or ends the suspicion of a member after a change in the table. */
+    private void updateSuspicion(NodeId id) {
+        if (membershipTable.record(id) == null) {
+            return;
+        }
+        Rumour.Accused accused = membershipTable.accusation(id);
+        suspicions.end(id);
+        if (!isAlive(id)) {
+            reachability.peer(id).markDown(nowNanos);
+            downOrRestarting.add(id);
+            return;
+        }
+        downOrRestarting.remove(id);
+        reachability.peer(id).markNotDown(nowNanos);
+        if (accused != null) {
+            suspicions.begin(id, new Suspicion(accused.accuser(), membershipTable.size(), timings, nowNanos));
+        }
+    }
+
+    /**
+     * Accuses a member that answered no other member, or that did not refute a suspicion in time.
+     *
+     * @param down whether the member is down; otherwise it is suspected
+     */
+    void accuse(NodeId id, boolean down) {
+        MemberRecord record = membershipTable.record(id);
+        if (record != null && isAlive(id)) {
+            learn(new Rumour.Accused(id, record.incarnation(), down, localRecord.id()));
+        }
+    }
+
+    /** When {@link #expireSuspicions} is due next. */
+    long dueNanos() {
+        return suspicions.dueNanos();
+    }
+
+    /** Declares down the members that did not refute a suspicion in time. */
+    void expireSuspicions() {
+        suspicions.expired(nowNanos).forEach(id -> accuse(id, true));
+    }
+
+    /**
+     * Returns the accusation that currently holds against a member, so that the member can be told (Lifeguard's buddy
+     * system); null if there is none.
+     */
+    @Nullable
+    Rumour accusationOf(NodeId id) {
+        return membershipTable.accusation(id);
+    }
+
+    void extendDeadlines(long nanos) {
+        suspicions.extendDeadlines(nanos);
+        reachability.extendDeadlines(nanos);
+        if (nanos >= RECONNECT_NANOS) {
+            reachability.reconnect(nowNanos);
+        }
+    }
+
+    /**
+     * Forgets members that have been down for long, except those that {@code kept} accepts.
+     *
+     * @return the forgotten members
+     */
+    List<NodeId> forget(Predicate<NodeId> kept) {
+        List<NodeId> forgotten = new ArrayList<>();
+        for (MemberRecord record : membershipTable.records().values()) {
+            if (!isAlive(record.id())
+                    && removedMembers.isDownLongEnough(
+                            reachability.peer(record.id()).downNanos(nowNanos))
+                    && !kept.test(record.id())) {
+                forgotten.add(record.id());
+            }
+        }
+        unknownSince.forEach((id, since) -> {
+            if (removedMembers.isDownLongEnough(nowNanos - since)) {
+                forgotten.add(id);
+            }
+        });
+        for (NodeId id : forgotten) {
+            removedMembers.add(id, membershipTable.highestIncarnation(id), nowNanos);
+            unknownSince.remove(id);
+            membershipTable.forget(id);
+            dissemination.forget(id);
+            order.remove(id);
+            downOrRestarting.remove(id);
+            reachability.forget(id);
+            changed();
+        }
+        removedMembers.expire(nowNanos);
+        return forgotten;
+    }
+}

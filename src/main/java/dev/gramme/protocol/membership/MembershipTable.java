@@ -1,0 +1,149 @@
+package dev.gramme.protocol.membership;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.Rumour;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's knowledge of the members: for each, the latest record that it gave of itself, and the latest accusation
+ * against it. Both are maxima under a total order, so the table is a join-semilattice: rumours lead to the same result
+ * in any order, however late or often they arrive.
+ *
+ * <p>The precedence is SWIM's (Das et al. 2002, 4.2). An accusation holds until the member's own record has a higher
+ * incarnation. Within one incarnation, "down" overrides "suspect", and "suspect" overrides "alive".
+ */
+final class MembershipTable {
+    private static final Comparator<MemberRecord> RECORDS =
+            Comparator.comparingLong(MemberRecord::incarnation).thenComparingLong(MemberRecord::runId);
+
+    private static final Comparator<Rumour.Accused> ACCUSATIONS =
+            Comparator.comparingLong(Rumour.Accused::incarnation).thenComparing(Rumour.Accused::down);
+
+    private final SortedMap<NodeId, MemberRecord> records = new TreeMap<>();
+    private final SortedMap<NodeId, Rumour.Accused> accusations = new TreeMap<>();
+    private long hash;
+
+    /** All records by id; a live, unmodifiable view. */
+    SortedMap<NodeId, MemberRecord> records() {
+        return Collections.unmodifiableSortedMap(records);
+    }
+
+    @Nullable
+    MemberRecord record(NodeId id) {
+        return records.get(id);
+    }
+
+    int size() {
+        return records.size();
+    }
+
+    /** Adds a record. Returns false if it is not newer than the known one. */
+    boolean learn(MemberRecord record) {
+        MemberRecord before = records.get(record.id());
+        if (before != null && RECORDS.compare(record, before) <= 0) {
+            return false;
+        }
+        hash -= recordHash(record.id());
+        records.put(record.id(), record);
+        hash += recordHash(record.id());
+        return true;
+    }
+
+    /**
+     * Adds an accusation. Returns false if it is not newer than the known one. An accusation of an unknown member is
+     * kept too, because the member's record may arrive later.
+     */
+    boolean learn(Rumour.Accused accused) {
+        Rumour.Accused before = accusations.get(accused.member());
+        if (before != null && ACCUSATIONS.compare(accused, before) <= 0) {
+            return false;
+        }
+        hash -= recordHash(accused.member());
+        accusations.put(accused.member(), accused);
+        hash += recordHash(accused.member());
+        return true;
+    }
+
+    /** Returns the accusation that currently holds against a member; null if there is none. */
+    Rumour.@Nullable Accused accusation(NodeId id) {
+        Rumour.Accused accused = accusations.get(id);
+        if (accused == null) {
+            return null;
+        }
+        MemberRecord record = records.get(id);
+        return record != null && accused.incarnation() >= record.incarnation() ? accused : null;
+    }
+
+    MemberStatus status(NodeId id) {
+        Rumour.Accused accused = accusation(id);
+        if (accused == null) {
+            return MemberStatus.ALIVE;
+        }
+        return accused.down() ? MemberStatus.DOWN : MemberStatus.SUSPECT;
+    }
+
+    /** The highest incarnation in any rumour about the member; 0 if there was none. */
+    long highestIncarnation(NodeId id) {
+        MemberRecord record = records.get(id);
+        Rumour.Accused accused = accusations.get(id);
+        return Math.max(record == null ? 0 : record.incarnation(), accused == null ? 0 : accused.incarnation());
+    }
+
+    void forget(NodeId id) {
+        hash -= recordHash(id);
+        records.remove(id);
+        accusations.remove(id);
+    }
+
+    /** Returns the whole table as rumours, for a node that may know nothing yet. */
+    List<Rumour> allRumours() {
+        List<Rumour> all = new ArrayList<>();
+        for (MemberRecord record : records.values()) {
+            all.add(new Rumour.Alive(record));
+            Rumour.Accused accused = accusation(record.id());
+            if (accused != null) {
+                all.add(accused);
+            }
+        }
+        accusations.values().stream()
+                .filter(accused -> !records.containsKey(accused.member()))
+                .forEach(all::add);
+        return all;
+    }
+
+    /**
+     * A hash of the records and of the accusations that hold, whatever order they came in: the sum of the hashes of the
+     * members.
+     */
+    long hash() {
+        return hash;
+    }
+
+    private long recordHash(NodeId id) {
+        MemberRecord record = records.get(id);
+        if (record == null) {
+            return 0;
+        }
+        long name = 0xCBF29CE484222325L;
+        for (int i = 0; i < id.name().length(); i++) {
+            name = (name ^ id.name().charAt(i)) * 0x100000001B3L;
+        }
+        long recordHash = mix(mix(name ^ record.incarnation()) + record.runId());
+        Rumour.Accused accused = accusation(id);
+        return accused == null ? recordHash : mix(recordHash + 2 * accused.incarnation() + (accused.down() ? 1 : 0));
+    }
+
+    /** The finaliser of MurmurHash3: each bit of the argument changes about half the bits of the result. */
+    static long mix(long value) {
+        long mixed = (value ^ (value >>> 33)) * 0xFF51AFD7ED558CCDL;
+        mixed = (mixed ^ (mixed >>> 33)) * 0xC4CEB9FE1A85EC53L;
+        return mixed ^ (mixed >>> 33);
+    }
+}

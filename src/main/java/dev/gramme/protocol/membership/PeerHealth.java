@@ -1,0 +1,113 @@
+package dev.gramme.protocol.membership;
+
+/** This node's own observations of one peer. It is never gossiped. */
+final class PeerHealth {
+    /**
+     * For this time, a new member or one with a new address is not probed, and failures to send to it do not count,
+     * because a connection must be made first.
+     */
+    static final long CONNECTING_NANOS = 1_000_000_000L;
+
+    /**
+     * After this many unanswered probes in a row, with one ping each from this node, the peer counts as unreachable. A
+     * single message may be lost.
+     */
+    private static final int MAX_MISSES = 3;
+
+    /** Longer than a peer that was cut off needs to connect to all others again and to hear that they are up. */
+    private static final long RETURNING_NANOS = 10_000_000_000L;
+
+    private boolean heard;
+    private long heardNanos;
+    private boolean unreachable;
+    private int misses;
+    private boolean connecting;
+    private long connectingSinceNanos;
+    private boolean down;
+    private long downSinceNanos;
+    private boolean returned;
+    private long returnedNanos;
+
+    boolean wasHeard() {
+        return heard;
+    }
+
+    long silenceNanos(long nowNanos) {
+        return nowNanos - heardNanos;
+    }
+
+    void recordMessage(long nowNanos) {
+        heard = true;
+        heardNanos = nowNanos;
+    }
+
+    /** Whether the last messages to the peer could not be sent or were not answered. */
+    boolean isUnreachable() {
+        return unreachable;
+    }
+
+    void recordAnswer() {
+        unreachable = false;
+        misses = 0;
+        connecting = false;
+    }
+
+    void recordSendFailure() {
+        unreachable = true;
+        misses++;
+    }
+
+    void recordMiss() {
+        misses++;
+        unreachable |= misses >= MAX_MISSES;
+    }
+
+    /** Whether the last message was not answered or could not be sent. */
+    boolean isDoubtful() {
+        return misses > 0;
+    }
+
+    void startConnecting(long nowNanos) {
+        connecting = true;
+        unreachable = false;
+        misses = 0;
+        connectingSinceNanos = nowNanos;
+    }
+
+    boolean isConnecting(long nowNanos) {
+        connecting = connecting && nowNanos - connectingSinceNanos < CONNECTING_NANOS;
+        return connecting;
+    }
+
+    void markDown(long nowNanos) {
+        if (!down) {
+            down = true;
+            downSinceNanos = nowNanos;
+        }
+    }
+
+    void markNotDown(long nowNanos) {
+        if (down) {
+            returned = true;
+            returnedNanos = nowNanos;
+        }
+        down = false;
+    }
+
+    /**
+     * Whether the peer's accusations count. A peer that is down, or was until a moment ago, may have been cut off. Then
+     * it took all others for down.
+     */
+    boolean isCredible(long nowNanos) {
+        return !down && !(returned && nowNanos - returnedNanos < RETURNING_NANOS);
+    }
+
+    long downNanos(long nowNanos) {
+        return down ? nowNanos - downSinceNanos : 0;
+    }
+
+    /** Extends all deadlines, because this node was paused. */
+    void extendDeadlines(long nanos) {
+        connectingSinceNanos += nanos;
+    }
+}

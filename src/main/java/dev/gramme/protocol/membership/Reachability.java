@@ -1,0 +1,67 @@
+package dev.gramme.protocol.membership;
+
+import dev.gramme.model.ring.NodeId;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** This node's own observations of its peers. It is never gossiped. */
+final class Reachability {
+    private final SortedMap<NodeId, PeerHealth> peers = new TreeMap<>();
+    /** Kept apart, so that looking for doubtful members costs little in a large cluster. */
+    private final SortedSet<NodeId> doubtful = new TreeSet<>();
+
+    /** Returns the observations of a peer, which are empty for an unknown one. */
+    PeerHealth peer(NodeId id) {
+        return peers.computeIfAbsent(id, unknown -> new PeerHealth());
+    }
+
+    /** The peers that did not answer the last message. */
+    SortedSet<NodeId> doubtful() {
+        return doubtful;
+    }
+
+    /** Notes that a peer is new or has a new address, so that connecting to it takes a moment. */
+    void startConnecting(NodeId id, long nowNanos) {
+        peer(id).startConnecting(nowNanos);
+        doubtful.remove(id);
+    }
+
+    /** Notes an answer from a peer. */
+    void recordAnswer(NodeId id) {
+        peer(id).recordAnswer();
+        doubtful.remove(id);
+    }
+
+    /** Notes that a peer has not answered a ping in time. */
+    void recordMiss(NodeId id) {
+        peer(id).recordMiss();
+        doubtful.add(id);
+    }
+
+    /** Notes that a message to a peer could not be sent. */
+    void recordSendFailure(NodeId id) {
+        peer(id).recordSendFailure();
+        doubtful.add(id);
+    }
+
+    /** Extends all deadlines, because this node was paused. */
+    void extendDeadlines(long nanos) {
+        peers.values().forEach(peerHealth -> peerHealth.extendDeadlines(nanos));
+    }
+
+    /** Notes that connections are made again to all peers that answered before. */
+    void reconnect(long nowNanos) {
+        peers.forEach((id, peerHealth) -> {
+            if (!doubtful.contains(id)) {
+                peerHealth.startConnecting(nowNanos);
+            }
+        });
+    }
+
+    void forget(NodeId id) {
+        doubtful.remove(id);
+        peers.remove(id);
+    }
+}

@@ -1,0 +1,65 @@
+package dev.gramme.protocol.membership;
+
+import dev.gramme.protocol.message.Message.Refusal;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides whether this process must stop because members refuse it. Three rules keep a healthy node from being stopped
+ * by a wrong or late refusal:
+ *
+ * <ul>
+ *   <li>A refusal names the process that it is for. One meant for an earlier or another process with this id is
+ *       ignored.
+ *   <li>Only a young process obeys, and only if no member accepts it. If one node is misconfigured, it and the others
+ *       all refuse each other, but the others accept one another, and nobody accepts the one.
+ *   <li>The process waits before it obeys, so that members that accept it have time to say so. It obeys only if it is
+ *       still being refused then.
+ * </ul>
+ *
+ * <p>An older process that is refused runs on and shows the reason: it was replaced while it was cut off. It can do no
+ * harm. The others talk to its successor, so it hears nobody, takes every member for down, and reaches no quorum but W
+ * = 1.
+ */
+public final class StartupRefusal {
+    /** How long the process waits for a member that accepts it. */
+    private static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(2_500);
+
+    /** The last refusal must be younger than this. */
+    private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final long runId;
+    private final long startedNanos;
+    private final long youngNanos;
+    private String reason = "";
+    private long firstNanos;
+    private long latestNanos;
+
+    public StartupRefusal(long runId, Timings timings, long nowNanos) {
+        this.runId = runId;
+        startedNanos = nowNanos;
+        youngNanos = TimeUnit.MILLISECONDS.toNanos(timings.joiningNodeMillis());
+    }
+
+    public void handle(Refusal refusal, long nowNanos) {
+        if (refusal.fatal() && refusal.runId() == runId) {
+            if (reason.isEmpty() && nowNanos - startedNanos < youngNanos) {
+                reason = "refused by node " + refusal.from() + ": " + refusal.reason();
+                firstNanos = nowNanos;
+            }
+            latestNanos = nowNanos;
+        }
+    }
+
+    /**
+     * Returns why this process must stop now; empty if it need not.
+     *
+     * @param accepted whether a member has accepted this process
+     */
+    public String reasonToStop(boolean accepted, long nowNanos) {
+        if (accepted) {
+            reason = "";
+        }
+        boolean due = nowNanos - firstNanos >= PATIENCE_NANOS && nowNanos - latestNanos < FRESH_NANOS;
+        return due ? reason : "";
+    }
+}

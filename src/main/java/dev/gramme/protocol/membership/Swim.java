@@ -1,0 +1,376 @@
+package dev.gramme.protocol.membership;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.message.Gossip;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.Rumour;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node's part of SWIM with Lifeguard: it probes the other members in turn, agrees with them on who is down, and
+ * passes on what it hears. Not thread-safe. Randomness comes from a seed, and the time from {@link #advanceTime}, which
+ * must be called first in each event.
+ */
+public final class Swim {
+    /**
+     * The reason for which a second process with the same id is refused. A refused process recognises this very text
+     * and then gives up the id, so the text is part of the protocol.
+     */
+    public static final String ALREADY_RUNNING =
+            "a node with this id is already running. Give this one an id of its own, or stop the other first";
+
+    /** How many members get fresh rumours at once, besides what pings carry. */
+    static final int GOSSIP_FANOUT = 3;
+
+    /** How many members get urgent news at once. */
+    static final int URGENT_FANOUT = 16;
+
+    /** How many members a node informs before it restarts. It can't rely on them to pass that on in time. */
+    static final int FAREWELL_FANOUT = 64;
+
+    /**
+     * Digests differ while rumours spread. They are a reason for a full exchange only if nothing has changed for this
+     * long.
+     */
+    private static final long QUIET_NANOS = 1_000_000_000L;
+
+    /** The longest time between two ticks while members change, for work without a deadline in {@link #dueNanos}. */
+    private static final long MAX_TICK_NANOS = 25_000_000L;
+
+    /** The same while nothing changes. */
+    private static final long MAX_QUIET_TICK_NANOS = 500_000_000L;
+
+    /** The shortest time between two ticks. */
+    private static final long MIN_TICK_NANOS = 1_000_000L;
+
+    private final Timings timings;
+    private final MembershipOutbox membershipOutbox;
+    private final LocalHealth health;
+    private final Members members;
+    private final GossipSender gossipSender;
+    private final DirectProbes directProbes;
+    private final PauseDetector pauseDetector;
+    private final MemberProcesses memberProcesses;
+    private final DuplicateIdResolver duplicateIdResolver;
+    private long nowNanos;
+    private long tickedNanos;
+    private long nextProbeNanos;
+    private long nextRetryNanos;
+    private long nextGossipNanos;
+    private long nextExchangeNanos;
+    private long nextForgetNanos;
+
+    /** @param localRecord this node's record, with an incarnation above those of earlier runs */
+    public Swim(
+            MemberRecord localRecord, Timings timings, long seed, MembershipOutbox membershipOutbox, long nowNanos) {
+        this.timings = timings;
+        this.membershipOutbox = membershipOutbox;
+        this.nowNanos = nowNanos;
+        this.tickedNanos = nowNanos;
+        SplittableRandom random = new SplittableRandom(seed);
+        health = new LocalHealth(timings);
+        members = new Members(localRecord, timings, health, random.split(), nowNanos);
+        gossipSender = new GossipSender(members, membershipOutbox, timings.lifeguard());
+        directProbes = new DirectProbes(timings, health, MembershipTable.mix(localRecord.runId()) >>> 24, gossipSender);
+        pauseDetector = new PauseDetector(nowNanos);
+        memberProcesses = new MemberProcesses(members, directProbes, gossipSender, membershipOutbox);
+        duplicateIdResolver = new DuplicateIdResolver(timings, memberProcesses);
+        nextProbeNanos = nowNanos + random.nextLong(Timings.nanos(timings.periodMillis()));
+        nextRetryNanos = nextProbeNanos;
+        nextGossipNanos = nowNanos;
+        nextExchangeNanos = nowNanos + random.nextLong(Timings.nanos(timings.exchangeMillis()));
+        nextForgetNanos = nowNanos;
+    }
+
+    /** For tests. */
+    Members members() {
+        return members;
+    }
+
+    /** Sets the hashes of the ring table and the bucket table, which other nodes compare with theirs. */
+    public void setTableHashes(long ring, long buckets) {
+        gossipSender.setTableHashes(ring, buckets);
+    }
+
+    /** Sets the current time. If a tick has long been due, this process was paused and received nothing. */
+    public void advanceTime(long now) {
+        long gap = pauseDetector.gapNanos(dueNanos(), now);
+        nowNanos = now;
+        members.setNow(now);
+        if (gap > 0) {
+            directProbes.extendDeadlines(gap);
+            members.extendDeadlines(gap);
+            duplicateIdResolver.extendDeadlines(gap);
+            health.worsen(1);
+        }
+    }
+
+    /** When the next {@link #tick} is due. */
+    public long dueNanos() {
+        boolean isLively = tickedNanos - members.changedNanos() < QUIET_NANOS;
+        long due = tickedNanos + (isLively ? MAX_TICK_NANOS : MAX_QUIET_TICK_NANOS);
+        due = Math.min(due, Math.min(directProbes.dueNanos(), members.dueNanos()));
+        if (members.membershipTable().size() > 1) {
+            due = Math.min(due, Math.min(nextProbeNanos, nextRetryNanos));
+            due = members.dissemination().isEmpty() ? due : Math.min(due, nextGossipNanos);
+        }
+        return Math.max(due, tickedNanos + MIN_TICK_NANOS);
+    }
+
+    public void tick() {
+        tickedNanos = nowNanos;
+        directProbes.tick(nowNanos);
+        if (nowNanos >= nextProbeNanos) {
+            // Lifeguard stretches the period too. Probes that were missed during a pause are left out.
+            long period = health.stretch(Timings.nanos(timings.periodMillis()));
+            nextProbeNanos = Math.max(nextProbeNanos + period, nowNanos + period / 2);
+            beginPeriod();
+        }
+        if (nowNanos >= nextRetryNanos) {
+            // Together with the probes, unless their period is stretched, so that an idle node wakes once for both.
+            long period = Timings.nanos(timings.periodMillis());
+            nextRetryNanos = Math.max(nextRetryNanos + period, nowNanos + period / 2);
+            retryUnavailable();
+        }
+        members.expireSuspicions();
+        duplicateIdResolver.tick(nowNanos);
+        if (nowNanos >= nextGossipNanos && !members.dissemination().isEmpty()) {
+            nextGossipNanos = nowNanos + Timings.nanos(timings.gossipMillis());
+            gossipSender.spread(GOSSIP_FANOUT);
+        }
+    }
+
+    private void beginPeriod() {
+        NodeId target = members.order().next(id -> isProbed(id) && !directProbes.isProbing(id, false));
+        if (target != null) {
+            directProbes.probe(target, false, nowNanos);
+        }
+    }
+
+    /** Tries members again that are down or that this node does not reach. */
+    private void retryUnavailable() {
+        NodeId doubtful = members.order().randomOf(members.reachability().doubtful(), this::isDoubtful);
+        if (doubtful != null) {
+            directProbes.probe(doubtful, true, nowNanos);
+        }
+        NodeId away = members.order()
+                .randomOf(
+                        members.downOrRestarting(),
+                        id -> members.membershipTable().record(id) != null);
+        if (away != null) {
+            membershipOutbox.exchange(away, false);
+        }
+    }
+
+    private boolean isDoubtful(NodeId id) {
+        return members.reachability().peer(id).isDoubtful() && isProbed(id) && !directProbes.isProbing(id, true);
+    }
+
+    private boolean isProbed(NodeId id) {
+        return members.isAlive(id) && !members.reachability().peer(id).isConnecting(nowNanos);
+    }
+
+    /**
+     * Forgets nodes that have been down for long, except those that {@code kept} accepts. Does nothing if it was called
+     * a moment ago.
+     *
+     * @return whether any node was forgotten
+     */
+    public boolean forget(Predicate<NodeId> kept) {
+        if (nowNanos < nextForgetNanos) {
+            return false;
+        }
+        nextForgetNanos = nowNanos + QUIET_NANOS;
+        List<NodeId> gone = members.forget(kept);
+        gone.forEach(directProbes::forget);
+        return !gone.isEmpty();
+    }
+
+    /**
+     * Changes this node's record.
+     *
+     * @param urgent whether to inform several members at once
+     */
+    public void updateLocalRecord(MemberRecord next, boolean urgent) {
+        members.updateLocalRecord(next);
+        if (urgent) {
+            boolean farewell = next.standing() == MemberRecord.Standing.LEAVING_FOR_RESTART;
+            gossipSender.spread(farewell ? FAREWELL_FANOUT : URGENT_FANOUT);
+        }
+    }
+
+    /** Sets whether another process with this node's id is the member. Then this node does not reclaim the id. */
+    public void setYielding(boolean whether) {
+        members.setYielding(whether);
+    }
+
+    public MemberRecord localRecord() {
+        return members.localRecord();
+    }
+
+    /** Returns the records of all known members, this node included; a live view. */
+    public SortedMap<NodeId, MemberRecord> records() {
+        return members.membershipTable().records();
+    }
+
+    /** A number that grows with each change of the members. */
+    public long changes() {
+        return members.changes();
+    }
+
+    public long membersHash() {
+        return members.membershipTable().hash();
+    }
+
+    public MemberStatus status(NodeId id) {
+        return members.membershipTable().status(id);
+    }
+
+    /** Whether the member is known, and neither down nor about to restart. */
+    public boolean isAlive(NodeId id) {
+        return members.membershipTable().record(id) != null && members.isAlive(id);
+    }
+
+    /** Whether the member answers this node itself, as far as known. */
+    public boolean isReachable(NodeId id) {
+        return !members.reachability().peer(id).isUnreachable();
+    }
+
+    /** Returns the nanoseconds since the last message of a member; -1 if this process has never received one. */
+    public long silenceNanos(NodeId id) {
+        PeerHealth peerHealth = members.reachability().peer(id);
+        return peerHealth.wasHeard() ? Math.max(0, peerHealth.silenceNanos(nowNanos)) : -1;
+    }
+
+    /** Returns up to {@code count} random members that are neither down nor about to restart. */
+    public List<NodeId> someAlive(int count) {
+        return members.order().sample(count, members::isAlive);
+    }
+
+    /**
+     * Sends a ping outside failure detection.
+     *
+     * @param sequence a number that no probe uses
+     */
+    public void ping(NodeId to, long sequence) {
+        gossipSender.ping(to, sequence);
+    }
+
+    /** Returns everything that this node knows of members, for an exchange. */
+    public Gossip fullGossip() {
+        return gossipSender.fullGossip();
+    }
+
+    /** Returns this node's own record and, if there is one, the accusation against {@code to}. */
+    public Gossip introduction(@Nullable NodeId to) {
+        return gossipSender.introduction(to);
+    }
+
+    /** Returns what is known about the process with run id {@code runId} that calls itself {@code from}. */
+    public SenderKind senderKind(NodeId from, long runId) {
+        return memberProcesses.senderKind(from, runId);
+    }
+
+    /**
+     * Handles the record of a process that may be a member.
+     *
+     * @return what the process is taken for now
+     */
+    public SenderKind introduce(MemberRecord record) {
+        SenderKind senderKind = senderKind(record.id(), record.runId());
+        if (senderKind == SenderKind.RIVAL && members.isAlive(record.id())) {
+            duplicateIdResolver.rivalSpoke(record.id(), record.runId(), record, nowNanos);
+            return SenderKind.RIVAL;
+        }
+        return memberProcesses.takePlace(record);
+    }
+
+    /** Handles the gossip in a message of a member. */
+    public void handleGossip(NodeId from, Gossip gossip) {
+        members.reachability().peer(from).recordMessage(nowNanos);
+        boolean wasDown = members.membershipTable().status(from) == MemberStatus.DOWN;
+        boolean isCredible = members.reachability().peer(from).isCredible(nowNanos);
+        for (Rumour rumour : gossip.rumours()) {
+            // An accusation against this node always counts, because this node can refute it.
+            if (isCredible
+                    || rumour instanceof Rumour.Alive
+                    || rumour.member().equals(localRecord().id())) {
+                members.learn(rumour);
+            }
+        }
+        if (isDoubtful(from)) {
+            directProbes.probe(from, true, nowNanos);
+        }
+        if (wasDown && members.membershipTable().status(from) == MemberStatus.DOWN) {
+            // The member does not know that this node takes it for down.
+            membershipOutbox.exchange(from, false);
+        } else if (gossip.membersHash() != membersHash()
+                && nowNanos >= nextExchangeNanos
+                && nowNanos - members.changedNanos() >= QUIET_NANOS) {
+            // A member with the same digest does not delay this. Otherwise two halves of a cluster, each in agreement
+            // with itself, would never tell each other.
+            nextExchangeNanos = nowNanos + Timings.nanos(timings.exchangeMillis());
+            membershipOutbox.exchange(from, true);
+        }
+    }
+
+    /** Handles a message of the membership protocol. */
+    public void receive(NodeId from, Message.Control message, Gossip gossip) {
+        switch (senderKind(from, gossip.runId())) {
+            case MEMBER -> handleGossip(from, gossip);
+            case UNKNOWN -> membershipOutbox.exchange(from, false);
+            case RIVAL -> {
+                boolean answers = message instanceof Message.Ack ack
+                        && duplicateIdResolver.answered(from, gossip.runId(), ack.sequence());
+                if (!answers) {
+                    duplicateIdResolver.rivalSpoke(from, gossip.runId(), null, nowNanos);
+                }
+                return;
+            }
+        }
+        switch (message) {
+            case Message.Ping ping -> gossipSender.ack(from, ping.sequence());
+            case Message.PingRequest asked ->
+                directProbes.handleRequest(from, asked.sequence(), asked.target(), nowNanos);
+            case Message.Nack nack -> directProbes.nacked(from, nack.sequence());
+            case Message.Ack ack -> {
+                duplicateIdResolver.answered(from, gossip.runId(), ack.sequence());
+                directProbes.acked(from, ack.sequence());
+            }
+            case Message.Rumours ignored -> {}
+            case Message.Exchange ignored -> {}
+            case Message.BucketTable ignored -> {}
+            case Message.Refusal ignored -> {}
+        }
+    }
+
+    /** Handles a message that could not be sent. Unlike a missing answer, that is evidence at once. */
+    public void undeliverable(NodeId to, Message.Control message) {
+        switch (message) {
+            case Message.Ping ping -> {
+                duplicateIdResolver.undeliverable(to, ping.sequence());
+                directProbes.undeliverable(to, ping.sequence());
+            }
+            case Message.PingRequest asked -> directProbes.undeliverable(to, asked.sequence());
+            case Message.Ack ignored -> handleSendFailure(to);
+            case Message.Nack ignored -> handleSendFailure(to);
+            case Message.Rumours ignored -> handleSendFailure(to);
+            case Message.BucketTable ignored -> handleSendFailure(to);
+            case Message.Exchange ignored -> {}
+            case Message.Refusal ignored -> {}
+        }
+    }
+
+    private void handleSendFailure(NodeId id) {
+        boolean fresh = !members.reachability().peer(id).isUnreachable() && !directProbes.isProbing(id, false);
+        if (fresh && members.membershipTable().record(id) != null && isProbed(id)) {
+            members.reachability().recordSendFailure(id);
+            directProbes.probe(id, false, nowNanos);
+        }
+    }
+}

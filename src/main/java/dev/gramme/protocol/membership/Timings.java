@@ -1,0 +1,95 @@
+package dev.gramme.protocol.membership;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The timings of the membership protocol, in milliseconds, for a local network.
+ *
+ * @param periodMillis SWIM's protocol period, in which one member is probed
+ * @param directMillis if a ping is not answered within this time, other members are asked to ping too
+ * @param probeMillis if no member gets an answer within this time, the target is suspected
+ * @param gossipMillis between two messages with fresh rumours
+ * @param suspicionPeriods Lifeguard's alpha: how many periods a suspicion lasts that enough other members confirm,
+ *     times the decimal logarithm of the number of members (at least 1)
+ * @param suspicionStretch Lifeguard's beta: how many times longer a suspicion lasts that nobody confirms
+ * @param exchangeMillis between two full exchanges with random members while digests differ
+ * @param joiningNodeMillis a process that is younger than this and that no member accepts obeys a refusal
+ * @param joinMillis after this time the node counts as joined even if most members are down
+ * @param unansweredMillis if most members have accepted messages of this process for this long and none has answered,
+ *     the process stops: the answers go to another process with its id, or to a wrong address. 0 means never, for
+ *     transports that may lose messages without notice
+ * @param forgetMillis nodes outside the ring that are down for this long are forgotten
+ * @param lifeguard false for plain SWIM, to compare the two
+ */
+public record Timings(
+        int periodMillis,
+        int directMillis,
+        int probeMillis,
+        int gossipMillis,
+        int suspicionPeriods,
+        int suspicionStretch,
+        int exchangeMillis,
+        int joiningNodeMillis,
+        int joinMillis,
+        int unansweredMillis,
+        int forgetMillis,
+        boolean lifeguard) {
+    public static final Timings DEFAULT =
+            new Timings(250, 150, 400, 50, 6, 3, 5_000, 10_000, 10_000, 0, 3_600_000, true);
+
+    /**
+     * For connections that report what they can't deliver. A peer that is starting on a busy machine may accept
+     * messages and answer none for a while.
+     */
+    public static final Timings CONNECTED = DEFAULT.withUnansweredMillis(60_000);
+
+    public Timings {
+        if (periodMillis < 1 || directMillis < 1 || probeMillis < 2 * directMillis) {
+            throw new IllegalArgumentException("impossible timings: a period of " + periodMillis
+                    + " ms, an answer expected within " + directMillis + " ms and, by way of others, " + probeMillis
+                    + " ms (twice as long at least)");
+        }
+        if (gossipMillis < 1 || suspicionPeriods < 1 || suspicionStretch < 1 || exchangeMillis < 1) {
+            throw new IllegalArgumentException("impossible timings: gossip each " + gossipMillis
+                    + " ms, suspicions of " + suspicionPeriods + " periods or " + suspicionStretch
+                    + " times as long, exchanges each " + exchangeMillis + " ms");
+        }
+    }
+
+    public Timings withUnansweredMillis(int millis) {
+        return new Timings(
+                periodMillis,
+                directMillis,
+                probeMillis,
+                gossipMillis,
+                suspicionPeriods,
+                suspicionStretch,
+                exchangeMillis,
+                joiningNodeMillis,
+                joinMillis,
+                millis,
+                forgetMillis,
+                lifeguard);
+    }
+
+    /** Switches Lifeguard's extensions off, to compare with plain SWIM. */
+    public Timings withoutLifeguard() {
+        return new Timings(
+                periodMillis,
+                directMillis,
+                probeMillis,
+                gossipMillis,
+                suspicionPeriods,
+                suspicionStretch,
+                exchangeMillis,
+                joiningNodeMillis,
+                joinMillis,
+                unansweredMillis,
+                forgetMillis,
+                false);
+    }
+
+    static long nanos(long millis) {
+        return TimeUnit.MILLISECONDS.toNanos(millis);
+    }
+}

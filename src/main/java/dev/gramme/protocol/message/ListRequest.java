@@ -1,0 +1,60 @@
+package dev.gramme.protocol.message;
+
+import dev.gramme.model.request.BucketPage;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.version.CausalContext;
+
+/**
+ * Asks an owner of a partition for a page of a listing, or a member for its last dots. The answer is the {@link
+ * ListReply} of the same kind.
+ */
+public sealed interface ListRequest extends Message.PartitionRequest {
+    /**
+     * For a strict quorum, the version of the ring by which the sender reads. Only an owner in that very ring answers.
+     * Otherwise 0.
+     */
+    default long ring() {
+        return 0;
+    }
+
+    /** A reply without a page. */
+    ListReply refusal(ReplicaStatus status);
+
+    /**
+     * Asks for keys of one bucket.
+     *
+     * @param withStates whether to send the states of records, and not only their digests
+     */
+    record Keys(long id, int partition, long ring, KeyRange range, int maxKeys, boolean withStates)
+            implements ListRequest {
+        @Override
+        public ListReply refusal(ReplicaStatus status) {
+            return new ListReply.Keys(id, status, KeyPage.EMPTY, 0);
+        }
+    }
+
+    /**
+     * Asks for the names and sizes of buckets.
+     *
+     * @param after the last bucket of the page before; empty at the beginning
+     */
+    record Buckets(long id, int partition, String after) implements ListRequest {
+        @Override
+        public ListReply refusal(ReplicaStatus status) {
+            return new ListReply.Buckets(id, status, BucketPage.EMPTY);
+        }
+    }
+
+    /**
+     * Asks for the last dot of each of the receiver's actors. Each dot that it gives after its answer is a later one.
+     *
+     * @param partition any; its loop answers for the whole node
+     */
+    record Dots(long id, int partition) implements ListRequest {
+        @Override
+        public ListReply refusal(ReplicaStatus status) {
+            return new ListReply.Dots(id, status, CausalContext.EMPTY);
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package dev.gramme.protocol.message;
+
+import dev.gramme.model.ring.NodeId;
+
+/**
+ * The record that a member publishes about itself. Only the member changes its record. Of two records, the one with the
+ * higher incarnation holds.
+ *
+ * @param runId the run id: a random number that is new at each start
+ * @param incarnation raised with each change, and to refute a suspicion. It begins with the wall clock's milliseconds,
+ *     so that a restarted node is above its earlier run
+ * @param standing whether the member takes requests
+ * @param bridge the address of its bridge, host:port
+ * @param http the address of its HTTP API, host:port
+ * @param weight the capacity with which it was started; the ring may have another one
+ * @param writable whether its disk accepts writes
+ * @param wireFormat the newest message format that it understands
+ * @param program the version of its program, for people
+ * @param storedBytes the approximate size of the states that it holds as an owner
+ * @param progress its progress with the ring
+ */
+public record MemberRecord(
+        NodeId id,
+        long runId,
+        long incarnation,
+        Standing standing,
+        String bridge,
+        String http,
+        String zone,
+        int weight,
+        boolean writable,
+        int wireFormat,
+        String program,
+        long storedBytes,
+        TransitionProgress progress) {
+    /**
+     * The milliseconds of the wall clock in 80,000 years. A higher number is an error or an attack, and adding one to
+     * it could overflow.
+     */
+    public static final long MAX_INCARNATION = 1L << 51;
+
+    public MemberRecord withIncarnation(long next) {
+        return new MemberRecord(
+                id,
+                runId,
+                next,
+                standing,
+                bridge,
+                http,
+                zone,
+                weight,
+                writable,
+                wireFormat,
+                program,
+                storedBytes,
+                progress);
+    }
+
+    /** The order of the constants is part of the wire format. */
+    public enum Standing {
+        /** The member takes requests. */
+        SERVING,
+        /** The member is starting, or is not in the ring. It must not be asked. */
+        IDLE,
+        /**
+         * The member stops in order to restart. It gets no requests at once, but it stays a member, and nobody suspects
+         * it.
+         */
+        LEAVING_FOR_RESTART
+    }
+}

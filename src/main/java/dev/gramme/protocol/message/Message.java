@@ -1,0 +1,417 @@
+package dev.gramme.protocol.message;
+
+import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDigest;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A message from one node to another. Messages travel one way; a reply carries the {@code id} of its request, which the
+ * requesting node chose.
+ */
+public sealed interface Message
+        permits Message.KeyRequest,
+                Message.KeyReply,
+                Message.PartitionRequest,
+                Message.Control,
+                Message.Load,
+                IndexRequest {
+
+    /** A request about one key, handled by the loop that owns the key's partition. */
+    sealed interface KeyRequest extends Message permits CoordinatePut, ReplicaPut, ReplicaGet, VoteRequest, Requests {
+        long id();
+
+        Key key();
+    }
+
+    /**
+     * A reply to a {@link KeyRequest} or {@link PartitionRequest}, handled by the loop with the number {@code id %
+     * loops} of the requesting node.
+     */
+    sealed interface KeyReply extends Message
+            permits CoordinatePutReply,
+                    ReplicaPutReply,
+                    Outdated,
+                    ReplicaGetReply,
+                    Vote,
+                    StatesPage,
+                    TreeReply,
+                    PurgeReply,
+                    ListReply,
+                    IndexReply,
+                    Replies {
+        long id();
+    }
+
+    /** A request about one partition, handled by the loop that owns it. */
+    sealed interface PartitionRequest extends Message
+            permits TransferRequest, RepairRequest, PurgeRequest, ListRequest {
+        long id();
+
+        int partition();
+    }
+
+    /** A request from a new owner of a partition to an owner that holds it. */
+    sealed interface TransferRequest extends PartitionRequest {}
+
+    /** A request from one owner of a partition to another, to find and fetch differences. */
+    sealed interface RepairRequest extends PartitionRequest {
+        /** The hash of the sender's settled ring. A node with another ring answers {@link ReplicaStatus#NOT_OWNER}. */
+        long ring();
+    }
+
+    /** A reply to a {@link RepairRequest} about Merkle trees. */
+    sealed interface TreeReply extends KeyReply {
+        /** {@link ReplicaStatus#OVERLOADED} while the tree is being built; the request should be repeated later. */
+        ReplicaStatus status();
+    }
+
+    /** A message between members, handled by the control plane. */
+    sealed interface Control extends Message {}
+
+    /** A message about the load of a node, which no loop handles. */
+    sealed interface Load extends Message {
+        long id();
+    }
+
+    /** Writes of records beneath one key, which the receiver stores together. */
+    record Requests(List<KeyRequest> all) implements KeyRequest {
+        @Override
+        public long id() {
+            return all.getFirst().id();
+        }
+
+        @Override
+        public Key key() {
+            return all.getFirst().key();
+        }
+    }
+
+    /**
+     * The replies to {@link Requests}. They arrive together, so that refused writes go on to the next node together.
+     */
+    record Replies(List<KeyReply> all) implements KeyReply {
+        @Override
+        public long id() {
+            return all.getFirst().id();
+        }
+    }
+
+    /** Asks a node what it has to do. */
+    record LoadRequest(long id) implements Load {}
+
+    record LoadReport(long id, NodeLoad load) implements Load {}
+
+    /**
+     * Asks an owner to coordinate a put. {@code command.options().timeoutMillis()} is what is left of the deadline.
+     *
+     * @param fence the sender's fence when it began the request ({@link dev.gramme.protocol.core.PurgeFences})
+     * @param runId the run of the receiver for which the request is meant, as in {@link MemberRecord#runId}; 0 if
+     *     the sender does not know it. A later run would not know whether the put was answered before
+     */
+    record CoordinatePut(long id, PutCommand command, long fence, long runId) implements KeyRequest {
+        @Override
+        public Key key() {
+            return command.key();
+        }
+    }
+
+    record CoordinatePutReply(long id, PutOutcome outcome) implements KeyReply {}
+
+    /**
+     * Asks a node to merge a state and store it. {@code hintFor} decides in which role:
+     *
+     * <ul>
+     *   <li>null: as an owner;
+     *   <li>another node, sent to a fallback: as a hint for that owner;
+     *   <li>another node, sent to an owner: as an owner, and with a hint for the other one;
+     *   <li>the receiver itself: as an owner. A node that has left the ring hands over its hints this way.
+     * </ul>
+     *
+     * @param fence the state is not older than this fence ({@link dev.gramme.protocol.core.PurgeFences})
+     * @param ring for a strict quorum, the version of the newest ring whose owners the sender counts; otherwise 0
+     */
+    record ReplicaPut(
+            long id, Key key, VersionSet state, @Nullable NodeId hintFor, long fence, long ring) implements KeyRequest {
+        /** A request of a sloppy quorum. */
+        public ReplicaPut(long id, Key key, VersionSet state, @Nullable NodeId hintFor, long fence) {
+            this(id, key, state, hintFor, fence, 0);
+        }
+    }
+
+    record ReplicaPutReply(long id, ReplicaStatus status) implements KeyReply {}
+
+    /**
+     * Refuses a {@link ReplicaPut} or a {@link CoordinatePut} because of its fence: it is older than a purge, or than
+     * what the receiver has promised.
+     *
+     * @param fence the current fence of the answering node
+     * @param purgedFence the fence of the last purge that it has carried out
+     */
+    record Outdated(long id, int partition, long fence, long purgedFence) implements KeyReply {}
+
+    /**
+     * Asks a node for its state of a key, hints included.
+     *
+     * @param knownDigest the {@link StateDigest} of the sender's own state, so that an equal one need not be sent back;
+     *     0 if it has none
+     * @param ring for a strict quorum, the version of the ring by which the sender reads. Only an owner in that very
+     *     ring answers. Otherwise 0
+     */
+    record ReplicaGet(long id, Key key, long knownDigest, long ring) implements KeyRequest {
+        /** A request of a sloppy quorum. */
+        public ReplicaGet(long id, Key key, long knownDigest) {
+            this(id, key, knownDigest, 0);
+        }
+    }
+
+    /**
+     * @param unchanged whether the state is the one whose digest was in the request; then {@code state} is empty
+     * @param hinted whether the state includes hints that this node keeps for others
+     * @param fence the state is not older than this fence ({@link dev.gramme.protocol.core.PurgeFences})
+     * @param purgedFence the fence of the last purge of the answering node
+     */
+    record ReplicaGetReply(
+            long id,
+            ReplicaStatus status,
+            boolean unchanged,
+            boolean hinted,
+            VersionSet state,
+            long fence,
+            long purgedFence)
+            implements KeyReply {
+        /** A message from before any purge. */
+        public ReplicaGetReply(long id, ReplicaStatus status, boolean unchanged, boolean hinted, VersionSet state) {
+            this(id, status, unchanged, hinted, state, 0, 0);
+        }
+    }
+
+    /**
+     * Asks an owner for a page of a partition. The answer is a {@link StatesPage}.
+     *
+     * @param proposal the proposal by which the sender gains the partition
+     * @param after the last key that was received; null at the beginning
+     * @param digestsOnly whether to send only digests. The sender has much of the partition already, and fetches
+     *     differences with {@link PullKeys}
+     * @param maxBytes the approximate size of the page, which has at least one key
+     * @param purgedFence the highest purged fence that the sender has heard of
+     */
+    record PullPartition(
+            long id,
+            int partition,
+            Proposal.Id proposal,
+            @Nullable Key after,
+            boolean digestsOnly,
+            int maxBytes,
+            long purgedFence)
+            implements TransferRequest {}
+
+    /** Asks for these keys of the partition, which were offered before, in the same order. */
+    record PullKeys(long id, int partition, Proposal.Id proposal, List<Key> keys) implements TransferRequest {
+        public PullKeys {
+            keys = List.copyOf(keys);
+        }
+    }
+
+    /**
+     * A page of a partition: its keys in order, without duplicates. Any other order is malformed.
+     *
+     * @param status {@link ReplicaStatus#NOT_OWNER} if the answering node does not use this proposal yet; the request
+     *     should be repeated later
+     * @param complete whether no key follows the last one
+     * @param fence the states are not older than this fence ({@link dev.gramme.protocol.core.PurgeFences})
+     * @param purgedFence the fence of the last purge of the answering node
+     */
+    record StatesPage(
+            long id, ReplicaStatus status, List<KeyState> entries, boolean complete, long fence, long purgedFence)
+            implements KeyReply {
+        public StatesPage {
+            entries = List.copyOf(entries);
+        }
+
+        /** A message from before any purge. */
+        public StatesPage(long id, ReplicaStatus status, List<KeyState> entries, boolean complete) {
+            this(id, status, entries, complete, 0, 0);
+        }
+    }
+
+    /**
+     * @param digest the {@link StateDigest} of the state
+     * @param state empty if the key is only offered
+     */
+    record KeyState(Key key, long digest, VersionSet state) {}
+
+    /**
+     * Asks for the hashes of the children of these tree nodes. The answer is {@link TreeHashes}.
+     *
+     * @param level the level of the nodes; 0 is the root
+     * @param knownRoot the sender's hash of the root, if that is requested, so that an equal one ends the comparison;
+     *     otherwise 0
+     * @param purgedFence the fence of the last purge of the sender
+     */
+    record TreeNodes(
+            long id, int partition, long ring, int level, List<Integer> nodes, long knownRoot, long purgedFence)
+            implements RepairRequest {
+        public TreeNodes {
+            nodes = List.copyOf(nodes);
+        }
+    }
+
+    /**
+     * @param unchanged whether the root has the hash that was in the request; then there are no hashes
+     * @param hashes of the children of each requested node, in the same order
+     * @param purgedFence the fence of the last purge of the answering node
+     */
+    record TreeHashes(long id, ReplicaStatus status, boolean unchanged, List<Long> hashes, long purgedFence)
+            implements TreeReply {
+        public TreeHashes {
+            hashes = List.copyOf(hashes);
+        }
+
+        /** A message from before any purge. */
+        public TreeHashes(long id, ReplicaStatus status, boolean unchanged, List<Long> hashes) {
+            this(id, status, unchanged, hashes, 0);
+        }
+    }
+
+    /**
+     * Asks for the keys in these leaves of the tree. The answer is {@link LeafDigests}.
+     *
+     * @param after the last key of the first leaf that was received; null from its beginning
+     * @param maxKeys the most keys in one answer
+     */
+    record LeafKeys(
+            long id,
+            int partition,
+            long ring,
+            List<Integer> leaves,
+            @Nullable Key after,
+            int maxKeys) implements RepairRequest {
+        public LeafKeys {
+            leaves = List.copyOf(leaves);
+        }
+    }
+
+    /** @param leaves in the requested order; missing ones at the end must be requested again */
+    record LeafDigests(long id, ReplicaStatus status, List<Leaf> leaves) implements TreeReply {
+        public LeafDigests {
+            leaves = List.copyOf(leaves);
+        }
+    }
+
+    /**
+     * @param entries in the order of keys, without duplicates; anything else is malformed
+     * @param complete whether no key of the leaf follows the last one
+     */
+    record Leaf(List<KeyDigest> entries, boolean complete) {
+        public Leaf {
+            entries = List.copyOf(entries);
+        }
+    }
+
+    /**
+     * Asks for the states of these keys, which are in order. The answer is a {@link StatesPage} without the keys that
+     * the receiver does not have.
+     */
+    record RepairStates(long id, int partition, long ring, List<Key> keys) implements RepairRequest {
+        public RepairStates {
+            keys = List.copyOf(keys);
+        }
+    }
+
+    /**
+     * Asks for all keys in these leaves of the tree, with their states. The answer is a {@link StatesPage}, which is
+     * complete if no key of these leaves follows.
+     *
+     * @param leaves in order
+     * @param after the last key that was received; null at the beginning
+     */
+    record LeafStates(
+            long id,
+            int partition,
+            long ring,
+            List<LeafRange> leaves,
+            @Nullable Key after) implements RepairRequest {
+        public LeafStates {
+            leaves = List.copyOf(leaves);
+        }
+    }
+
+    /** Neighbouring leaves of a tree, from the first to the last. */
+    record LeafRange(int first, int last) {}
+
+    /**
+     * Asks a member whether it is alive. The answer is an {@link Ack}, unless the receiver knows another process with
+     * the sender's id.
+     */
+    record Ping(long sequence, Gossip gossip) implements Control {}
+
+    /**
+     * Answers a {@link Ping}. If it comes from another node than the target, it answers a {@link PingRequest}: the
+     * target has answered that node.
+     */
+    record Ack(long sequence, Gossip gossip) implements Control {}
+
+    /** Asks a member to ping {@code target}, which the sender does not reach. */
+    record PingRequest(long sequence, NodeId target, Gossip gossip) implements Control {}
+
+    /**
+     * Answers a {@link PingRequest}: the receiver is well and got the request in time, but the target has not answered
+     * it either (Lifeguard).
+     */
+    record Nack(long sequence, Gossip gossip) implements Control {}
+
+    /** Carries only rumours. */
+    record Rumours(Gossip gossip) implements Control {}
+
+    /**
+     * Tells another node what the sender knows, so that both end with the same knowledge. The rumours always include
+     * the sender's own record. So this is also the first message to a node that does not know the sender.
+     *
+     * @param cluster the name of the cluster
+     * @param partitions Q
+     * @param replicas N
+     * @param lineage of the sender's ring ({@link dev.gramme.model.ring.Ring#lineageIfFirst}); 0 if it is unknown or
+     *     withheld
+     * @param answersToFollow how many messages of this kind follow, from each side in turn
+     * @param ring null if it is left out
+     * @param buckets null if they are left out
+     * @param accessKeys null if they are left out
+     */
+    record Exchange(
+            String cluster,
+            int partitions,
+            int replicas,
+            long lineage,
+            int answersToFollow,
+            Gossip gossip,
+            @Nullable RingSnapshot ring,
+            @Nullable BucketTable buckets,
+            @Nullable AccessKeyTable accessKeys)
+            implements Control {
+        /** @param keys null to leave them out */
+        public Exchange withAccessKeys(@Nullable AccessKeyTable keys) {
+            return new Exchange(cluster, partitions, replicas, lineage, answersToFollow, gossip, ring, buckets, keys);
+        }
+    }
+
+    /** All bucket properties that the sender knows. The receiver merges them by time. */
+    record BucketTable(List<BucketProperties> buckets) implements Control {}
+
+    /**
+     * Tells a process that it can't be part of this cluster. Only the process with this run id may obey. So a refusal
+     * that arrives late, or is meant for another process with the same id, stops no node. If possible, the transport
+     * sends it over the connection on which the refused message arrived.
+     *
+     * @param runId the run id of the refused process, as in its {@link Gossip}
+     * @param fatal whether a new process that no member has accepted stops and shows {@code reason}
+     */
+    record Refusal(NodeId from, long runId, boolean fatal, String reason) implements Control {}
+}

@@ -1,0 +1,40 @@
+package dev.gramme.protocol.message;
+
+import java.util.List;
+
+/** A request of a purge round in one partition. */
+public sealed interface PurgeRequest extends Message.PartitionRequest {
+    /**
+     * The first step of a purge round, sent to every member: which of these keys do you hold in exactly these states,
+     * and could they be purged? The answer is {@link PurgeReply.Keys}. Without keys, the message only asks for the
+     * receiver's fences.
+     *
+     * @param id of the whole round
+     * @param ring the hash of the settled ring in which the round takes place; without keys, the hash of the sender's
+     *     latest ring
+     */
+    record Ask(long id, int partition, long ring, List<KeyDigest> keys) implements PurgeRequest {
+        public Ask {
+            keys = List.copyOf(keys);
+        }
+    }
+
+    /**
+     * The second step, sent to every member: adopt this fence, and promise that you keep nothing older. The receiver
+     * answers with {@link PurgeReply.Done} once that is true and on its disk, and not before.
+     *
+     * @param purgedFence the highest purged fence of any owner
+     * @param runId to an owner, the run that has confirmed the keys; to others 0
+     */
+    record Raise(long id, int partition, long ring, long fence, long purgedFence, long runId) implements PurgeRequest {}
+
+    /**
+     * The third step, sent to every owner: purge those keys that have not changed since they were confirmed. The
+     * receiver answers with {@link PurgeReply.Done} once that is durable.
+     */
+    record Commit(long id, int partition, long ring, long fence, List<KeyDigest> keys) implements PurgeRequest {
+        public Commit {
+            keys = List.copyOf(keys);
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package dev.gramme.protocol.message;
+
+import dev.gramme.model.ring.NodeId;
+
+/** One piece of news about a member. */
+public sealed interface Rumour {
+    NodeId member();
+
+    /** The incarnation of the member that this is about. */
+    long incarnation();
+
+    /** The member's own record (SWIM: "alive"). */
+    record Alive(MemberRecord record) implements Rumour {
+        @Override
+        public NodeId member() {
+            return record.id();
+        }
+
+        @Override
+        public long incarnation() {
+            return record.incarnation();
+        }
+    }
+
+    /**
+     * An accusation: another member says that the member does not answer. It holds until the member itself says, with a
+     * higher incarnation, that it is alive.
+     *
+     * @param down whether the member failed to refute that in time (SWIM: "confirm"); otherwise it is only suspected
+     * @param accuser the member that found out. Accusations by different members confirm each other
+     */
+    record Accused(NodeId member, long incarnation, boolean down, NodeId accuser) implements Rumour {}
+}

@@ -1,0 +1,25 @@
+package dev.gramme.protocol.message;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDigest;
+
+/** Asks an owner of a key in a strong bucket for its {@link Vote}. The package {@code strong} explains the steps. */
+public sealed interface VoteRequest extends Message.KeyRequest {
+    /** The version of the newest ring whose owners the sender counts. */
+    long ring();
+
+    /**
+     * Asks whether the owner holds a certain state, and changes nothing.
+     *
+     * @param knownDigest the {@link StateDigest} of that state; 0 to get the owner's state instead
+     */
+    record Look(long id, Key key, long ring, long knownDigest) implements VoteRequest {}
+
+    /** Asks the owner to accept no lower ballot from now on, and for its state unless that has the digest. */
+    record Prepare(long id, Key key, long ring, Ballot ballot, long knownDigest) implements VoteRequest {}
+
+    /** Asks the owner to accept a state, at the ballot in its register. */
+    record Accept(long id, Key key, long ring, VersionSet state) implements VoteRequest {}
+}

@@ -1,0 +1,234 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.model.access.AccessKey;
+import dev.gramme.model.access.AccessKeyChange;
+import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.model.access.Grant;
+import dev.gramme.model.access.Right;
+import dev.gramme.model.access.StoredAccessKeys;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.codec.AccessKeyCodec;
+import dev.gramme.protocol.membership.TableHash;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** The keys of clients that this node knows: changed by operators, merged with those of other members. */
+final class AccessKeyRegistry {
+    /** How long a key is still listed after its end. Then the next new key takes its place. */
+    private static final long LISTED_AFTER_END_MILLIS = TimeUnit.DAYS.toMillis(7);
+
+    /** The actor of the dots that this run creates. No other run has the same. */
+    private final long runId;
+
+    private final boolean isSaved;
+    private AccessKeyTable table;
+    private long hash;
+    /** The digest of the table that is on the disk. */
+    private long savedHash;
+
+    private boolean isPublished;
+    /** The counter of the last dot that this run had created when it forgot its own changes. */
+    private long forgottenCounter;
+
+    AccessKeyRegistry(long runId, StoredAccessKeys stored) {
+        this.runId = runId;
+        this.isSaved = stored.isSaved();
+        this.table = stored.table();
+        this.hash = hash(table);
+        this.savedHash = hash;
+    }
+
+    AccessKeyTable table() {
+        return table;
+    }
+
+    /** 0 while there never was a key, so that nodes without keys have the same hashes as older programs. */
+    long hash() {
+        return hash;
+    }
+
+    /** The digest that other members may rely on: after a crash, this node still has these keys. */
+    long savedHash() {
+        return savedHash;
+    }
+
+    void saved(AccessKeyTable written) {
+        savedHash = hash(written);
+    }
+
+    /**
+     * Publishes the keys of the previous run. If there were none, the cluster may have got its first one since, or
+     * removed the one that this node is configured with: {@link #publish} follows when that is known.
+     */
+    void start(List<Effect> effects) {
+        if (isSaved) {
+            publish(effects);
+        }
+    }
+
+    /** Whether requests are checked by the table. The node takes none before that. */
+    boolean isPublished() {
+        return isPublished;
+    }
+
+    void publish(List<Effect> effects) {
+        isPublished = true;
+        effects.add(new Effect.PublishAccessKeys(table));
+    }
+
+    void merge(AccessKeyTable other, List<Effect> effects) {
+        replace(table.merge(other), effects);
+    }
+
+    ClusterCommandOutcome change(
+            AccessKeyChange change, Collection<MemberRecord> members, Now now, List<Effect> effects) {
+        return switch (change) {
+            case AccessKeyChange.Add add -> add(add, members, now, effects);
+            case AccessKeyChange.Remove remove -> remove(remove.name(), now, effects);
+            case AccessKeyChange.Rotate rotate -> rotate(rotate, now, effects);
+            case AccessKeyChange.Install install -> {
+                AccessKeyTable kept = install.areMembersLost()
+                        ? table.without(key -> key.grant().rights().contains(Right.ADMIN)
+                                && !key.id().equals(install.key().id()))
+                        : table;
+                replace(kept.installed(install.key()), effects);
+                yield ClusterCommandOutcome.DONE;
+            }
+        };
+    }
+
+    /**
+     * Forgets what was done about keys at this node alone, because it takes the keys of a cluster that it did not know.
+     * Clients are let in as before until it has them.
+     */
+    void forgetOwnChanges() {
+        forgottenCounter = lastCounter();
+        table = table.ofDisk();
+        hash = hash(table);
+        isPublished = false;
+    }
+
+    private ClusterCommandOutcome add(
+            AccessKeyChange.Add add, Collection<MemberRecord> members, Now now, List<Effect> effects) {
+        String impossible = add.grant().objection();
+        String objection = impossible.isEmpty() ? objectionToFormat(add.grant(), members) : impossible;
+        if (!objection.isEmpty()) {
+            return ClusterCommandOutcome.refused(objection);
+        }
+        if (table.isOpen()) {
+            return ClusterCommandOutcome.refused(
+                    "this cluster has no keys yet, and the first one can't be made over the"
+                            + " network. On the machine of a node, run: gramme key init --data DIR");
+        }
+        String name = add.grant().name();
+        if (table.named(name).stream().anyMatch(key -> key.isValid(now.wallMillis()))) {
+            return ClusterCommandOutcome.refused("there is a key " + name
+                    + " already: choose another name, remove that key first, or give it a new secret with"
+                    + " gramme key rotate " + name);
+        }
+        AccessKeyTable kept = table.without(
+                key -> key.name().equals(name) || !key.isValid(now.wallMillis() - LISTED_AFTER_END_MILLIS));
+        if (kept.keys().size() >= AccessKeyTable.MAX_KEYS) {
+            return ClusterCommandOutcome.refused(
+                    "there are " + AccessKeyTable.MAX_KEYS + " keys, which is the most: remove some first");
+        }
+        Dot dot = nextDot();
+        replace(
+                kept.with(new AccessKey(dot, add.grant(), now.wallMillis(), add.hash())
+                        .signingWith(dot, add.forSigning())),
+                effects);
+        return ClusterCommandOutcome.DONE;
+    }
+
+    /** Refuses a key that a member's program would let nobody in with. */
+    private static String objectionToFormat(Grant grant, Collection<MemberRecord> members) {
+        for (MemberRecord member : members) {
+            if (member.wireFormat() < AccessKeyCodec.formatOf(grant)) {
+                return member.id() + " runs a program (" + member.program()
+                        + ") that knows no prefixes, certificates and signatures of access keys yet: start the new program"
+                        + " there first, or remove it";
+            }
+        }
+        return "";
+    }
+
+    private ClusterCommandOutcome remove(String name, Now now, List<Effect> effects) {
+        if (table.named(name).isEmpty()) {
+            return noSuchKey(name);
+        }
+        AccessKeyTable left = table.without(key -> key.name().equals(name));
+        if (hasAdministrator(table, now) && !hasAdministrator(left, now)) {
+            return ClusterCommandOutcome.refused("no other key has the right " + Right.ADMIN.text()
+                    + " for all buckets: add one first. If " + name
+                    + " has become known to others, give it a new secret at once: gramme key rotate " + name
+                    + " --keep 0");
+        }
+        replace(left, effects);
+        return ClusterCommandOutcome.DONE;
+    }
+
+    private static boolean hasAdministrator(AccessKeyTable keys, Now now) {
+        return keys.keys().values().stream()
+                .anyMatch(key -> key.isValid(now.wallMillis()) && key.grant().allows(Right.ADMIN, null));
+    }
+
+    private ClusterCommandOutcome rotate(AccessKeyChange.Rotate rotate, Now now, List<Effect> effects) {
+        List<AccessKey> named = table.named(rotate.name());
+        if (named.isEmpty()) {
+            return noSuchKey(rotate.name());
+        }
+        if (named.size() > 1) {
+            return ClusterCommandOutcome.refused(named.size() + " keys have the name " + rotate.name()
+                    + ", because they were added at several nodes at the same time: remove them, and add the"
+                    + " key again");
+        }
+        AccessKey key = named.getFirst();
+        if (!key.grant().certificate().isEmpty()) {
+            return ClusterCommandOutcome.refused("the key " + key.name()
+                    + " has no secret, but belongs to a certificate." + " To end that, remove the key");
+        }
+        if (!key.isValid(now.wallMillis())) {
+            return ClusterCommandOutcome.refused("the key " + key.name() + " has reached its end: add it again");
+        }
+        long formerEndMillis = rotate.keepMillis() >= Grant.NEVER - now.wallMillis()
+                ? Grant.NEVER
+                : now.wallMillis() + rotate.keepMillis();
+        Dot dot = nextDot();
+        AccessKeyTable next = table.rotate(key, dot, rotate.hash(), formerEndMillis, now.wallMillis());
+        AccessKey rotated = next.named(rotate.name()).getFirst().signingWith(dot, rotate.forSigning());
+        if (rotated.secrets().size() > AccessKey.MAX_SECRETS) {
+            return ClusterCommandOutcome.refused(AccessKey.MAX_SECRETS + " secrets of " + key.name()
+                    + " are valid, which is the most: wait until one has ended, or end them now with --keep 0");
+        }
+        replace(next.with(rotated), effects);
+        return ClusterCommandOutcome.DONE;
+    }
+
+    private static ClusterCommandOutcome noSuchKey(String name) {
+        return ClusterCommandOutcome.refused("there is no key " + name + ": gramme key list shows all keys");
+    }
+
+    private long lastCounter() {
+        return Math.max(forgottenCounter, table.seen().counterOf(runId));
+    }
+
+    private Dot nextDot() {
+        return new Dot(runId, lastCounter() + 1);
+    }
+
+    private void replace(AccessKeyTable next, List<Effect> effects) {
+        if (!next.equals(table)) {
+            table = next;
+            hash = hash(next);
+            publish(effects);
+        }
+    }
+
+    private static long hash(AccessKeyTable table) {
+        return table.isOpen() ? 0 : TableHash.of(AccessKeyCodec.encode(table));
+    }
+}

@@ -1,0 +1,328 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.membership.CompatibilityCheck;
+import dev.gramme.protocol.membership.Discovery;
+import dev.gramme.protocol.membership.MemberWarnings;
+import dev.gramme.protocol.membership.MembershipOutbox;
+import dev.gramme.protocol.membership.SenderKind;
+import dev.gramme.protocol.membership.StartupRefusal;
+import dev.gramme.protocol.membership.Swim;
+import dev.gramme.protocol.message.Gossip;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.Rumour;
+import dev.gramme.protocol.node.admin.ClusterJoin;
+import dev.gramme.protocol.node.admin.KeyAgreement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The control messages of this node: decides whose messages count, passes them to failure detection, discovery and the
+ * exchange of tables, and collects what these send.
+ */
+final class ControlMessageHandler implements MembershipOutbox {
+    /**
+     * Replies to an exchange that begins without knowledge of what the receiver has: the receiver's answer, and then
+     * what the first message left out.
+     */
+    private static final int EXCHANGE_REPLIES = 2;
+
+    /**
+     * After a member refused this process as a duplicate of a running node, it does not claim its id back for this
+     * time. Refusals for other reasons say nothing about the id.
+     */
+    private static final long YIELD_NANOS = 10_000_000_000L;
+
+    private final ControlSettings settings;
+    private final BucketRegistry buckets;
+    private final RingManager ring;
+    private final RingConfirmation ringConfirmation;
+    private final ClusterJoin clusterJoin;
+    private final CompatibilityCheck compatibilityCheck;
+    private final MemberWarnings memberWarnings = new MemberWarnings();
+    private final StartupRefusal startupRefusal;
+    private final Swim swim;
+    private final KeyAgreement keyAgreement;
+    private final TableExchange tables;
+    private final Discovery discovery;
+    private final long startedNanos;
+    private List<Effect> effects = new ArrayList<>();
+    private Now now;
+    private long duplicateSeenNanos;
+    private boolean isDuplicateSeen;
+    private boolean isAccepted;
+
+    ControlMessageHandler(
+            ControlSettings settings,
+            SortedMap<NodeId, String> persistedBridges,
+            BucketRegistry buckets,
+            AccessKeyRegistry accessKeys,
+            boolean mayLackKeys,
+            RingManager ring,
+            RingConfirmation ringConfirmation,
+            ClusterJoin clusterJoin,
+            MemberRecord ownRecord,
+            Now now) {
+        this.settings = settings;
+        this.buckets = buckets;
+        this.ring = ring;
+        this.ringConfirmation = ringConfirmation;
+        this.clusterJoin = clusterJoin;
+        this.now = now;
+        this.startedNanos = now.nanos();
+        this.compatibilityCheck =
+                new CompatibilityCheck(settings.cluster(), settings.partitions(), settings.replicas());
+        this.startupRefusal = new StartupRefusal(settings.runId(), settings.timings(), now.nanos());
+        this.swim = new Swim(ownRecord, settings.timings(), settings.runId(), this, now.nanos());
+        this.keyAgreement = new KeyAgreement(settings.self(), settings.runId(), mayLackKeys, swim::ping, now.nanos());
+        this.tables = new TableExchange(
+                settings,
+                buckets,
+                accessKeys,
+                keyAgreement,
+                ring,
+                clusterJoin,
+                swim,
+                memberWarnings,
+                this,
+                now.nanos());
+        SortedMap<NodeId, String> bridges = new TreeMap<>(persistedBridges);
+        bridges.putAll(settings.bridges());
+        bridges.remove(settings.self());
+        SortedMap<NodeId, String> former = new TreeMap<>(persistedBridges);
+        former.entrySet().removeIf(known -> known.getValue().equals(bridges.get(known.getKey())));
+        former.remove(settings.self());
+        this.discovery = new Discovery(swim, bridges, former, settings.timings(), this, now.nanos());
+    }
+
+    Swim swim() {
+        return swim;
+    }
+
+    Discovery discovery() {
+        return discovery;
+    }
+
+    KeyAgreement keyAgreement() {
+        return keyAgreement;
+    }
+
+    MemberWarnings memberWarnings() {
+        return memberWarnings;
+    }
+
+    /** Must be called first for each event. */
+    void beginEvent(Now time) {
+        now = time;
+        swim.advanceTime(time.nanos());
+        swim.setYielding(isDuplicateSeen && time.nanos() - duplicateSeenNanos < YIELD_NANOS);
+        tables.updateDigests();
+    }
+
+    /** When the next {@link #tick} is due. */
+    long dueNanos() {
+        return Math.min(keyAgreement.dueNanos(), Math.min(swim.dueNanos(), discovery.dueNanos()));
+    }
+
+    void tick() {
+        swim.tick();
+        if (swim.forget(ring.topology().members()::contains)) {
+            tables.forgetRemovedMembers();
+            lookForRingMembers();
+        }
+        discovery.tick(now.nanos());
+        clusterJoin.tick(discovery, now);
+        ringConfirmation.membersToAsk(ring.topology().settled().memberIds(), now.nanos()).stream()
+                .filter(swim::isAlive)
+                .forEach(id -> exchange(id, false));
+    }
+
+    void receive(NodeId from, Message.Control message) {
+        if (message instanceof Message.Refusal refusal) {
+            refused(from, refusal);
+        } else if (message instanceof Message.Exchange exchange) {
+            receive(from, exchange);
+        } else {
+            Gossip gossip = gossipOf(message);
+            if (gossip != null && !from.equals(settings.self())) {
+                swim.receive(from, message, gossip);
+                if (swim.senderKind(from, gossip.runId()) == SenderKind.MEMBER) {
+                    discovery.memberHeard(from);
+                    tables.compare(from, gossip, now.nanos());
+                    noteRing(from, gossip);
+                    if (message instanceof Message.Ack ack) {
+                        tables.answered(from, ack.sequence(), gossip);
+                    }
+                }
+            }
+        }
+    }
+
+    private static @Nullable Gossip gossipOf(Message.Control message) {
+        return switch (message) {
+            case Message.Ping m -> m.gossip();
+            case Message.Ack m -> m.gossip();
+            case Message.PingRequest m -> m.gossip();
+            case Message.Nack m -> m.gossip();
+            case Message.Rumours m -> m.gossip();
+            case Message.Exchange m -> m.gossip();
+            case Message.BucketTable ignored -> null;
+            case Message.Refusal ignored -> null;
+        };
+    }
+
+    private void receive(NodeId from, Message.Exchange exchange) {
+        long runId = exchange.gossip().runId();
+        if (from.equals(settings.self())) {
+            if (runId == settings.runId()) {
+                discovery.contactReachedSelf();
+            } else {
+                refuse(from, runId, Swim.ALREADY_RUNNING);
+            }
+            return;
+        }
+        MemberRecord theirs = recordOf(from, exchange.gossip());
+        String objection = compatibilityCheck.objection(exchange);
+        if (objection.isEmpty() && theirs != null) {
+            objection = CompatibilityCheck.objection(theirs);
+        }
+        if (objection.isEmpty() && theirs != null) {
+            objection = buckets.objectionTo(theirs);
+        }
+        if (!objection.isEmpty()) {
+            refuse(from, runId, objection);
+        } else if (theirs == null || theirs.runId() != runId) {
+            memberWarnings.warnAboutUnknownSender(
+                    from, from + " did not send its member record, so its messages are ignored", now.nanos());
+        } else if (swim.introduce(theirs) == SenderKind.MEMBER) {
+            merge(from, exchange);
+        }
+    }
+
+    private static @Nullable MemberRecord recordOf(NodeId id, Gossip gossip) {
+        for (Rumour rumour : gossip.rumours()) {
+            if (rumour instanceof Rumour.Alive alive && alive.member().equals(id)) {
+                return alive.record();
+            }
+        }
+        return null;
+    }
+
+    private void merge(NodeId from, Message.Exchange exchange) {
+        Gossip gossip = exchange.gossip();
+        swim.handleGossip(from, gossip);
+        discovery.memberHeard(from);
+        MemberRecord ours = recordOf(settings.self(), gossip);
+        isAccepted |= ours != null && ours.runId() == settings.runId();
+        tables.merge(from, exchange, now, effects);
+        noteRing(from, gossip);
+        lookForRingMembers();
+        if (exchange.answersToFollow() > 0) {
+            boolean withAllMembers = gossip.membersHash() != swim.membersHash();
+            send(from, tables.message(from, withAllMembers, gossip, exchange.answersToFollow() - 1));
+        }
+    }
+
+    private void noteRing(NodeId from, Gossip gossip) {
+        if (ring.topology().settled().version() > 0 && gossip.ringHash() == ring.tableHash()) {
+            ringConfirmation.usesSameRing(from);
+        }
+    }
+
+    /** Only a node that has heard from the cluster knows its ring. An old one may name nobody who is still there. */
+    private void lookForRingMembers() {
+        if (ring.topology().settled().version() > 0) {
+            discovery.retain(ring.topology().members());
+        }
+    }
+
+    /** See {@link TableExchange#areAccessKeysKnown}. */
+    boolean areAccessKeysKnown() {
+        return tables.areAccessKeysKnown();
+    }
+
+    /** Sends tables that have changed here to other members. Must be called at the end of each event. */
+    void pushTables() {
+        tables.push(now.nanos());
+    }
+
+    void undeliverable(NodeId to, Message.Control message) {
+        if (message instanceof Message.Exchange) {
+            discovery.undeliverable(to, now.nanos());
+        }
+        swim.undeliverable(to, message);
+    }
+
+    private void refused(NodeId from, Message.Refusal refusal) {
+        if (refusal.runId() != settings.runId()) {
+            memberWarnings.warnAboutMember(
+                    settings.self(),
+                    from + " refuses another process with this node's id: " + refusal.reason(),
+                    now.nanos());
+            return;
+        }
+        // Another cluster may use the address of a former member by now. It can't stop a node that has a ring.
+        if (ring.topology().settled().version() == 0
+                || ring.topology().members().contains(from)) {
+            startupRefusal.handle(refusal, now.nanos());
+        }
+        if (refusal.reason().equals(Swim.ALREADY_RUNNING)) {
+            isDuplicateSeen = true;
+            duplicateSeenNanos = now.nanos();
+        }
+        clusterJoin.refused(from, refusal.reason());
+        warn(from, "it refuses this node: " + refusal.reason());
+    }
+
+    private void warn(NodeId id, String text) {
+        if (swim.records().containsKey(id) || ring.topology().members().contains(id)) {
+            memberWarnings.warnAboutMember(id, text, now.nanos());
+        } else {
+            memberWarnings.warnAboutUnknownSender(id, "node " + id + ": " + text, now.nanos());
+        }
+    }
+
+    /** Why this process must stop; empty if it need not. */
+    String reasonToStop() {
+        long patienceMillis = settings.timings().unansweredMillis();
+        long waitedMillis = TimeUnit.NANOSECONDS.toMillis(now.nanos() - startedNanos);
+        if (patienceMillis > 0 && waitedMillis >= patienceMillis && discovery.isUnanswered()) {
+            return settings.unansweredWarning();
+        }
+        return startupRefusal.reasonToStop(isAccepted, now.nanos());
+    }
+
+    /** Returns the effects since the last call. */
+    List<Effect> effects() {
+        List<Effect> taken = effects;
+        effects = new ArrayList<>();
+        return taken;
+    }
+
+    @Override
+    public void send(NodeId to, Message message) {
+        effects.add(new Effect.Send(to, message));
+    }
+
+    @Override
+    public void exchange(NodeId to, boolean withAllMembers) {
+        send(to, tables.message(to, withAllMembers, null, EXCHANGE_REPLIES));
+    }
+
+    @Override
+    public void contact(String address, boolean withAllMembers) {
+        effects.add(new Effect.Contact(address, tables.message(null, withAllMembers, null, EXCHANGE_REPLIES)));
+    }
+
+    @Override
+    public void refuse(NodeId id, long runId, String reason) {
+        warn(id, "refused: " + reason);
+        send(id, new Message.Refusal(settings.self(), runId, true, reason));
+    }
+}

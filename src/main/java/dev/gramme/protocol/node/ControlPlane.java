@@ -1,0 +1,317 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.model.access.AccessKeyChange;
+import dev.gramme.model.access.StoredAccessKeys;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.protocol.node.admin.ClaimRequest;
+import dev.gramme.protocol.node.admin.ClusterCommand;
+import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.node.admin.ClusterJoin;
+import dev.gramme.protocol.node.admin.ClusterSnapshot;
+import dev.gramme.protocol.node.admin.KeyAgreement;
+import dev.gramme.protocol.node.transition.PersistedTopology;
+import dev.gramme.protocol.node.transition.RingStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a node that knows the members, the ring, the bucket properties and the keys of clients.
+ *
+ * <p>Not thread-safe: it runs on a serial loop of its own. That loop must tick it when a tick is {@linkplain #dueNanos
+ * due}, because it takes a late tick for a pause of the process.
+ *
+ * <p>It is created after recovery, so it announces this node as ready and writable until {@link Event.SelfChanged} says
+ * otherwise.
+ */
+public final class ControlPlane {
+    /**
+     * This node's member record can change the ring, and the ring can change the record: a few times for one event at
+     * most.
+     */
+    private static final int MAX_ROUNDS = 16;
+
+    private final ControlSettings settings;
+    private final BucketRegistry buckets;
+    private final AccessKeyRegistry accessKeys;
+    private final boolean mayLackKeys;
+    private final RingManager ring;
+    private final RingConfirmation ringConfirmation;
+    private final LocalMemberRecord self;
+    private final ClusterJoin clusterJoin;
+    private final SortedMap<NodeId, String> persistedBridges;
+    private final ViewPublisher publisher;
+    private @Nullable ControlMessageHandler controlMessageHandler;
+    private boolean published;
+    private boolean stopping;
+    private boolean joined;
+    private long lastRingChange = -1;
+    private long startedNanos;
+
+    /**
+     * @param buckets the bucket properties of the previous run
+     * @param accessKeys the keys of clients that are on the disk
+     * @param persisted the topology of the previous run; null if there was none, or none with a ring
+     */
+    public ControlPlane(
+            ControlSettings settings,
+            SortedMap<String, BucketProperties> buckets,
+            StoredAccessKeys accessKeys,
+            @Nullable PersistedTopology persisted) {
+        this.settings = settings;
+        this.accessKeys = new AccessKeyRegistry(settings.runId(), accessKeys);
+        this.mayLackKeys = accessKeys.mayLack();
+        this.buckets = new BucketRegistry(settings.replicas(), buckets);
+        this.ring = new RingManager(settings, persisted);
+        this.ringConfirmation = new RingConfirmation(settings.self());
+        this.self = new LocalMemberRecord(settings);
+        this.clusterJoin = new ClusterJoin(settings.self(), ring);
+        this.persistedBridges = persisted == null ? new TreeMap<>() : new TreeMap<>(persisted.bridges());
+        this.publisher = new ViewPublisher(settings, ring.topology(), ringConfirmation);
+    }
+
+    /**
+     * Handles one event. The caller carries out the effects in order before the next event. The first call publishes
+     * the first view, the peers, and the bucket properties and keys if there are any. That there are no keys is
+     * published when most members have said so.
+     */
+    public List<Effect> handle(Event event, Now now) {
+        List<Effect> effects = new ArrayList<>();
+        ControlMessageHandler messages = messages(now);
+        if (!published) {
+            published = true;
+            buckets.start(now, effects);
+            accessKeys.start(effects);
+            publisher.publishPeers(messages, effects);
+            effects.add(new Effect.PublishView(publisher.view()));
+        }
+        messages.beginEvent(now);
+        switch (event) {
+            case Event.Tick ignored -> messages.tick();
+            case Event.Received received -> messages.receive(received.from(), control(received, received.message()));
+            case Event.Undeliverable undelivered ->
+                messages.undeliverable(undelivered.to(), control(undelivered, undelivered.message()));
+            case Event.SelfChanged changed -> self.changed(changed);
+            case Event.SetBucket set ->
+                buckets.set(set, messages.swim().records(), ring.topology().members(), now, effects);
+            case Event.IndexBuilt built -> buckets.built(built, effects);
+            case Event.ChangeAccessKeys asked -> {
+                ClusterCommandOutcome outcome = accessKeys.change(
+                        asked.change(), messages.swim().records().values(), now, effects);
+                effects.add(new Effect.Administered(asked.request(), outcome));
+                if (asked.change() instanceof AccessKeyChange.Install install && install.areMembersLost()) {
+                    messages.keyAgreement().membersLost();
+                }
+            }
+            case Event.CompareAccessKeys asked -> messages.keyAgreement().ask(asked.request(), asked.toAll(), now);
+            case Event.AccessKeysSaved saved -> accessKeys.saved(saved.accessKeys());
+            case Event.StoredBytesChanged stored -> {
+                self.stored(stored);
+                ring.handle(stored, now);
+            }
+            case Event.Administer asked -> administer(asked, messages, now, effects);
+            case Event.TopologyPersisted persisted -> ring.handle(persisted, now);
+            case Event.LoopCaughtUp caughtUp -> ring.handle(caughtUp, now);
+            case Event.PartitionReceived received -> ring.handle(received, now);
+            case Event.TransferProgressed progressed -> ring.handle(progressed, now);
+            case Event.TransferRefused refused -> ring.handle(refused, now);
+            case Event.SeedsResolved seeds -> messages.discovery().seeds(seeds.addresses(), now.nanos());
+            case Event.ForData e -> throw misrouted(e);
+        }
+        publishChanges(messages, now, effects);
+        return effects;
+    }
+
+    /**
+     * When the next {@link Event.Tick} is due. Each event can make it earlier. A tick that comes too early does no
+     * harm.
+     */
+    public long dueNanos(long nowNanos) {
+        return controlMessageHandler == null ? nowNanos : controlMessageHandler.dueNanos();
+    }
+
+    /** The view that was published last. Before the first event this node is up in it, and all others are down. */
+    public ClusterView view() {
+        return publisher.view();
+    }
+
+    /** A counter that grows with each change of a member's record. */
+    public long changes() {
+        return controlMessageHandler == null ? 0 : controlMessageHandler.swim().changes();
+    }
+
+    /**
+     * The members as this node knows them now. Call it on the control loop; other threads may use the immutable result.
+     */
+    public ClusterSnapshot snapshot(Now now) {
+        ControlMessageHandler messages = messages(now);
+        MemberStatusEvaluator inUse = memberStatusView(messages);
+        RingStatus status = ring.status(new TreeMap<>(messages.swim().records()), inUse.livenessOfAll(), now);
+        return new MemberStatusEvaluator(settings, messages.swim(), messages.discovery(), status.topology())
+                .snapshot(hasJoined(inUse, now), messages.memberWarnings(), List.of(), status, now.nanos());
+    }
+
+    /** Created by the first event, because nothing was sent or received before it. */
+    private ControlMessageHandler messages(Now now) {
+        ControlMessageHandler messages = controlMessageHandler;
+        if (messages == null) {
+            startedNanos = now.nanos();
+            messages = new ControlMessageHandler(
+                    settings,
+                    persistedBridges,
+                    buckets,
+                    accessKeys,
+                    mayLackKeys,
+                    ring,
+                    ringConfirmation,
+                    clusterJoin,
+                    self.initial(now),
+                    now);
+            controlMessageHandler = messages;
+        }
+        return messages;
+    }
+
+    private MemberStatusEvaluator memberStatusView(ControlMessageHandler messages) {
+        return new MemberStatusEvaluator(settings, messages.swim(), messages.discovery(), ring.topology());
+    }
+
+    private void administer(Event.Administer asked, ControlMessageHandler messages, Now now, List<Effect> effects) {
+        ClusterCommand command =
+                asked.command() instanceof ClusterCommand.Join && isOutside() ? stageOwnJoin() : asked.command();
+        if (command instanceof ClusterCommand.Join join) {
+            clusterJoin.begin(asked.request(), join, self.storedBytes(), messages.discovery(), now);
+        } else {
+            SortedMap<NodeId, MemberRecord> records =
+                    new TreeMap<>(messages.swim().records());
+            ClusterCommandOutcome answer =
+                    ring.administer(command, records, memberStatusView(messages).livenessOfAll());
+            effects.add(new Effect.Administered(asked.request(), answer));
+        }
+    }
+
+    /**
+     * The claim that {@code command} would have to compute; null if there is none. A caller can compute it on another
+     * thread and hand it over with {@link #cacheClaim} before it sends the command, so that this loop does not fall
+     * silent for so long. Otherwise, or if another change is staged meanwhile, this loop computes it.
+     */
+    public @Nullable ClaimRequest claimRequest(ClusterCommand command, Now now) {
+        boolean plans = command instanceof ClusterCommand.Plan || command instanceof ClusterCommand.Commit;
+        ControlMessageHandler messages = messages(now);
+        return plans
+                ? ring.claimRequest(
+                        new TreeMap<>(messages.swim().records()),
+                        memberStatusView(messages).livenessOfAll())
+                : null;
+    }
+
+    /** Hands over the result of a {@link #claimRequest}. */
+    public void cacheClaim(ClaimRequest request, Ring answer) {
+        ring.cacheClaim(request, answer);
+    }
+
+    /** Whether this node knows the ring and is not in it, because its join was cancelled or because it has left. */
+    private boolean isOutside() {
+        Topology topology = ring.topology();
+        return topology.settled().version() > 0 && !topology.members().contains(settings.self());
+    }
+
+    private ClusterCommand stageOwnJoin() {
+        return new ClusterCommand.Stage(StagedChange.Kind.JOIN, settings.self(), 0, null);
+    }
+
+    /** Updates this node's member record, the ring and the published snapshots after an event. */
+    private void publishChanges(ControlMessageHandler messages, Now now, List<Effect> effects) {
+        for (int round = 0; round < MAX_ROUNDS; round++) {
+            Topology topology = ring.topology();
+            self.update(messages.swim(), ring.progress(now), topology.serves(settings.self()), now);
+            if (messages.swim().changes() == lastRingChange) {
+                break;
+            }
+            lastRingChange = messages.swim().changes();
+            ring.membersChanged(new TreeMap<>(messages.swim().records()));
+        }
+        publisher.publishPeers(messages, effects);
+        effects.addAll(ring.effects());
+        messages.pushTables();
+        effects.addAll(compareAccessKeys(messages, now));
+        effects.addAll(messages.effects());
+        publishOpenAccess(messages, now, effects);
+        effects.addAll(clusterJoin.effects());
+        publisher.publishView(ring.topology(), messages, effects);
+        stopIfRefused(messages, effects);
+    }
+
+    /**
+     * Lets clients in without keys, if this node knows of none. It may have been away when the cluster got its first
+     * key, or have lost its disk, so it asks the other members before. If too few answer in time, it goes by what it
+     * knows, and serves.
+     */
+    private void publishOpenAccess(ControlMessageHandler messages, Now now, List<Effect> effects) {
+        if (!accessKeys.isPublished() && (messages.areAccessKeysKnown() || hasWaitedForMembers(now))) {
+            accessKeys.publish(effects);
+        }
+    }
+
+    /** Whether this node may have forgotten access keys with its disk. */
+    boolean mayLackKeys() {
+        return controlMessageHandler == null
+                ? mayLackKeys
+                : controlMessageHandler.keyAgreement().mayLack();
+    }
+
+    private List<Effect> compareAccessKeys(ControlMessageHandler messages, Now now) {
+        SortedMap<NodeId, MemberRecord> records = messages.swim().records();
+        Topology topology = ring.topology();
+        boolean areKeysSaved = accessKeys.savedHash() == accessKeys.hash();
+        return messages.keyAgreement()
+                .advance(
+                        new KeyAgreement.Situation(
+                                topology,
+                                records,
+                                messages.swim()::isAlive,
+                                ringConfirmation.isCurrent(topology, records.values()),
+                                areKeysSaved),
+                        now);
+    }
+
+    private boolean hasJoined(MemberStatusEvaluator memberStatusEvaluator, Now now) {
+        joined |= published && (memberStatusEvaluator.isMajorityHeard() || hasWaitedForMembers(now));
+        return joined;
+    }
+
+    private boolean hasWaitedForMembers(Now now) {
+        return now.nanos() - startedNanos
+                >= TimeUnit.MILLISECONDS.toNanos(settings.timings().joinMillis());
+    }
+
+    private void stopIfRefused(ControlMessageHandler messages, List<Effect> effects) {
+        String reason = messages.reasonToStop();
+        if (!reason.isEmpty() && !stopping) {
+            stopping = true;
+            effects.add(new Effect.Stop(reason));
+        }
+    }
+
+    private static Message.Control control(Event event, Message message) {
+        if (message instanceof Message.Control control) {
+            return control;
+        }
+        throw misrouted(event);
+    }
+
+    private static IllegalStateException misrouted(Event event) {
+        return new IllegalStateException("this event belongs to a data plane, not to the control plane: " + event);
+    }
+}

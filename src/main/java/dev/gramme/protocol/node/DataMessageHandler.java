@@ -1,0 +1,159 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.coordinator.Coordinator;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.index.IndexUpkeep;
+import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.message.ListReply;
+import dev.gramme.protocol.message.ListRequest;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.PurgeRequest;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.VoteRequest;
+import dev.gramme.protocol.node.admin.ExplainOperation;
+import dev.gramme.protocol.replica.PeerRequestHandler;
+import dev.gramme.protocol.replica.Replica;
+import dev.gramme.protocol.strong.Acceptor;
+import dev.gramme.protocol.tombstone.TombstonePurge;
+
+/**
+ * The messages of a data plane: passes each request, each reply and each failed delivery to the components that it
+ * concerns.
+ */
+final class DataMessageHandler {
+    private final RingAccess ringAccess;
+    private final StaleRequestGuard staleRequestGuard;
+    private final Replica replica;
+    private final PeerRequestHandler peerRequests;
+    private final Acceptor acceptor;
+    private final Coordinator coordinator;
+    private final PartitionHandoffs partitionHandoffs;
+    private final Exchanges exchanges;
+    private final TombstonePurge purge;
+    private final IndexUpkeep indexes;
+    private final ExplainOperation explainOperation;
+
+    DataMessageHandler(
+            RingAccess ringAccess,
+            StaleRequestGuard staleRequestGuard,
+            Replica replica,
+            PeerRequestHandler peerRequests,
+            Acceptor acceptor,
+            Coordinator coordinator,
+            PartitionHandoffs partitionHandoffs,
+            Exchanges exchanges,
+            TombstonePurge purge,
+            IndexUpkeep indexes,
+            ExplainOperation explainOperation) {
+        this.ringAccess = ringAccess;
+        this.staleRequestGuard = staleRequestGuard;
+        this.replica = replica;
+        this.peerRequests = peerRequests;
+        this.acceptor = acceptor;
+        this.coordinator = coordinator;
+        this.partitionHandoffs = partitionHandoffs;
+        this.exchanges = exchanges;
+        this.purge = purge;
+        this.indexes = indexes;
+        this.explainOperation = explainOperation;
+    }
+
+    void received(NodeId from, Message message, EventContext context, PlaneEffects out) {
+        switch (message) {
+            case Message.Requests requests ->
+                coordinator.together(() -> requests.all().forEach(each -> received(from, each, context, out)));
+            case Message.KeyRequest request -> {
+                if (!coordinator.isDuplicate(from, request)
+                        && ringAccess.admits(from, request, context.cluster().view(), out)) {
+                    handle(from, request, context);
+                }
+            }
+            case Message.Replies replies ->
+                coordinator.together(() -> replies.all().forEach(each -> received(from, each, context, out)));
+            case ListReply.Dots last
+            when last.id() == ListReply.Dots.FAREWELL -> replica.heardFarewell(from, last, context);
+            case Message.KeyReply reply -> replied(from, reply, context, out);
+            case ListRequest request -> {
+                boolean isAdmitted = ringAccess.admits(from, context.cluster().view());
+                ListReply reply =
+                        isAdmitted ? replica.list(request, context) : request.refusal(ReplicaStatus.NOT_OWNER);
+                out.send(from, reply);
+            }
+            case Message.RepairRequest request -> exchanges.asked(from, request, context);
+            case Message.TransferRequest request -> partitionHandoffs.asked(from, request, context);
+            case PurgeRequest request -> purge.handle(from, request, context);
+            case IndexRequest request -> indexes.asked(from, request, context);
+            case Message.Control control -> throw misrouted(control);
+            case Message.Load load -> throw misrouted(load);
+        }
+    }
+
+    private void handle(NodeId from, Message.KeyRequest request, EventContext context) {
+        switch (request) {
+            case Message.CoordinatePut put -> {
+                if (staleRequestGuard.isRecovering()) {
+                    context.out()
+                            .send(
+                                    from,
+                                    new Message.CoordinatePutReply(put.id(), staleRequestGuard.refuse(context.out())));
+                } else {
+                    coordinator.coordinatePut(from, put, context);
+                }
+            }
+            case Message.ReplicaPut put -> peerRequests.answerPut(from, put, context);
+            case Message.ReplicaGet get -> peerRequests.answerGet(from, get, context);
+            case VoteRequest vote -> acceptor.answer(from, vote, context);
+            case Message.Requests several -> throw new IllegalArgumentException("not a single request: " + several);
+        }
+    }
+
+    /** Hands a reply to the part of this plane that has sent the request. */
+    private void replied(NodeId from, Message.KeyReply reply, EventContext context, PlaneEffects out) {
+        if (reply instanceof Message.Outdated outdated) {
+            context.cluster().purgeFences().observe(outdated.partition(), outdated.fence(), outdated.purgedFence());
+        }
+        switch (out.originOf(reply.id())) {
+            case COORDINATOR -> coordinator.replied(from, reply, context);
+            case HINTS -> partitionHandoffs.hintReplied(from, reply, context);
+            case TRANSFERS -> partitionHandoffs.transferReplied(from, reply, context);
+            case EXCHANGES -> exchanges.replied(from, reply, context);
+            case PURGES -> purge.replied(from, reply, context);
+            case INDEXES -> indexes.replied(from, reply, context);
+            case EXPLANATIONS -> explainOperation.replied(from, reply, context, out);
+        }
+    }
+
+    void undeliverable(NodeId to, Message message, EventContext context, PlaneEffects out) {
+        switch (message) {
+            case Message.Requests requests ->
+                coordinator.together(() -> requests.all().forEach(each -> undeliverable(to, each.id(), context, out)));
+            case Message.KeyRequest request -> undeliverable(to, request.id(), context, out);
+            case Message.PartitionRequest request -> undeliverable(to, request.id(), context, out);
+            case IndexRequest request -> undeliverable(to, request.id(), context, out);
+            case Message.KeyReply reply -> {
+                // The receiver notices by its own deadline.
+            }
+            case Message.Control control -> throw misrouted(control);
+            case Message.Load load -> throw misrouted(load);
+        }
+    }
+
+    private void undeliverable(NodeId to, long id, EventContext context, PlaneEffects out) {
+        switch (out.originOf(id)) {
+            case COORDINATOR -> coordinator.undeliverable(to, id, context);
+            case HINTS -> partitionHandoffs.hintUndeliverable(to, id, context);
+            case TRANSFERS -> partitionHandoffs.transferUndeliverable(to, id, context);
+            case EXCHANGES -> exchanges.undeliverable(to, id, context);
+            case INDEXES -> indexes.undeliverable(id, context);
+            case PURGES -> {
+                // The request is sent again later.
+            }
+            case EXPLANATIONS -> explainOperation.undeliverable(to, id, context, out);
+        }
+    }
+
+    private static IllegalArgumentException misrouted(Message message) {
+        return new IllegalArgumentException("this message belongs to the control plane: " + message);
+    }
+}

@@ -1,0 +1,333 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.antientropy.MerkleTrees;
+import dev.gramme.protocol.coordinator.Coordinator;
+import dev.gramme.protocol.coordinator.CoordinatorLimits;
+import dev.gramme.protocol.core.BackgroundBudgets;
+import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Debts;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.WriteWaiters;
+import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.index.IndexUpkeep;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.node.admin.BackupReader;
+import dev.gramme.protocol.node.admin.ExplainOperation;
+import dev.gramme.protocol.node.admin.RestoreOperation;
+import dev.gramme.protocol.node.background.BackgroundAdmission;
+import dev.gramme.protocol.node.background.ForegroundLatency;
+import dev.gramme.protocol.replica.DotSource;
+import dev.gramme.protocol.replica.PeerRequestHandler;
+import dev.gramme.protocol.replica.Replica;
+import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.protocol.strong.Acceptor;
+import dev.gramme.protocol.strong.LocalProposer;
+import dev.gramme.protocol.tombstone.PartitionFences;
+import dev.gramme.protocol.tombstone.TombstonePurge;
+import dev.gramme.protocol.transfer.TransferSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Does everything about single keys for the partitions of one serial loop: those with {@code partition % loops ==
+ * loop}. Passes each event to the components that it concerns. Not thread-safe.
+ */
+public final class DataPlane {
+    /** Time between two ticks while a request waits, and so the precision of all deadlines. */
+    public static final int TICK_MILLIS = 5;
+
+    private static final long NONE = -1;
+
+    private final DataPlaneSettings settings;
+    private final int loop;
+    private final DotSource dots;
+    private final Replica replica;
+    private final Coordinator coordinator;
+    private final PartitionHandoffs partitionHandoffs;
+    private final Exchanges exchanges;
+    private final TombstonePurge purge;
+    private final IndexUpkeep indexes;
+    private final ExplainOperation explainOperation;
+    private final BackupReader backupReader;
+    private final RestoreOperation restoreOperation;
+    private final StaleRequestGuard staleRequestGuard = new StaleRequestGuard();
+    private final NextTick nextTick = new NextTick();
+    private final ForegroundLatency foreground;
+    private final RingAccess ringAccess;
+    private final DataMessageHandler messages;
+    private final WriteWaiters writeWaiters = new WriteWaiters();
+    private final DiskWaits diskWaits;
+    private final RecordBundles bundles = new RecordBundles();
+    private ClusterState clusterState;
+    /** The last epoch that was reported to the control plane as caught up. */
+    private long lastCaughtUpEpoch = NONE;
+
+    private @Nullable PlaneEffects effects;
+
+    /** @param control shared by all planes of the node */
+    public DataPlane(
+            DataPlaneSettings settings,
+            int loop,
+            ClusterView view,
+            ReplicaStore store,
+            MerkleTrees merkleTrees,
+            Hints hints,
+            Debts debts,
+            DotSource dots,
+            IncompletePartitions incompletePartitions,
+            BackgroundAdmission control) {
+        this.settings = settings;
+        this.loop = loop;
+        this.dots = dots;
+        this.foreground = new ForegroundLatency(control);
+        this.replica = new Replica(settings.self(), store, hints, dots, incompletePartitions);
+        BackgroundBudgets backgroundBudgets = nextTick.watching(control);
+        CoordinatorLimits coordinatorLimits = new CoordinatorLimits(
+                settings.self(),
+                settings.maxRequestsPerLoop(),
+                settings.maxInFlightPerPeer(),
+                settings.hedgeCapMillis(),
+                settings.replicaTimeoutMillis());
+        Acceptor acceptor = new Acceptor(settings.self(), replica.stateView(), incompletePartitions, dots);
+        this.coordinator = new Coordinator(
+                coordinatorLimits,
+                replica,
+                new LocalProposer(acceptor),
+                view.topology().epoch());
+        int partitions = view.topology().settled().partitions();
+        LocalPurgeStore purgeStore = new LocalPurgeStore(
+                partitions,
+                replica,
+                store,
+                hints,
+                dots,
+                coordinator,
+                incompletePartitions,
+                settings.purges().keptBytes());
+        PartitionFences fences = new PartitionFences(settings.self(), view.topology(), purgeStore);
+        this.clusterState = new ClusterState(view, Collections.unmodifiableSortedMap(new TreeMap<>()), fences);
+        this.purge = new TombstonePurge(
+                settings.self(),
+                loop,
+                settings.loops(),
+                settings.purges(),
+                purgeStore,
+                fences,
+                backgroundBudgets.of(BackgroundWork.PURGES),
+                view.topology());
+        this.ringAccess = new RingAccess(settings.self());
+        this.exchanges =
+                new Exchanges(settings, loop, replica, store, merkleTrees, incompletePartitions, backgroundBudgets);
+        TransferSource.Comparisons comparisons = exchanges::isComparedWithAllThatServe;
+        this.partitionHandoffs = new PartitionHandoffs(
+                settings, loop, replica, store, hints, dots, incompletePartitions, comparisons, backgroundBudgets);
+        this.partitionHandoffs.topologyChanged(view.topology());
+        this.explainOperation = new ExplainOperation(settings.self(), replica);
+        this.backupReader = new BackupReader(
+                settings.self(),
+                store,
+                merkleTrees,
+                hints,
+                incompletePartitions,
+                purge,
+                backgroundBudgets.of(BackgroundWork.BACKUP));
+        this.restoreOperation = new RestoreOperation(replica);
+        this.indexes = new IndexUpkeep(
+                settings.self(),
+                loop,
+                settings.loops(),
+                partitions,
+                new LocalIndexStore(replica, store, coordinator, incompletePartitions),
+                debts,
+                backgroundBudgets.of(BackgroundWork.INDEXES));
+        this.diskWaits = new DiskWaits(settings.self(), store, hints, debts, dots, coordinator, writeWaiters, bundles);
+        this.messages = new DataMessageHandler(
+                ringAccess,
+                staleRequestGuard,
+                replica,
+                new PeerRequestHandler(settings.self(), replica),
+                acceptor,
+                coordinator,
+                partitionHandoffs,
+                exchanges,
+                purge,
+                indexes,
+                explainOperation);
+    }
+
+    /** Whether {@link #handle} may wait for the disk with this event. If not, an event loop may call it. */
+    public boolean mayWaitForDisk(Event event) {
+        return diskWaits.arePossible(event, clusterState);
+    }
+
+    /** The number of the plane that handles {@code partition}. */
+    public static int loopOf(int partition, int loops) {
+        return partition % loops;
+    }
+
+    /**
+     * Requests in progress: unanswered ones, and answered ones that still wait for a replica. 0 some time after the
+     * last request.
+     */
+    public int requestsInFlight() {
+        return coordinator.requestsInFlight();
+    }
+
+    /**
+     * When the next {@link Event.Tick} is due. Each event can make it earlier. A tick that comes too early does no
+     * harm.
+     */
+    public long dueNanos(long nowNanos) {
+        return nextTick.dueNanos(nowNanos);
+    }
+
+    /** Handles one event. The caller carries out the effects in order before the next event. */
+    public List<Effect> handle(Event event, Now now) {
+        PlaneEffects out = eventBegins(event, now);
+        EventContext context = new EventContext(clusterState, now, out);
+        boolean isBundle = isBundle(event);
+        handle(event, context, out);
+        return eventEnds(event, isBundle, context, out);
+    }
+
+    private boolean isBundle(Event event) {
+        return (event instanceof Event.Received received && received.message() instanceof Message.Requests)
+                || (event instanceof Event.Persisted persisted && bundles.isJoined(persisted.token()))
+                || (event instanceof Event.PersistFailed failed && bundles.isJoined(failed.token()));
+    }
+
+    private void handle(Event event, EventContext context, PlaneEffects out) {
+        if (ringAccess.admits(event, clusterState.view(), out) && staleRequestGuard.admits(event, out)) {
+            switch (event) {
+                case Event.Put put -> coordinator.put(put.request(), put.command(), context);
+                case Event.PutTogether batch ->
+                    coordinator.together(() -> batch.puts().forEach(put -> handle(put, context, out)));
+                case Event.Renew renew -> coordinator.renew(renew.request(), renew.renewal(), context);
+                case Event.Get get -> coordinator.get(get.request(), get.command(), context);
+                case Event.ListPage list -> coordinator.list(list.request(), list.command(), context);
+                case Event.Explain explain -> explainOperation.explain(explain.request(), explain.key(), context, out);
+                case Event.BackUp backUp -> backupReader.asked(backUp, context, out);
+                case Event.Restore restore -> restoreOperation.restore(restore, context, out);
+                case Event.Received received -> messages.received(received.from(), received.message(), context, out);
+                case Event.Undeliverable lost -> messages.undeliverable(lost.to(), lost.message(), context, out);
+                case Event.Persisted persisted -> writeEnded(persisted.token(), ReplicaStatus.OK, context);
+                case Event.PersistFailed failed -> {
+                    ReplicaStatus why = failed.full() ? ReplicaStatus.STORAGE_FULL : ReplicaStatus.STORAGE_BROKEN;
+                    writeEnded(failed.token(), why, context);
+                }
+                case Event.ViewChanged changed -> viewChanged(context);
+                case Event.BucketsChanged changed -> indexes.clusterChanged(clusterState);
+                case Event.RepairNow repair -> {
+                    exchanges.repairNow(repair.bucket(), context);
+                    indexes.repair(repair.bucket());
+                }
+                case Event.Tick tick -> tick(context, out);
+                case Event.ForControl other ->
+                    throw new IllegalArgumentException("this event belongs to the control plane: " + other);
+            }
+        }
+    }
+
+    private PlaneEffects eventBegins(Event event, Now now) {
+        PlaneEffects out = effects;
+        if (out == null) {
+            RequestIds ids = new RequestIds(loop, settings.loops(), dots.actor(), dots.hintActor(), now);
+            out = new PlaneEffects(loop, ids, writeWaiters);
+            effects = out;
+        }
+        staleRequestGuard.beginEvent(now.nanos());
+        replica.eventBegins();
+        foreground.eventBegins(event, nextTick.dueNanos(now.nanos()), now.nanos());
+        clusterState = after(event, clusterState);
+        return out;
+    }
+
+    private List<Effect> eventEnds(Event event, boolean isBundle, EventContext context, PlaneEffects out) {
+        purge.eventEnded(context);
+        reportCaughtUp(out);
+        List<Effect> done = out.take();
+        for (Effect effect : done) {
+            if (effect instanceof Effect.Persist persist) {
+                purge.written(persist.mutations(), context);
+            }
+        }
+        foreground.eventEnds(done, context.nanos());
+        nextTick.eventEnded(event, done.isEmpty(), isBusy(), context.nanos());
+        List<Effect> bundled = bundles.bundle(done, isBundle);
+        return indexes.isInUse() ? withDebts(bundled, context) : bundled;
+    }
+
+    private List<Effect> withDebts(List<Effect> done, EventContext context) {
+        List<Effect> all = new ArrayList<>(done.size());
+        for (Effect effect : done) {
+            all.add(
+                    effect instanceof Effect.Persist(long token, List<Mutation> record)
+                            ? new Effect.Persist(token, indexes.withDebts(token, record, context))
+                            : effect);
+        }
+        indexes.eventEnded();
+        return all;
+    }
+
+    private static ClusterState after(Event event, ClusterState before) {
+        return switch (event) {
+            case Event.ViewChanged changed -> before.withView(changed.view());
+            case Event.BucketsChanged changed -> before.withBuckets(changed.buckets());
+            default -> before;
+        };
+    }
+
+    /** Whether something is in progress that needs ticks. */
+    private boolean isBusy() {
+        return coordinator.requestsInFlight() > 0
+                || explainOperation.isBusy()
+                || backupReader.isBusy()
+                || partitionHandoffs.isBusy()
+                || exchanges.isBusy()
+                || indexes.isBusy()
+                || purge.isBusy();
+    }
+
+    private void reportCaughtUp(PlaneEffects out) {
+        long epoch = clusterState.view().topology().epoch();
+        if (lastCaughtUpEpoch != epoch && coordinator.isCaughtUp() && purge.knowsFences()) {
+            lastCaughtUpEpoch = epoch;
+            out.add(new Effect.CaughtUp(epoch));
+        }
+    }
+
+    private void viewChanged(EventContext context) {
+        coordinator.viewChanged(context);
+        partitionHandoffs.topologyChanged(context.cluster().view().topology());
+        purge.viewChanged(context);
+        indexes.clusterChanged(clusterState);
+    }
+
+    private void tick(EventContext context, PlaneEffects out) {
+        indexes.tick(context);
+        coordinator.tick(context);
+        explainOperation.tick(context, out);
+        partitionHandoffs.tick(context);
+        exchanges.tick(context);
+        backupReader.tick(context, out);
+        purge.tick(context);
+    }
+
+    private void writeEnded(long token, ReplicaStatus status, EventContext context) {
+        if (bundles.isJoined(token)) {
+            bundles.ended(token).forEach(part -> writeEnded(part, status, context));
+            return;
+        }
+        replica.writeEnded(token, status == ReplicaStatus.OK);
+        writeWaiters.ended(token, status, context);
+    }
+}

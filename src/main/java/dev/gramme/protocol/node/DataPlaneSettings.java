@@ -1,0 +1,161 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.antientropy.ExchangeLimits;
+import dev.gramme.protocol.hints.HintLimits;
+import dev.gramme.protocol.tombstone.PurgeLimits;
+
+/**
+ * The limits of a node's data planes.
+ *
+ * @param loops K, the number of data planes
+ * @param maxRequestsPerLoop clients' requests in progress in one plane; further ones are refused as overloaded
+ * @param maxInFlightPerPeer unanswered replica requests from one plane to one peer; beyond, the peer counts as
+ *     unreachable
+ * @param hedgeCapMillis the longest wait before a read asks one more replica
+ * @param replicaTimeoutMillis how long a put waits for a replica before it asks a fallback
+ * @param hintBatch hints in delivery to one owner at once
+ * @param pullsAtOnce partitions that this node receives at once, split over its loops; each loop receives at least one
+ * @param pullPageBytes bytes of states that a transfer asks for at once, about
+ * @param exchanges limits of anti-entropy
+ * @param hints limits of the hints for owners that are down
+ * @param purges limits of the tombstone purge
+ */
+public record DataPlaneSettings(
+        NodeId self,
+        int loops,
+        int maxRequestsPerLoop,
+        int maxInFlightPerPeer,
+        int hedgeCapMillis,
+        int replicaTimeoutMillis,
+        int hintBatch,
+        int pullsAtOnce,
+        int pullPageBytes,
+        ExchangeLimits exchanges,
+        HintLimits hints,
+        PurgeLimits purges) {
+    public static final int DEFAULT_PULLS_AT_ONCE = 4;
+    public static final int DEFAULT_PULL_PAGE_BYTES = 256 << 10;
+
+    /** @throws IllegalArgumentException if a limit of transfers makes no sense */
+    public DataPlaneSettings {
+        if (pullsAtOnce < 1 || pullPageBytes < 1) {
+            throw new IllegalArgumentException(
+                    "a node pulls 1 partition or more at once, in pages of 1 byte or more; not " + pullsAtOnce + ", "
+                            + pullPageBytes);
+        }
+    }
+
+    public static DataPlaneSettings defaults(NodeId self, int loops) {
+        return new DataPlaneSettings(
+                self,
+                loops,
+                4_096,
+                4_096,
+                20,
+                400,
+                32,
+                DEFAULT_PULLS_AT_ONCE,
+                DEFAULT_PULL_PAGE_BYTES,
+                ExchangeLimits.DEFAULT,
+                HintLimits.DEFAULT,
+                PurgeLimits.DEFAULT);
+    }
+
+    /** The same limits for another node. */
+    public DataPlaneSettings forNode(NodeId node) {
+        return new DataPlaneSettings(
+                node,
+                loops,
+                maxRequestsPerLoop,
+                maxInFlightPerPeer,
+                hedgeCapMillis,
+                replicaTimeoutMillis,
+                hintBatch,
+                pullsAtOnce,
+                pullPageBytes,
+                exchanges,
+                hints,
+                purges);
+    }
+
+    public DataPlaneSettings withRequests(int perLoop, int inFlightPerPeer) {
+        return new DataPlaneSettings(
+                self,
+                loops,
+                perLoop,
+                inFlightPerPeer,
+                hedgeCapMillis,
+                replicaTimeoutMillis,
+                hintBatch,
+                pullsAtOnce,
+                pullPageBytes,
+                exchanges,
+                hints,
+                purges);
+    }
+
+    public DataPlaneSettings withPulls(int atOnce, int pageBytes) {
+        return new DataPlaneSettings(
+                self,
+                loops,
+                maxRequestsPerLoop,
+                maxInFlightPerPeer,
+                hedgeCapMillis,
+                replicaTimeoutMillis,
+                hintBatch,
+                atOnce,
+                pageBytes,
+                exchanges,
+                hints,
+                purges);
+    }
+
+    public DataPlaneSettings withExchanges(ExchangeLimits bounds) {
+        return new DataPlaneSettings(
+                self,
+                loops,
+                maxRequestsPerLoop,
+                maxInFlightPerPeer,
+                hedgeCapMillis,
+                replicaTimeoutMillis,
+                hintBatch,
+                pullsAtOnce,
+                pullPageBytes,
+                bounds,
+                hints,
+                purges);
+    }
+
+    public DataPlaneSettings withHints(HintLimits bounds) {
+        return new DataPlaneSettings(
+                self,
+                loops,
+                maxRequestsPerLoop,
+                maxInFlightPerPeer,
+                hedgeCapMillis,
+                replicaTimeoutMillis,
+                hintBatch,
+                pullsAtOnce,
+                pullPageBytes,
+                exchanges,
+                bounds,
+                purges);
+    }
+
+    public DataPlaneSettings withPurges(PurgeLimits bounds) {
+        return new DataPlaneSettings(
+                self,
+                loops,
+                maxRequestsPerLoop,
+                maxInFlightPerPeer,
+                hedgeCapMillis,
+                replicaTimeoutMillis,
+                hintBatch,
+                pullsAtOnce,
+                pullPageBytes,
+                exchanges,
+                hints,
+                bounds);
+    }
+}

@@ -1,0 +1,77 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.coordinator.Coordinator;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Debts;
+import dev.gramme.protocol.core.WriteWaiters;
+import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.Vote;
+import dev.gramme.protocol.replica.DotSource;
+import dev.gramme.protocol.replica.ReplicaStore;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells which events of a data plane may wait for the disk. Requests and replies about one key do not if the key's
+ * state is in memory, and if this node keeps no hint of the partition.
+ */
+record DiskWaits(
+        NodeId self,
+        ReplicaStore store,
+        Hints hints,
+        Debts debts,
+        DotSource dots,
+        Coordinator coordinator,
+        WriteWaiters writeWaiters,
+        RecordBundles bundles) {
+    boolean arePossible(Event event, ClusterState clusterState) {
+        return switch (event) {
+            case Event.Get get -> isNeededFor(get.command().key(), clusterState);
+            case Event.Put put -> isNeededFor(put.command().key(), clusterState);
+            case Event.Received received -> arePossible(received.message(), clusterState);
+            case Event.Persisted persisted ->
+                bundles.isJoined(persisted.token()) || writeWaiters.mayWaitForDisk(persisted.token());
+            default -> true;
+        };
+    }
+
+    private boolean arePossible(Message message, ClusterState clusterState) {
+        return switch (message) {
+            case Message.Requests several -> true;
+            case Message.KeyRequest request -> isNeededFor(request.key(), clusterState);
+            case Message.ReplicaPutReply reply -> isNeededFor(coordinator.onlyKeyAfterReply(reply.id()), clusterState);
+            case Message.CoordinatePutReply reply ->
+                isNeededFor(coordinator.onlyKeyAfterReply(reply.id()), clusterState);
+            case Vote vote -> isNeededFor(coordinator.onlyKeyAfterReply(vote.id()), clusterState);
+            case Message.ReplicaGetReply reply -> {
+                Key key = coordinator.onlyKeyAfterReply(reply.id());
+                yield key == null || isNeededFor(key, clusterState) || tellsOfPurge(reply, key, clusterState);
+            }
+            default -> true;
+        };
+    }
+
+    /** @param key null if the states of other keys may be needed too */
+    private boolean isNeededFor(@Nullable Key key, ClusterState clusterState) {
+        if (key == null || dots.mayWait()) {
+            return true;
+        }
+        int partition = clusterState.partitionOf(key);
+        boolean isOwner = clusterState.owns(self, partition);
+        return hints.hasAny(partition)
+                || mayReadDebts(key, partition, clusterState)
+                || (isOwner && !store.isInMemory(partition, key));
+    }
+
+    private boolean mayReadDebts(Key key, int partition, ClusterState clusterState) {
+        return debts.hasAny(partition)
+                && !clusterState.bucket(key.bucket()).indexes().isEmpty();
+    }
+
+    /** Whether this node has missed a purge. It then sets the partition's data aside. */
+    private static boolean tellsOfPurge(Message.ReplicaGetReply reply, Key key, ClusterState clusterState) {
+        return reply.purgedFence() > clusterState.purgeFences().promisedFence(clusterState.partitionOf(key));
+    }
+}

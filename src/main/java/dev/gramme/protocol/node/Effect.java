@@ -1,0 +1,141 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.ExchangeReport;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.PurgeReport;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.admin.BackupReply;
+import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.node.admin.Explanation;
+import dev.gramme.protocol.node.admin.KeyComparison;
+import dev.gramme.protocol.node.admin.RestoreOutcome;
+import dev.gramme.protocol.node.transition.PersistedTopology;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Something that a plane wants done. The caller carries out the effects of an event in order, before the plane's next
+ * event.
+ */
+public sealed interface Effect {
+    /** Only from the control plane. */
+    sealed interface OfControl extends Effect {}
+
+    /** Only from data planes. */
+    sealed interface OfData extends Effect {}
+
+    /** Send a message, without waiting. */
+    record Send(NodeId to, Message message) implements Effect {}
+
+    /**
+     * Make these mutations visible at once and durable soon. {@link Event.Persisted} or {@link Event.PersistFailed}
+     * answers.
+     */
+    record Persist(long token, List<Mutation> mutations) implements OfData {}
+
+    record PutDone(long request, PutOutcome outcome) implements OfData {}
+
+    record GetDone(long request, GetOutcome outcome) implements OfData {}
+
+    record ListDone(long request, ListOutcome outcome) implements OfData {}
+
+    record ExplainDone(long request, Explanation explanation) implements OfData {}
+
+    /** Answers {@link Event.BackUp}. */
+    record BackedUp(long request, BackupReply answer) implements OfData {}
+
+    /** Answers {@link Event.Restore}. */
+    record RestoreDone(long request, RestoreOutcome outcome) implements OfData {}
+
+    /** Give this view to every plane of this node. */
+    record PublishView(ClusterView view) implements OfControl {}
+
+    /** Store the bucket properties for the next start, and give them to every plane of this node. */
+    record PublishBuckets(SortedMap<String, BucketProperties> buckets) implements OfControl {}
+
+    /**
+     * Store the keys of clients for the next start, and check requests by them from now on. {@link
+     * Event.AccessKeysSaved} answers.
+     */
+    record PublishAccessKeys(AccessKeyTable accessKeys) implements OfControl {}
+
+    /** Answers {@link Event.SetBucket}. {@code error} is empty if the properties were set. */
+    record BucketSet(long request, BucketProperties properties, String error) implements OfControl {}
+
+    /**
+     * Send to the node at {@code address} (host:port of a bridge), a seed whose id is not known. The message may be
+     * lost without notice.
+     */
+    record Contact(String address, Message message) implements OfControl {}
+
+    /**
+     * Keep connections to these nodes and to no others.
+     *
+     * @param bridges addresses (host:port) of their bridges, by id
+     * @param formats the newest wire format that each node understands, for those that have said so; the others
+     *     understand the oldest
+     */
+    record PublishPeers(SortedMap<NodeId, String> bridges, SortedMap<NodeId, Integer> formats) implements OfControl {
+        public PublishPeers(SortedMap<NodeId, String> bridges) {
+            this(bridges, new TreeMap<>());
+        }
+    }
+
+    /**
+     * Store the ring and the addresses of its members for the next start, in place of what was stored before. {@link
+     * Event.TopologyPersisted} answers; no other node hears of the ring until then.
+     *
+     * @param incompleteBefore if not 0, first mark as incomplete everything that topologies before this epoch held
+     *     ({@link dev.gramme.protocol.core.IncompletePartitions#markAllIncomplete}). After a crash between the two this
+     *     node finds the same again
+     */
+    record PersistTopology(long sequence, PersistedTopology topology, long incompleteBefore) implements OfControl {}
+
+    /** Answers {@link Event.Administer} and {@link Event.ChangeAccessKeys}. */
+    record Administered(long request, ClusterCommandOutcome answer) implements OfControl {}
+
+    /** Answers {@link Event.CompareAccessKeys}. */
+    record AccessKeysCompared(long request, KeyComparison result) implements OfControl {}
+
+    /**
+     * Reports to the control plane that this loop has answered all requests that it began before the topology of {@code
+     * epoch}.
+     */
+    record CaughtUp(long epoch) implements OfData {}
+
+    /** Give this event to the control plane of this node. */
+    record TellControl(Event.ForControl event) implements OfData {}
+
+    /**
+     * An exchange with another owner has ended, for operators to see.
+     *
+     * @param remaining exchanges of loop {@code loop} that an {@link Event.RepairNow} asked for and that are still to
+     *     come
+     */
+    record ExchangeEnded(int loop, ExchangeReport exchangeReport, int remaining) implements OfData {}
+
+    /**
+     * Two copies of one version of {@code key} differ, so one of them was altered. All owners will keep the same copy.
+     * For operators to see.
+     */
+    record VersionAltered(Key key) implements OfData {}
+
+    /** A purge round that loop {@code loop} led has ended, for operators to see. */
+    record PurgeRoundEnded(int loop, PurgeReport purgeReport) implements OfData {}
+
+    /** This node must stop, because it can't be part of the cluster. */
+    record Stop(String reason) implements OfControl {}
+
+    /** A countable event happened {@code amount} times. */
+    record Observed(MetricEvent metricEvent, long amount) implements Effect {}
+}

@@ -1,0 +1,177 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.model.access.AccessKeyChange;
+import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.Renewal;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.node.admin.BackupRequest;
+import dev.gramme.protocol.node.admin.ClusterCommand;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/** Something that happens to a node, and that a plane must handle. */
+public sealed interface Event {
+    /** Only for the control plane. */
+    sealed interface ForControl extends Event {}
+
+    /** Only for data planes. */
+    sealed interface ForData extends Event {}
+
+    /**
+     * A client's request. The effect that answers it bears the same {@code request} number, which the caller chooses.
+     */
+    sealed interface ClientRequest extends ForData {
+        long request();
+    }
+
+    /** A client writes. {@link Effect.PutDone} answers. */
+    record Put(long request, PutCommand command) implements ClientRequest {}
+
+    /** A client writes records beneath one key, which each owner stores together. Each has its own answer. */
+    record PutTogether(List<Put> puts) implements ForData {}
+
+    /** A client renews the expiry of a value that it has read. {@link Effect.PutDone} answers. */
+    record Renew(long request, Renewal renewal) implements ClientRequest {}
+
+    /** A client reads. {@link Effect.GetDone} answers. */
+    record Get(long request, GetCommand command) implements ClientRequest {}
+
+    /** A client wants a page of a listing. {@link Effect.ListDone} answers. */
+    record ListPage(long request, ListCommand command) implements ClientRequest {}
+
+    /** An operator asks what each replica holds of a key. {@link Effect.ExplainDone} answers. */
+    record Explain(long request, Key key) implements ForData {}
+
+    /**
+     * Compare all partitions of this loop with all their other owners now.
+     *
+     * @param bucket repair only its keys; null for all
+     */
+    record RepairNow(@Nullable String bucket) implements ForData {}
+
+    /** A backup asks for a page of what this node holds. {@link Effect.BackedUp} answers. */
+    record BackUp(long request, BackupRequest asked) implements ForData {}
+
+    /**
+     * Bring these states to all owners of their keys. The keys belong to partitions of this loop. {@link
+     * Effect.RestoreDone} answers.
+     *
+     * @param fence the states are no older than this ({@link dev.gramme.protocol.core.PurgeFences}); {@link
+     *     dev.gramme.protocol.core.PurgeFences#HIGHEST} restores them even if they were deleted and purged since
+     */
+    record Restore(long request, long fence, List<Message.KeyState> records) implements ClientRequest {}
+
+    /** A message arrived. */
+    record Received(NodeId from, Message message) implements Event {}
+
+    /**
+     * A message was certainly not delivered: there is no connection, or the peer's queue is full. Messages can also be
+     * lost without this event.
+     */
+    record Undeliverable(NodeId to, Message message) implements Event {}
+
+    /** The mutations of the {@link Effect.Persist} with this {@code token} are durable. */
+    record Persisted(long token) implements ForData {}
+
+    /**
+     * The mutations of the {@link Effect.Persist} with this {@code token} are not durable and will not become so.
+     *
+     * @param full the disk is full: the node goes on reading and refuses writes. Otherwise the disk is broken and the
+     *     node is stopping
+     */
+    record PersistFailed(long token, boolean full) implements ForData {}
+
+    /** The control plane published a new view. */
+    record ViewChanged(ClusterView view) implements ForData {}
+
+    /** The control plane published new bucket properties. The map, by bucket, is unmodifiable. */
+    record BucketsChanged(SortedMap<String, BucketProperties> buckets) implements ForData {}
+
+    /** Set the properties of a bucket. The time in them is ignored. {@link Effect.BucketSet} answers. */
+    record SetBucket(long request, BucketProperties properties) implements ForControl {}
+
+    /** All partitions have the entries of this index. */
+    record IndexBuilt(String bucket, Index index) implements ForControl {}
+
+    /** An operator changes the keys of clients. {@link Effect.Administered} answers. */
+    record ChangeAccessKeys(long request, AccessKeyChange change) implements ForControl {}
+
+    /**
+     * A client asks for something that needs the right {@code admin}, or the keys were changed: do most members have
+     * the same keys? {@link Effect.AccessKeysCompared} answers.
+     *
+     * @param toAll whether to wait for all members that are up
+     */
+    record CompareAccessKeys(long request, boolean toAll) implements ForControl {}
+
+    /** The table of an {@link Effect.PublishAccessKeys} is on the disk, or the disk has refused it. */
+    record AccessKeysSaved(AccessKeyTable accessKeys) implements ForControl {}
+
+    /**
+     * This node's own state changed.
+     *
+     * @param ready false while the node stops to be started again
+     */
+    record SelfChanged(boolean ready, boolean writable) implements ForControl {}
+
+    /** The size of the states that this node holds as an owner, in bytes, about. Reported now and then. */
+    record StoredBytesChanged(long bytes) implements ForControl {}
+
+    /** An operator sends a command about the ring. {@link Effect.Administered} answers. */
+    record Administer(long request, ClusterCommand command) implements ForControl {}
+
+    /**
+     * The write of the {@link Effect.PersistTopology} with this {@code sequence} has ended. {@code error} says why it
+     * failed; it is empty if the topology is on the disk.
+     */
+    record TopologyPersisted(long sequence, String error) implements ForControl {}
+
+    /**
+     * Loop {@code loop} has answered all requests that it began before the topology of {@code epoch}: {@link
+     * Effect.CaughtUp}.
+     */
+    record LoopCaughtUp(int loop, long epoch) implements ForControl {}
+
+    /** A data plane reports that everything that the proposal moves here of {@code partition} is durable. */
+    record PartitionReceived(Proposal.Id proposal, int partition, long keys, long bytes) implements ForControl {}
+
+    /**
+     * A data plane reports that {@code source} can't send {@code partition} now, for operators to see.
+     *
+     * @param why {@link ReplicaStatus#STORAGE_BROKEN}, {@link ReplicaStatus#LACKING} or {@link ReplicaStatus#OUTDATED}
+     */
+    record TransferRefused(Proposal.Id proposal, int partition, NodeId source, ReplicaStatus why)
+            implements ForControl {}
+
+    /** A data plane reports that {@code bytes} more of {@code partition} have arrived, for operators to see. */
+    record TransferProgressed(Proposal.Id proposal, int partition, long bytes) implements ForControl {}
+
+    /**
+     * The present addresses (host:port) of the configured seeds. Sent at the start, and again when their names resolve
+     * to others.
+     */
+    record SeedsResolved(List<String> addresses) implements ForControl {}
+
+    /**
+     * Time has passed. Sent when {@link DataPlane#dueNanos} or {@link ControlPlane#dueNanos} says.
+     *
+     * @param queued events that wait for the loop
+     */
+    record Tick(int queued) implements Event {
+        /** For a loop without waiting events. */
+        public Tick() {
+            this(0);
+        }
+    }
+}

@@ -1,0 +1,57 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.model.request.BucketPage;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.coordinator.Coordinator;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.index.IndexStore;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.replica.Replica;
+import dev.gramme.protocol.replica.ReplicaStore;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The parts of this plane that the upkeep of indexes uses. */
+record LocalIndexStore(Replica replica, ReplicaStore store, Coordinator coordinator, IncompletePartitions incomplete)
+        implements IndexStore {
+    @Override
+    public VersionSet read(int partition, Key key) {
+        return store.read(partition, key);
+    }
+
+    @Override
+    public KeyPage list(int partition, KeyRange range, int maxKeys, long wallMillis) {
+        return store.list(partition, range, maxKeys, false, wallMillis);
+    }
+
+    @Override
+    public BucketPage buckets(int partition, String after) {
+        return store.buckets(partition, after);
+    }
+
+    @Override
+    public boolean isIncomplete(int partition) {
+        return incomplete.isIncomplete(partition);
+    }
+
+    @Override
+    public boolean isWritable() {
+        return store.isWritable();
+    }
+
+    @Override
+    public List<Long> merge(List<Message.KeyState> states, EventContext event) {
+        return replica.partitionWriter().mergeAll(states, event.cluster(), event.now(), event.out());
+    }
+
+    @Override
+    public void get(GetCommand command, Consumer<GetOutcome> then, EventContext event) {
+        coordinator.get(then, command, event);
+    }
+}

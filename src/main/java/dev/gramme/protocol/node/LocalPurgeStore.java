@@ -1,0 +1,220 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.coordinator.Coordinator;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.replica.DotSource;
+import dev.gramme.protocol.replica.Replica;
+import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.protocol.tombstone.PurgeStore;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The parts of this plane that the tombstone purge uses: its store, its hints, and the writes that it coordinates. */
+final class LocalPurgeStore implements PurgeStore {
+    /** Looking at an entry costs little, so a page holds more of them than one whose entries are merged. */
+    private static final int MIN_ENTRY_BYTES = 128;
+
+    private static final System.Logger LOG = System.getLogger(LocalPurgeStore.class.getName());
+
+    private final Replica replica;
+    private final ReplicaStore store;
+    private final Hints hints;
+    private final DotSource dots;
+    private final Coordinator coordinator;
+    private final IncompletePartitions incompletePartitions;
+    private final QuarantinePlanner quarantine;
+
+    LocalPurgeStore(
+            int partitions,
+            Replica replica,
+            ReplicaStore store,
+            Hints hints,
+            DotSource dots,
+            Coordinator coordinator,
+            IncompletePartitions incompletePartitions,
+            long keptBytes) {
+        this.replica = replica;
+        this.store = store;
+        this.hints = hints;
+        this.dots = dots;
+        this.coordinator = coordinator;
+        this.incompletePartitions = incompletePartitions;
+        this.quarantine = new QuarantinePlanner(replica, store, hints, keptBytes);
+    }
+
+    @Override
+    public long purgedFence(int partition) {
+        return store.purgedFence(partition);
+    }
+
+    @Override
+    public long promisedFence(int partition) {
+        return store.promisedFence(partition);
+    }
+
+    @Override
+    public boolean hasOlderRequests(int partition, long fence) {
+        return coordinator.hasOlderRequests(partition, fence);
+    }
+
+    @Override
+    public boolean keepsHints(int partition) {
+        return hints.hasAny(partition);
+    }
+
+    @Override
+    public boolean holds(int partition) {
+        return store.holds(partition);
+    }
+
+    @Override
+    public boolean isIncomplete(int partition) {
+        return incompletePartitions.isIncomplete(partition);
+    }
+
+    @Override
+    public boolean isWritable() {
+        return store.isWritable();
+    }
+
+    @Override
+    public @Nullable Page purgeableKeys(
+            int partition, @Nullable Key after, int maxBytes, long wallMillis, long ageMillis) {
+        try {
+            ReplicaStore.Page page = store.scan(partition, after, null, maxBytes, MIN_ENTRY_BYTES);
+            boolean isLast = page.complete() || page.entries().isEmpty();
+            Key last = isLast ? null : page.entries().getLast().key();
+            return purgeable(page.entries(), last, wallMillis, ageMillis);
+        } catch (StoreBrokenException e) {
+            // The store itself reports what is broken.
+            return null;
+        }
+    }
+
+    @Override
+    public @Nullable Page purgeable(int partition, List<Key> keys, long wallMillis, long ageMillis) {
+        try {
+            List<ReplicaStore.Entry> entries = new ArrayList<>();
+            for (Key key : keys) {
+                entries.add(new ReplicaStore.Entry(key, store.read(partition, key)));
+            }
+            return purgeable(entries, null, wallMillis, ageMillis);
+        } catch (StoreBrokenException e) {
+            return null;
+        }
+    }
+
+    private static Page purgeable(
+            List<ReplicaStore.Entry> entries, @Nullable Key last, long wallMillis, long ageMillis) {
+        List<KeyDigest> keys = new ArrayList<>();
+        long latestMillis = 0;
+        for (ReplicaStore.Entry entry : entries) {
+            if (isPurgeable(entry.state(), wallMillis - ageMillis)) {
+                keys.add(new KeyDigest(entry.key(), StateDigest.of(entry.state())));
+                latestMillis = Math.max(latestMillis, Math.min(wallMillis, latestMillis(entry.state())));
+            }
+        }
+        return new Page(keys, latestMillis, last);
+    }
+
+    @Override
+    public boolean isPurgeable(int partition, KeyDigest key, long wallMillis, long ageMillis) {
+        try {
+            VersionSet state = store.read(partition, key.key());
+            return isPurgeable(state, wallMillis - ageMillis)
+                    && StateDigest.of(state) == key.digest()
+                    && replica.isOwnedStateDurable(key.key());
+        } catch (StoreBrokenException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Whether all versions are deletes made before {@code millis}, or values that had expired by then. The ballots of a
+     * strong key must be as old.
+     */
+    private static boolean isPurgeable(VersionSet state, long millis) {
+        for (Version version : state.siblings()) {
+            boolean over = version.content().tombstone()
+                    ? HybridLogicalClock.millis(version.time()) <= millis
+                    : version.content().isExpired(millis);
+            if (!over) {
+                return false;
+            }
+        }
+        // A proposal that is under way may replace a delete that was never decided.
+        Register register = Register.of(state);
+        boolean isDecided = register.isAtRest() || register.accepted().equals(Ballot.NONE);
+        return !state.siblings().isEmpty() && isDecided && promisedMillis(state) <= millis;
+    }
+
+    private static long latestMillis(VersionSet state) {
+        return state.siblings().stream()
+                .mapToLong(version -> HybridLogicalClock.millis(version.time()))
+                .reduce(promisedMillis(state), Math::max);
+    }
+
+    /** The fence of a purge must be later than this, because its time is the floor for ballots. */
+    private static long promisedMillis(VersionSet state) {
+        return HybridLogicalClock.millis(Register.of(state).promised().time());
+    }
+
+    @Override
+    public boolean prepareQuarantine(int partition) {
+        try {
+            incompletePartitions.markIncomplete(partition);
+        } catch (RuntimeException notWritten) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "partition " + partition + " may hold deleted values, and can't be moved to quarantine now",
+                    notWritten);
+            return false;
+        }
+        dots.renewActor();
+        return true;
+    }
+
+    @Override
+    public boolean hasUnappliedWrites() {
+        return replica.hasJustWritten();
+    }
+
+    @Override
+    public @Nullable List<Mutation> ownVersionsToKeep(int partition) {
+        return quarantine.mintedInThisRun(partition);
+    }
+
+    @Override
+    public void quarantineFailed(int partition) {
+        // The disk marks the partition as incomplete already. This counts as another loss, and nothing is written.
+        if (incompletePartitions.isIncomplete(partition)) {
+            incompletePartitions.markIncomplete(partition);
+        }
+    }
+
+    @Override
+    public void forgetHintFences() {
+        replica.forgetHintFences();
+    }
+
+    @Override
+    public HintDrops hintDrops(int partition, long fence, boolean minted) {
+        HintDrops drops = quarantine.withoutHints(partition, fence, minted);
+        if (!drops.mutations().isEmpty()) {
+            dots.renewHintActor();
+        }
+        return drops;
+    }
+}

@@ -1,0 +1,151 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.membership.Discovery;
+import dev.gramme.protocol.membership.MemberStatus;
+import dev.gramme.protocol.membership.MemberWarnings;
+import dev.gramme.protocol.membership.Swim;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberRecord.Standing;
+import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.node.admin.ClusterSnapshot;
+import dev.gramme.protocol.node.admin.ClusterSnapshot.MemberState;
+import dev.gramme.protocol.node.transition.RingStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Combines gossip, the ring, and which nodes this node reaches itself: into the liveness that routing uses, and into
+ * the status for operators.
+ */
+public record MemberStatusEvaluator(ControlSettings settings, Swim swim, Discovery discovery, Topology topology) {
+
+    /**
+     * The liveness of every known node, in the ring or not. A member that leaves to be restarted is down, and a member
+     * that this node can't reach is suspect, even if others reach it.
+     */
+    public SortedMap<NodeId, Liveness> livenessOfAll() {
+        SortedMap<NodeId, Liveness> livenessOfAll = new TreeMap<>();
+        allNodes().forEach(id -> livenessOfAll.put(id, liveness(id)));
+        return livenessOfAll;
+    }
+
+    /** The liveness of every member of the ring, for routing. */
+    public SortedMap<NodeId, Liveness> livenessForRouting() {
+        SortedMap<NodeId, Liveness> livenessForRouting = new TreeMap<>();
+        SortedSet<NodeId> serving = topology.requiredMembers();
+        for (NodeId id : topology.members()) {
+            livenessForRouting.put(
+                    id, serving.contains(id) && standing(id) == Standing.SERVING ? liveness(id) : Liveness.DOWN);
+        }
+        livenessForRouting.put(settings.self(), liveness(settings.self()));
+        return livenessForRouting;
+    }
+
+    /** Known nodes that are in neither the settled nor the proposed ring: not yet, or no longer. */
+    public SortedSet<NodeId> nonMembers() {
+        SortedSet<NodeId> nonMembers = new TreeSet<>(swim.records().keySet());
+        nonMembers.removeAll(topology.members());
+        return nonMembers;
+    }
+
+    private SortedSet<NodeId> allNodes() {
+        SortedSet<NodeId> allNodes = new TreeSet<>(topology.members());
+        allNodes.addAll(swim.records().keySet());
+        return allNodes;
+    }
+
+    private Standing standing(NodeId id) {
+        MemberRecord record = swim.records().get(id);
+        return record == null ? Standing.IDLE : record.standing();
+    }
+
+    private Liveness liveness(NodeId id) {
+        MemberRecord record = swim.records().get(id);
+        if (id.equals(settings.self())) {
+            return new Liveness(Liveness.State.UP, swim.localRecord().writable());
+        }
+        if (record == null || !swim.isAlive(id)) {
+            return Liveness.DOWN;
+        }
+        boolean isDoubtful = swim.status(id) == MemberStatus.SUSPECT || !swim.isReachable(id);
+        return new Liveness(isDoubtful ? Liveness.State.SUSPECT : Liveness.State.UP, record.writable());
+    }
+
+    /** Whether a majority of the ring's members has answered, this node included. */
+    public boolean isMajorityHeard() {
+        SortedSet<NodeId> members = topology.members();
+        long heard = members.stream()
+                .filter(id -> id.equals(settings.self()) || swim.silenceNanos(id) >= 0)
+                .count();
+        return topology.settled().version() > 0 && 2 * heard > members.size();
+    }
+
+    public ClusterSnapshot snapshot(
+            boolean joined, MemberWarnings memberWarnings, List<String> more, RingStatus ring, long nowNanos) {
+        SortedMap<NodeId, String> addresses = discovery.addresses();
+        addresses.put(settings.self(), settings.bridge());
+        List<MemberState> states = new ArrayList<>();
+        for (NodeId id : allNodes()) {
+            states.add(state(id, addresses.getOrDefault(id, ""), memberWarnings.ofMember(id, nowNanos)));
+        }
+        List<String> lines = new ArrayList<>(more);
+        lines.addAll(memberWarnings.unknownSenders(nowNanos));
+        String seeds = discovery.seedProblem(nowNanos);
+        if (!seeds.isEmpty()) {
+            lines.add(seeds);
+        }
+        if (discovery.isUnanswered()) {
+            lines.add(settings.unansweredWarning());
+        }
+        return new ClusterSnapshot(joined, states, lines, ring);
+    }
+
+    private MemberState state(NodeId id, String bridge, String problem) {
+        MemberRecord record = swim.records().get(id);
+        long silence = swim.silenceNanos(id);
+        boolean self = id.equals(settings.self());
+        return new MemberState(
+                id,
+                record == null ? ringMember(id).zone() : record.zone(),
+                weight(id, record),
+                bridge,
+                record == null ? "" : record.http(),
+                liveness(id).state(),
+                record != null && record.standing() == Standing.SERVING,
+                record == null || record.writable(),
+                self ? 0 : silence < 0 ? -1 : TimeUnit.NANOSECONDS.toMillis(silence),
+                topology.settled().ownedPartitions(id),
+                problem,
+                standing(id),
+                record == null ? "" : record.program(),
+                record == null ? 0 : record.storedBytes(),
+                record == null ? TransitionProgress.NONE : record.progress(),
+                topology.latest().ownedPartitions(id));
+    }
+
+    /** The weight that the claim uses: the ring's, if the node is in it. */
+    private int weight(NodeId id, @Nullable MemberRecord record) {
+        return record == null || topology.members().contains(id)
+                ? ringMember(id).weight()
+                : record.weight();
+    }
+
+    private RingMember ringMember(NodeId id) {
+        RingMember latest = topology.latest().members().get(id);
+        RingMember settled = topology.settled().members().get(id);
+        if (latest != null) {
+            return latest;
+        }
+        return settled != null ? settled : new RingMember(id, "", RingMember.DEFAULT_WEIGHT);
+    }
+}

@@ -1,0 +1,137 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.protocol.core.ExchangeReport;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.Outbox;
+import dev.gramme.protocol.core.PurgeReport;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.WriteWaiter;
+import dev.gramme.protocol.core.WriteWaiters;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Collects the effects of a data plane's components while it handles one event. */
+public final class PlaneEffects implements Outbox {
+    private static final Effect.Observed[] SINGLE = singleEvents();
+
+    private final WriteWaiters waiters;
+    private final int loop;
+    private final RequestIds ids;
+    private long lastToken;
+    private List<Effect> effects = new ArrayList<>();
+
+    PlaneEffects(int loop, RequestIds ids, WriteWaiters waiters) {
+        this.waiters = waiters;
+        this.loop = loop;
+        this.ids = ids;
+    }
+
+    private static Effect.Observed[] singleEvents() {
+        MetricEvent[] metricEvents = MetricEvent.values();
+        Effect.Observed[] observed = new Effect.Observed[metricEvents.length];
+        for (MetricEvent metricEvent : metricEvents) {
+            observed[metricEvent.ordinal()] = new Effect.Observed(metricEvent, 1);
+        }
+        return observed;
+    }
+
+    /** Returns the effects since the last call. */
+    List<Effect> take() {
+        if (effects.isEmpty()) {
+            return List.of();
+        }
+        List<Effect> taken = effects;
+        effects = new ArrayList<>(8);
+        return taken;
+    }
+
+    public void add(Effect effect) {
+        effects.add(effect);
+    }
+
+    @Override
+    public void send(NodeId to, Message message) {
+        effects.add(new Effect.Send(to, message));
+    }
+
+    @Override
+    public long persist(List<Mutation> mutations) {
+        lastToken++;
+        effects.add(new Effect.Persist(lastToken, mutations));
+        return lastToken;
+    }
+
+    @Override
+    public void await(long token, WriteWaiter waiter) {
+        waiters.add(token, waiter);
+    }
+
+    @Override
+    public void count(MetricEvent metricEvent) {
+        effects.add(SINGLE[metricEvent.ordinal()]);
+    }
+
+    @Override
+    public long nextId(RequestOrigin origin) {
+        return ids.next(origin);
+    }
+
+    /** The part of this plane that has sent the request with this id. */
+    RequestOrigin originOf(long id) {
+        return ids.originOf(id);
+    }
+
+    @Override
+    public void putDone(long request, PutOutcome outcome) {
+        effects.add(new Effect.PutDone(request, outcome));
+    }
+
+    @Override
+    public void getDone(long request, GetOutcome outcome) {
+        effects.add(new Effect.GetDone(request, outcome));
+    }
+
+    @Override
+    public void listDone(long request, ListOutcome outcome) {
+        effects.add(new Effect.ListDone(request, outcome));
+    }
+
+    @Override
+    public void exchangeEnded(ExchangeReport exchangeReport, int left) {
+        effects.add(new Effect.ExchangeEnded(loop, exchangeReport, left));
+    }
+
+    @Override
+    public void versionAltered(Key key) {
+        effects.add(new Effect.VersionAltered(key));
+    }
+
+    @Override
+    public void purgeRoundEnded(PurgeReport purgeReport) {
+        effects.add(new Effect.PurgeRoundEnded(loop, purgeReport));
+    }
+
+    @Override
+    public void transferProgressed(Proposal.Id proposal, int partition, long bytes) {
+        effects.add(new Effect.TellControl(new Event.TransferProgressed(proposal, partition, bytes)));
+    }
+
+    @Override
+    public void transferRefused(Proposal.Id proposal, int partition, NodeId source, ReplicaStatus why) {
+        effects.add(new Effect.TellControl(new Event.TransferRefused(proposal, partition, source, why)));
+    }
+
+    @Override
+    public void partitionReceived(Proposal.Id proposal, int partition, long keys, long bytes) {
+        effects.add(new Effect.TellControl(new Event.PartitionReceived(proposal, partition, keys, bytes)));
+    }
+}

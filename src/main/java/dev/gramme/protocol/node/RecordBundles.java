@@ -1,0 +1,133 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the writes of records beneath one key together. Each record has a put of its own, and the puts of a batch take
+ * each step in the same event. At its end, their mutations become one record of the log, and their messages to a node
+ * one message. So a crash or a lost message takes all of them or none. Not thread-safe.
+ */
+final class RecordBundles {
+    /** A frame between two nodes holds 12 MiB. More than this is sent in several messages. */
+    static final int MAX_MESSAGE_BYTES = 10 << 20;
+
+    private record Destination(NodeId node, String bucket, Bytes key) {}
+
+    /** By the token of a joined write, the tokens of all its parts. */
+    private final Map<Long, List<Long>> joinedTokens = new HashMap<>();
+
+    /** Whether several writes end with this token. */
+    boolean isJoined(long token) {
+        return !joinedTokens.isEmpty() && joinedTokens.containsKey(token);
+    }
+
+    /** Returns the tokens of the writes that end with a {@linkplain #isJoined joined} one, in their order. */
+    List<Long> ended(long token) {
+        return Objects.requireNonNull(joinedTokens.remove(token));
+    }
+
+    /** @param withReplies whether the event was about a bundle, so that its replies belong together too */
+    List<Effect> bundle(List<Effect> effects, boolean withReplies) {
+        if (!withReplies && !hasSeveralRecords(effects)) {
+            return effects;
+        }
+        List<Effect> bundled = new ArrayList<>();
+        List<Effect.Persist> writes = new ArrayList<>();
+        Map<Destination, List<Message.KeyRequest>> requests = new LinkedHashMap<>();
+        Map<NodeId, List<Message.KeyReply>> replies = new LinkedHashMap<>();
+        for (Effect effect : effects) {
+            Key record = recordOf(effect);
+            if (effect instanceof Effect.Persist write) {
+                Key before = writes.isEmpty() ? null : recordOf(writes.getFirst());
+                if (record == null || before == null || !record.isBeside(before)) {
+                    join(writes, bundled);
+                }
+                writes.add(write);
+            } else if (record != null && effect instanceof Effect.Send(NodeId to, Message.KeyRequest request)) {
+                requests.computeIfAbsent(
+                                new Destination(to, record.bucket(), record.name()), first -> new ArrayList<>())
+                        .add(request);
+            } else if (withReplies && effect instanceof Effect.Send(NodeId to, Message.KeyReply reply)) {
+                replies.computeIfAbsent(to, first -> new ArrayList<>()).add(reply);
+            } else {
+                bundled.add(effect);
+            }
+        }
+        join(writes, bundled);
+        requests.forEach((to, all) -> send(to.node(), all, bundled));
+        replies.forEach((to, all) ->
+                bundled.add(new Effect.Send(to, all.size() == 1 ? all.getFirst() : new Message.Replies(all))));
+        return bundled;
+    }
+
+    private static boolean hasSeveralRecords(List<Effect> effects) {
+        Key first = null;
+        for (int i = 0; i < effects.size(); i++) {
+            Key record = recordOf(effects.get(i));
+            if (first == null) {
+                first = record;
+            } else if (record != null && !record.equals(first)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the record that the effect writes; null if it does anything else. */
+    private static @Nullable Key recordOf(Effect effect) {
+        Key key = null;
+        if (effect instanceof Effect.Send send) {
+            if (send.message() instanceof Message.ReplicaPut put) {
+                key = put.key();
+            } else if (send.message() instanceof Message.CoordinatePut put) {
+                key = put.key();
+            }
+        } else if (effect instanceof Effect.Persist write) {
+            for (Mutation mutation : write.mutations()) {
+                if (!(mutation instanceof Mutation.KeyMutation change)
+                        || !change.key().isBeside(key == null ? change.key() : key)) {
+                    return null;
+                }
+                key = change.key();
+            }
+        }
+        return key != null && key.isRecord() ? key : null;
+    }
+
+    /** Moves the writes to the effects, as one. */
+    private void join(List<Effect.Persist> writes, List<Effect> effects) {
+        if (writes.size() > 1) {
+            long token = writes.getLast().token();
+            joinedTokens.put(token, writes.stream().map(Effect.Persist::token).toList());
+            effects.add(new Effect.Persist(
+                    token,
+                    writes.stream().flatMap(write -> write.mutations().stream()).toList()));
+        } else {
+            effects.addAll(writes);
+        }
+        writes.clear();
+    }
+
+    private static void send(NodeId to, List<Message.KeyRequest> requests, List<Effect> effects) {
+        for (int from = 0, end = 0; from < requests.size(); from = end) {
+            long bytes = MessageCodec.sizeHint(requests.get(end++));
+            while (end < requests.size() && (bytes += MessageCodec.sizeHint(requests.get(end))) <= MAX_MESSAGE_BYTES) {
+                end++;
+            }
+            List<Message.KeyRequest> part = List.copyOf(requests.subList(from, end));
+            effects.add(new Effect.Send(to, part.size() == 1 ? part.getFirst() : new Message.Requests(part)));
+        }
+    }
+}

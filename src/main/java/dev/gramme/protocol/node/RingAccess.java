@@ -1,0 +1,97 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.Vote;
+import dev.gramme.protocol.message.VoteRequest;
+import dev.gramme.protocol.node.admin.RestoreOperation;
+
+/**
+ * Decides which requests this node accepts: clients' requests only while it is in the ring, and requests about keys
+ * only from nodes in the ring. A node that was removed may have been cut off for long and still use an old ring, so its
+ * requests are refused.
+ */
+final class RingAccess {
+    private final NodeId self;
+
+    RingAccess(NodeId self) {
+        this.self = self;
+    }
+
+    /** Returns whether to handle the event. Clients' requests get a refusal instead while this node takes none. */
+    boolean admits(Event event, ClusterView view, PlaneEffects out) {
+        if (!(event instanceof Event.ClientRequest request) || view.takesRequests(self)) {
+            return true;
+        }
+        String reason = refusalReason(view);
+        switch (request) {
+            case Event.Put put -> out.putDone(put.request(), new PutOutcome.Failed(Failure.UNAVAILABLE, reason));
+            case Event.Renew renew -> out.putDone(renew.request(), new PutOutcome.Failed(Failure.UNAVAILABLE, reason));
+            case Event.Get get -> out.getDone(get.request(), new GetOutcome.Failed(Failure.UNAVAILABLE, reason));
+            case Event.ListPage list ->
+                out.listDone(list.request(), new ListOutcome.Failed(Failure.UNAVAILABLE, reason));
+            case Event.Restore restore -> RestoreOperation.refuse(restore.request(), Failure.UNAVAILABLE, reason, out);
+        }
+        return false;
+    }
+
+    /** Why this node takes no requests. */
+    private String refusalReason(ClusterView view) {
+        if (view.topology().settled().version() == 0 && view.topology().target() == null) {
+            return "this node is not in the ring yet: it has not heard of one";
+        }
+        if (view.serves(self)) {
+            return "this node is not in the ring yet: the change that takes it in has only begun";
+        }
+        return "this node is not in the ring (not yet, or not any more): ask one of "
+                + view.topology().requiredMembers();
+    }
+
+    /**
+     * Whether the request delivers a hint that a former member kept for this node. Such a hint is merged. But ring
+     * transitions do not wait for former members, and this one may not know that this node is giving the partition
+     * away; the hint has to wait then until the transition is done.
+     */
+    private boolean isHintFromFormerMember(Message.KeyRequest request, ClusterView view) {
+        return request instanceof Message.ReplicaPut put
+                && self.equals(put.hintFor())
+                && view.topology().successor(view.ring().partitionOf(put.key()), self) == null;
+    }
+
+    /** Whether this node and {@code from} are both in the ring. */
+    boolean admits(NodeId from, ClusterView view) {
+        return view.serves(self) && view.serves(from);
+    }
+
+    /** Returns whether to handle the request. If not, the sender gets a refusal. */
+    boolean admits(NodeId from, Message.KeyRequest request, ClusterView view, PlaneEffects out) {
+        if (admits(from, view) || (view.serves(self) && isHintFromFormerMember(request, view))) {
+            return true;
+        }
+        out.send(
+                from,
+                switch (request) {
+                    case Message.CoordinatePut put ->
+                        new Message.CoordinatePutReply(
+                                put.id(),
+                                view.serves(self)
+                                        ? new PutOutcome.Failed(
+                                                Failure.UNAVAILABLE, from + " is not in the ring of " + self)
+                                        : new PutOutcome.Failed(Failure.UNAVAILABLE, refusalReason(view)));
+                    case Message.ReplicaPut put -> new Message.ReplicaPutReply(put.id(), ReplicaStatus.NOT_OWNER);
+                    case Message.Requests several ->
+                        throw new IllegalArgumentException("not a single request: " + several);
+                    case VoteRequest vote -> Vote.abstention(vote.id(), ReplicaStatus.NOT_OWNER);
+                    case Message.ReplicaGet get ->
+                        new Message.ReplicaGetReply(get.id(), ReplicaStatus.NOT_OWNER, false, false, VersionSet.EMPTY);
+                });
+        return false;
+    }
+}

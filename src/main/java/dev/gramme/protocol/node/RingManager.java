@@ -1,0 +1,393 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.RingSnapshot;
+import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.node.admin.ClaimRequest;
+import dev.gramme.protocol.node.admin.ClusterCommand;
+import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.node.transition.PersistedTopology;
+import dev.gramme.protocol.node.transition.RingBootstrap;
+import dev.gramme.protocol.node.transition.RingGossip;
+import dev.gramme.protocol.node.transition.RingStatus;
+import dev.gramme.protocol.node.transition.RingTransition;
+import dev.gramme.protocol.node.transition.StagedChanges;
+import dev.gramme.protocol.node.transition.TopologyWriteTracker;
+import dev.gramme.protocol.node.transition.TransitionRules;
+import dev.gramme.protocol.node.transition.WipedFirstNode;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's part in agreeing on the ring: it receives the ring tables and records of the other members, advances the
+ * transition, and publishes how far this node is. {@link TransitionRules} decides; the essay of {@code node.transition}
+ * explains the agreement.
+ *
+ * <p>The data planes use a proposal, or its withdrawal, only when it is on this node's disk, and only then do others
+ * hear of it. This node publishes the proposal that it uses, not the highest that it has heard of. So a node with an
+ * empty disk learns from a LOCKED member the proposal that can still succeed.
+ */
+public final class RingManager {
+    private final ControlSettings settings;
+    private final RingTransition transition;
+    private final StagedChanges staged;
+    private final TopologyWriteTracker persister;
+    private final RingBootstrap ringBootstrap;
+    private final WipedFirstNode wipedFirstNode;
+    private final RingOperations operations;
+    private SortedMap<NodeId, MemberRecord> records = new TreeMap<>();
+    private SortedMap<NodeId, String> bridges;
+    private Topology topology;
+    private @Nullable Proposal rival;
+    private final List<Effect> observed = new ArrayList<>();
+    /** The lineage of the ring that this node uses; 0 if it is not known. */
+    private long lineage;
+
+    public RingManager(ControlSettings settings, @Nullable PersistedTopology persisted) {
+        this(settings, persisted, TransitionRules.UNANIMITY);
+    }
+
+    public RingManager(ControlSettings settings, @Nullable PersistedTopology persisted, TransitionRules rules) {
+        this.settings = settings;
+        Ring noRing = Ring.empty(settings.partitions(), settings.replicas());
+        this.transition = new RingTransition(settings.self(), settings.loops(), noRing, rules);
+        this.bridges = persisted == null ? settings.bridges() : persisted.bridges();
+        this.staged = persisted == null
+                ? new StagedChanges(0, List.of())
+                : new StagedChanges(
+                        persisted.table().settled().version(), persisted.table().staged());
+        if (persisted != null) {
+            String objection = RingGossip.shapeObjection(persisted.table().settled(), noRing);
+            if (!objection.isEmpty()) {
+                throw new IllegalArgumentException(
+                        "the ring on this node's disk " + objection + ": start it with the former settings");
+            }
+            transition.resume(persisted);
+            lineage = RingGossip.lineage(persisted);
+        }
+        this.wipedFirstNode = new WipedFirstNode(settings.self());
+        this.ringBootstrap = new RingBootstrap(settings.self(), persisted == null ? settings.initial() : null, staged);
+        this.operations = new RingOperations(settings.self(), transition, staged);
+        this.topology = transition.topology();
+        this.persister = new TopologyWriteTracker(currentState());
+        adoptFirst(ringBootstrap.ringOfOne());
+    }
+
+    /** The topology that this node uses now. Its settled ring and its proposal are on the disk. */
+    public Topology topology() {
+        return topology;
+    }
+
+    private void publish() {
+        if (RingGossip.matches(persister.durable().table(), transition)) {
+            topology = transition.topology();
+        }
+    }
+
+    /** The ring table to send to others: what is on the disk. */
+    public RingSnapshot table() {
+        return persister.durable().table();
+    }
+
+    /** The digest of {@link #table}. Two nodes with different digests exchange their tables. */
+    long tableHash() {
+        return RingGossip.hash(table());
+    }
+
+    /** Whether the table with this digest is the one that this node is writing to its disk. */
+    boolean isBeingPersisted(long hash) {
+        return RingGossip.hash(currentState().table()) == hash;
+    }
+
+    /** For this node's record: only what is on the disk. Must be called after each event. */
+    public TransitionProgress progress(Now now) {
+        operations.tick(now);
+        persister.tick(now);
+        return ownProgress();
+    }
+
+    private TransitionProgress ownProgress() {
+        return RingGossip.progressOf(persister.durable(), transition.gained(), operations.transferProgress());
+    }
+
+    /** Another member has answered, and sent nothing newer than a first ring. */
+    public void memberAnswered() {
+        adoptFirst(ringBootstrap.memberAnswered(records));
+    }
+
+    private void adoptFirst(@Nullable Ring initial) {
+        if (initial != null && transition.settled().version() == 0) {
+            settle(initial);
+            lineage = initial.lineageIfFirst();
+            if (initial.members().size() == 1) {
+                wipedFirstNode.clusterStarted();
+            }
+            if (Objects.equals(initial, settings.initial())) {
+                persister.assumeDurable(currentState());
+            }
+            publish();
+        }
+    }
+
+    /** The lineage of the ring that this node uses; 0 if it is not known. */
+    public long lineage() {
+        return lineage;
+    }
+
+    /**
+     * Merges a ring table that a member has sent.
+     *
+     * @param theirLineage 0 if it is not known
+     * @return why it can't be merged, for operators; empty if it was
+     */
+    public String merge(RingSnapshot other, long theirLineage, NodeId from) {
+        Ring theirs = other.settled();
+        Ring mine = transition.settled();
+        Proposal proposal = other.proposal();
+        if (theirs.version() == 0) {
+            return "";
+        }
+        ringBootstrap.ringReceived();
+        String shapeObjection = RingGossip.shapeObjection(theirs, mine);
+        if (!shapeObjection.isEmpty()) {
+            return "its ring " + shapeObjection + ": it belongs to another cluster";
+        }
+        String lineageObjection = RingGossip.lineageObjection(theirs, mine, lineage, theirLineage);
+        if (!lineageObjection.isEmpty()) {
+            return lineageObjection;
+        }
+        boolean isForgotten = hasForgotten(theirs) || (theirs.equals(mine) && hasForgotten(proposal));
+        if (mine.version() == 0 || isForgotten) {
+            if (proposal != null && !ringBootstrap.mayAdoptTransitionFrom(from, theirs, proposal, records)) {
+                return "";
+            }
+            adoptWithoutMemory(theirs, proposal, isForgotten);
+        } else if (theirs.version() > mine.version()) {
+            boolean isLeftOut = isLeftOut(theirs, mine);
+            settle(theirs);
+            if (isLeftOut) {
+                persister.incompleteBefore(transition.topology().epoch());
+            }
+        } else if (theirs.version() == mine.version() && !theirs.equals(mine)) {
+            return "its ring differs from this node's ring of the same version " + mine.version()
+                    + ": their lists of members, zones or weights differ; make them the same, and start the node whose"
+                    + " list was wrong with an empty data directory, because the ring on its disk takes precedence";
+        }
+        lineage = lineage == 0 ? theirLineage : lineage;
+        if (theirs.version() == transition.settled().version()) {
+            staged.merge(other.staged());
+            if (proposal != null) {
+                offer(proposal);
+            }
+        }
+        advance();
+        return "";
+    }
+
+    /**
+     * Whether this node has lost its disk since it became a member of {@code theirs}. No transition completes without
+     * its members, so a member that knows nothing of the transition was one with another disk. Examples: the first node
+     * of a cluster that has grown was wiped and has started a cluster of its own again; or an old disk was put back.
+     */
+    private boolean hasForgotten(Ring theirs) {
+        Ring target = transition.topology().target();
+        return theirs.version() > transition.settled().version()
+                && theirs.members().containsKey(settings.self())
+                && (target == null || !theirs.equals(target));
+    }
+
+    /**
+     * Whether the others made {@code theirs} without this member, because it was removed by force. It may have the only
+     * copy of its data, so it hands that over before it drops it. A member that leaves in order is READY by then.
+     */
+    private boolean isLeftOut(Ring theirs, Ring mine) {
+        Ring target = transition.topology().target();
+        boolean hasLeft = transition.phase() == Phase.READY
+                && target != null
+                && !target.members().containsKey(settings.self());
+        return mine.members().containsKey(settings.self())
+                && !theirs.members().containsKey(settings.self())
+                && !hasLeft;
+    }
+
+    /** Whether this node took part in this transition before it lost its disk. */
+    private boolean hasForgotten(@Nullable Proposal underWay) {
+        return underWay != null && transition.proposal() == null && wipedFirstNode.tookPartIn(underWay, records);
+    }
+
+    /**
+     * Adopts the ring of a cluster without any memory of it. If this node has forgotten the ring, it marks all its
+     * partitions incomplete, because they lack what it had acknowledged.
+     */
+    private void adoptWithoutMemory(Ring theirs, @Nullable Proposal underWay, boolean isForgotten) {
+        if (transition.settled().version() == 0) {
+            ringBootstrap.adopted(theirs);
+        }
+        settle(theirs);
+        if (underWay != null) {
+            transition.adoptWithoutMemory(theirs, underWay);
+        }
+        if (isForgotten) {
+            observed(MetricEvent.RING_FORGOTTEN);
+            persister.incompleteBefore(transition.topology().epoch());
+        }
+    }
+
+    private void settle(Ring ring) {
+        transition.settle(ring);
+        ringSettled();
+    }
+
+    private void ringSettled() {
+        observed(MetricEvent.RING_SETTLED);
+        rival = null;
+        operations.transitionChanged();
+        ringBootstrap.settled(transition.settled());
+    }
+
+    private void offer(Proposal proposal) {
+        Proposal before = transition.proposal();
+        if (transition.offer(proposal, progressOf(records))) {
+            rival = null;
+            if (before == null || !before.id().isSameChange(proposal.id())) {
+                operations.transitionChanged();
+                if (proposal.isWithdrawal()) {
+                    observed(MetricEvent.PROPOSAL_WITHDRAWN);
+                } else if (before != null && !before.isWithdrawal()) {
+                    observed(MetricEvent.PROPOSAL_SUPERSEDED);
+                }
+            }
+        } else if (before != null
+                && proposal.base() == before.base()
+                && proposal.id().supersedes(before.id())
+                && (rival == null || proposal.compareTo(rival) > 0)) {
+            rival = proposal;
+        }
+    }
+
+    private void advance() {
+        ringBootstrap.noteOwnStagedChange();
+        Proposal waiting = rival;
+        if (waiting != null) {
+            offer(waiting);
+        }
+        Ring before = transition.settled();
+        transition.advance(progressOf(records));
+        if (!transition.settled().equals(before)) {
+            ringSettled();
+        }
+        publish();
+    }
+
+    private SortedMap<NodeId, TransitionProgress> progressOf(SortedMap<NodeId, MemberRecord> known) {
+        SortedMap<NodeId, TransitionProgress> progress = new TreeMap<>();
+        known.forEach((id, record) -> progress.put(id, record.progress()));
+        progress.put(settings.self(), ownProgress());
+        return progress;
+    }
+
+    /** Must be called whenever a member's record changes; this node's own is among them. */
+    public void membersChanged(SortedMap<NodeId, MemberRecord> now) {
+        records = Collections.unmodifiableSortedMap(new TreeMap<>(now));
+        wipedFirstNode.membersChanged(records);
+        adoptFirst(ringBootstrap.membersChanged(records));
+        bridges = RingGossip.bridges(transition.topology().members(), settings.self(), records, bridges);
+        advance();
+    }
+
+    /** Handles the events that concern the ring and ignores all others. */
+    public void handle(Event.ForControl event, Now now) {
+        switch (event) {
+            case Event.TopologyPersisted persisted -> persister.persisted(persisted, now);
+            case Event.LoopCaughtUp caughtUp -> transition.caughtUp(caughtUp.loop(), caughtUp.epoch());
+            case Event.PartitionReceived received -> {
+                transition.received(received.proposal(), received.partition());
+                operations.received(received);
+            }
+            case Event.TransferProgressed progressed -> operations.progressed(progressed);
+            case Event.TransferRefused refused -> operations.refused(refused);
+            default -> {}
+        }
+        advance();
+    }
+
+    /** Carries out any command but {@link ClusterCommand.Join}. */
+    public ClusterCommandOutcome administer(
+            ClusterCommand command, SortedMap<NodeId, MemberRecord> known, SortedMap<NodeId, Liveness> liveness) {
+        ClusterCommandOutcome answer =
+                operations.clusterAdmin(rival, known, liveness).administer(command, this::offer);
+        advance();
+        return answer;
+    }
+
+    /** The claim that a plan of the staged changes needs; null if none. */
+    @Nullable
+    ClaimRequest claimRequest(SortedMap<NodeId, MemberRecord> known, SortedMap<NodeId, Liveness> liveness) {
+        return operations.clusterAdmin(rival, known, liveness).claimRequest();
+    }
+
+    void cacheClaim(ClaimRequest claimRequest, Ring answer) {
+        operations.cacheClaim(claimRequest, answer);
+    }
+
+    /**
+     * Forgets the ring, so that this node, which is alone in it and empty, can join another cluster. Should a client
+     * have written something in the last moment, it is handed to its new owners before it is dropped.
+     */
+    public void giveUpRing() {
+        settle(Ring.empty(settings.partitions(), settings.replicas()));
+        persister.incompleteBefore(transition.topology().epoch());
+        lineage = 0;
+        ringBootstrap.reset();
+    }
+
+    public RingStatus status(SortedMap<NodeId, MemberRecord> known, SortedMap<NodeId, Liveness> liveness, Now now) {
+        return operations.status(
+                rival, persister.error(), progressOf(known), liveness, ringBootstrap.waitingFor(known));
+    }
+
+    /** Returns the effects since the last call. */
+    public List<Effect> effects() {
+        List<Effect> due = new ArrayList<>(observed);
+        observed.clear();
+        Effect keep = persister.nextWrite(currentState());
+        if (keep != null) {
+            due.add(keep);
+        }
+        return due;
+    }
+
+    /** Whether the present event has shown that this node lost its disk as a member, and took the others' ring. */
+    boolean hasLostItsRing() {
+        return observed.contains(new Effect.Observed(MetricEvent.RING_FORGOTTEN, 1));
+    }
+
+    private void observed(MetricEvent metricEvent) {
+        observed.add(new Effect.Observed(metricEvent, 1));
+    }
+
+    private PersistedTopology currentState() {
+        boolean changing = transition.topology().proposal() != null;
+        return new PersistedTopology(
+                new RingSnapshot(transition.settled(), transition.proposal(), staged.all()),
+                changing ? transition.phase() : null,
+                changing ? transition.received() : new BitSet(),
+                bridges,
+                lineage,
+                changing && transition.isLockAssumed());
+    }
+}

@@ -1,0 +1,102 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.node.admin.ClaimCache;
+import dev.gramme.protocol.node.admin.ClaimRequest;
+import dev.gramme.protocol.node.admin.ClusterAdmin;
+import dev.gramme.protocol.node.transition.RingGossip;
+import dev.gramme.protocol.node.transition.RingStatus;
+import dev.gramme.protocol.node.transition.RingTransition;
+import dev.gramme.protocol.node.transition.StagedChanges;
+import dev.gramme.protocol.node.transition.TransferProgress;
+import dev.gramme.protocol.node.transition.TransferRefusals;
+import dev.gramme.protocol.node.transition.TransitionBlockers;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/** The operators' side of the ring: commands, claims that were computed in advance, and the state of the transfers. */
+final class RingOperations {
+    private final NodeId self;
+    private final RingTransition transition;
+    private final StagedChanges staged;
+    private final ClaimCache claimCache = new ClaimCache();
+    private final TransferProgress transferProgress = new TransferProgress();
+    private final TransferRefusals transferRefusals = new TransferRefusals();
+
+    RingOperations(NodeId self, RingTransition transition, StagedChanges staged) {
+        this.self = self;
+        this.transition = transition;
+        this.staged = staged;
+    }
+
+    /** @param rival a higher proposal that this node can't switch to; null if there is none */
+    ClusterAdmin clusterAdmin(
+            @Nullable Proposal rival, SortedMap<NodeId, MemberRecord> known, SortedMap<NodeId, Liveness> liveness) {
+        return new ClusterAdmin(self, transition, staged, rival, known, liveness, claimCache);
+    }
+
+    void cacheClaim(ClaimRequest request, Ring answer) {
+        claimCache.put(request, answer);
+    }
+
+    void tick(Now now) {
+        transferProgress.tick(now);
+    }
+
+    TransferProgress transferProgress() {
+        return transferProgress;
+    }
+
+    /** Another transition has begun, or the last one has ended. */
+    void transitionChanged() {
+        transferProgress.restart();
+        transferRefusals.clearAll();
+    }
+
+    void received(Event.PartitionReceived received) {
+        transferRefusals.resolved(received.partition());
+    }
+
+    void progressed(Event.TransferProgressed progressed) {
+        if (isPresent(progressed.proposal())) {
+            transferProgress.add(progressed.bytes());
+            transferRefusals.resolved(progressed.partition());
+        }
+    }
+
+    void refused(Event.TransferRefused refused) {
+        if (isPresent(refused.proposal())) {
+            transferRefusals.add(refused.partition(), refused.source(), refused.why());
+        }
+    }
+
+    private boolean isPresent(Proposal.Id change) {
+        Proposal proposal = transition.proposal();
+        return proposal != null && proposal.id().isSameChange(change);
+    }
+
+    /**
+     * @param error why the newest state of the ring is not on the disk; empty if it is
+     * @param missingZones why there is no first ring yet; empty if that does not wait for a zone
+     */
+    RingStatus status(
+            @Nullable Proposal rival,
+            String error,
+            SortedMap<NodeId, TransitionProgress> progress,
+            SortedMap<NodeId, Liveness> liveness,
+            List<String> missingZones) {
+        Proposal waiting = transition.isLocked() ? rival : null;
+        List<String> waitingFor = missingZones.isEmpty()
+                ? transferRefusals.linesAfter(
+                        TransitionBlockers.lines(transition.topology(), waiting, progress, liveness))
+                : missingZones;
+        return RingGossip.status(transition.topology(), error, staged.wanted(), progress, waitingFor);
+    }
+}

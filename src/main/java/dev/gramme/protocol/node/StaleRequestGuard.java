@@ -1,0 +1,68 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Outbox;
+
+/**
+ * Refuses puts for a moment after this process was paused (by SIGSTOP or a garbage collector).
+ *
+ * <p>Requests that waited in queues and sockets during the pause are old. Their senders have written the values through
+ * other nodes since, and may have deleted them again. If this node wrote such a value now, the deleted value would
+ * return. A refusal is truthful: nothing was written.
+ *
+ * <p>The guard trusts no other node's clock. It does not notice a put that the network delayed as long, nor a suspended
+ * machine, whose monotonic clock stands still. The time of day would tell, but a clock that is set right must not make
+ * the node refuse puts.
+ */
+final class StaleRequestGuard {
+    /**
+     * The shortest pause that counts. Longer than the time between two ticks, and shorter than a node waits for a
+     * coordinator before it asks another.
+     */
+    static final long PAUSE_NANOS = 1_000_000_000;
+    /** How long puts are refused after a pause. Longer than it takes to read what waited in the sockets. */
+    static final long RECOVERY_NANOS = 500_000_000;
+
+    private boolean started;
+    private long lastNanos;
+    private long recoveredNanos;
+
+    /** Must be called with the time of each event. */
+    void beginEvent(long nowNanos) {
+        if (!started) {
+            started = true;
+            recoveredNanos = nowNanos;
+        } else if (nowNanos - lastNanos >= PAUSE_NANOS) {
+            recoveredNanos = nowNanos + RECOVERY_NANOS;
+        }
+        lastNanos = nowNanos;
+    }
+
+    boolean isRecovering() {
+        return lastNanos - recoveredNanos < 0;
+    }
+
+    /** Returns whether to handle the event. Clients' writes get a refusal instead for a moment after a pause. */
+    boolean admits(Event event, Outbox out) {
+        if (!isRecovering()) {
+            return true;
+        }
+        switch (event) {
+            case Event.Put put -> out.putDone(put.request(), refuse(out));
+            case Event.Renew renew -> out.putDone(renew.request(), refuse(out));
+            default -> {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The answer to a put that comes too soon after a pause. */
+    PutOutcome.Failed refuse(Outbox out) {
+        out.count(MetricEvent.REQUEST_REFUSED_OVERLOADED);
+        return new PutOutcome.Failed(
+                Failure.OVERLOADED, "this node was paused for a while: waiting requests are too old");
+    }
+}

@@ -1,0 +1,118 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.MemberRecord.Standing;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the rest of the node what the {@link ControlPlane} knows of the members: the view for the data planes, and the
+ * peers for the transport. Each is published only when it has changed.
+ */
+final class ViewPublisher {
+    private final ControlSettings settings;
+    private final RingConfirmation ringConfirmation;
+    private Effect.PublishPeers peers = new Effect.PublishPeers(new TreeMap<>());
+    private ClusterView view;
+    private long lastPeersChange = -1;
+    private long lastViewChange = -1;
+
+    ViewPublisher(ControlSettings settings, Topology topology, RingConfirmation ringConfirmation) {
+        this.settings = settings;
+        this.ringConfirmation = ringConfirmation;
+        SortedMap<NodeId, Liveness> alone = new TreeMap<>();
+        topology.members().forEach(id -> alone.put(id, Liveness.DOWN));
+        alone.put(settings.self(), Liveness.UP);
+        SortedMap<NodeId, Long> ownRunId = new TreeMap<>();
+        ownRunId.put(settings.self(), settings.runId());
+        boolean current = ringConfirmation.isCurrent(topology, List.of());
+        this.view = new ClusterView(topology, alone, new TreeSet<>(), new TreeMap<>(), ownRunId, current);
+    }
+
+    /** The latest view. In the first one this node is up, and all others are down. */
+    ClusterView view() {
+        return view;
+    }
+
+    void publishPeers(ControlMessageHandler messages, List<Effect> effects) {
+        if (messages.swim().changes() == lastPeersChange) {
+            return;
+        }
+        lastPeersChange = messages.swim().changes();
+        SortedMap<NodeId, Integer> formats = new TreeMap<>();
+        messages.swim().records().forEach((id, record) -> formats.put(id, record.wireFormat()));
+        formats.remove(settings.self());
+        Effect.PublishPeers now = new Effect.PublishPeers(messages.discovery().addresses(), formats);
+        if (!now.equals(peers)) {
+            peers = now;
+            effects.add(now);
+        }
+    }
+
+    void publishView(Topology topology, ControlMessageHandler messages, List<Effect> effects) {
+        SortedMap<NodeId, MemberRecord> records = messages.swim().records();
+        MemberStatusEvaluator members =
+                new MemberStatusEvaluator(settings, messages.swim(), messages.discovery(), topology);
+        SortedMap<NodeId, Liveness> liveness = members.livenessForRouting();
+        boolean current = ringConfirmation.isCurrent(topology, records.values());
+        boolean seemsSame =
+                liveness.equals(view.liveness()) && topology.equals(view.topology()) && current == view.isCurrent();
+        // The rest of the view follows from the topology and the members' records.
+        if (seemsSame && messages.swim().changes() == lastViewChange) {
+            return;
+        }
+        lastViewChange = messages.swim().changes();
+        SortedSet<NodeId> outsiders = members.nonMembers();
+        SortedMap<NodeId, Integer> olderFormats = olderFormats(records);
+        SortedMap<NodeId, Long> runIds = runIds(records);
+        if (seemsSame
+                && outsiders.equals(view.nonMembers())
+                && olderFormats.equals(view.olderFormats())
+                && runIds.equals(view.runIds())) {
+            return;
+        }
+        liveness.forEach((id, verdict) -> countLivenessChange(id, verdict, records.get(id), effects));
+        view = new ClusterView(topology, liveness, outsiders, olderFormats, runIds, current);
+        effects.add(new Effect.PublishView(view));
+    }
+
+    private SortedMap<NodeId, Integer> olderFormats(SortedMap<NodeId, MemberRecord> records) {
+        SortedMap<NodeId, Integer> olderFormats = new TreeMap<>();
+        records.forEach((id, record) -> {
+            if (record.wireFormat() < MessageCodec.FORMAT && !id.equals(settings.self())) {
+                olderFormats.put(id, record.wireFormat());
+            }
+        });
+        return olderFormats;
+    }
+
+    private SortedMap<NodeId, Long> runIds(SortedMap<NodeId, MemberRecord> records) {
+        SortedMap<NodeId, Long> runIds = new TreeMap<>();
+        records.forEach((id, record) -> runIds.put(id, record.runId()));
+        runIds.put(settings.self(), settings.runId());
+        return runIds;
+    }
+
+    /** Counts members that come up or go down. A member that announced its own restart is not counted as down. */
+    private void countLivenessChange(NodeId id, Liveness verdict, @Nullable MemberRecord record, List<Effect> effects) {
+        Liveness before = view.liveness().getOrDefault(id, Liveness.DOWN);
+        if (verdict.isReadable() && !before.isReadable()) {
+            effects.add(new Effect.Observed(MetricEvent.MEMBER_UP, 1));
+        } else if (!verdict.isReadable()
+                && before.isReadable()
+                && record != null
+                && record.standing() == Standing.SERVING) {
+            effects.add(new Effect.Observed(MetricEvent.MEMBER_DOWN, 1));
+        }
+    }
+}

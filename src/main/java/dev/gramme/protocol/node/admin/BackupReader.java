@@ -1,0 +1,241 @@
+package dev.gramme.protocol.node.admin;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.antientropy.LeafScan;
+import dev.gramme.protocol.antientropy.MerkleTrees;
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.FenceTimestamps;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.OwnedStates;
+import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.PlaneEffects;
+import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.protocol.tombstone.TombstonePurge;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Gives a backup what this node holds, one page at a time, so that no request blocks the loop for long. The reader
+ * remembers nothing between pages. A write made meanwhile may be on a later page or missing, and each page shows the
+ * state of one moment.
+ */
+public final class BackupReader {
+    /** Bytes of states read for one page, about; a single state may be larger. */
+    static final int PAGE_BYTES = 256 << 10;
+    /**
+     * Hints of a partition for one owner that a page holds; if there are more, the page is marked as not complete.
+     * Those that the backup finds in the states of this node do not count.
+     */
+    static final int MAX_HINTS = 4_096;
+
+    /** No more hints for an owner are read beyond this size. */
+    static final long MAX_HINT_BYTES = 1 << 20;
+
+    private static final int FIRST_HINTS = 32;
+    /** The cost of a record beside its state, as the size of a state with the same cost. */
+    private static final int RECORD_COST_BYTES = 128;
+
+    private record HintPage(List<Hints.Hint> hints, boolean all) {}
+
+    private final NodeId self;
+    private final ReplicaStore store;
+    private final MerkleTrees merkleTrees;
+    private final Hints hints;
+    private final IncompletePartitions incompletePartitions;
+    private final TombstonePurge purge;
+    private final BackgroundBudget backgroundBudget;
+    /** The REST interface limits the number of requests. */
+    private final Deque<Event.BackUp> waiting = new ArrayDeque<>();
+
+    public BackupReader(
+            NodeId self,
+            ReplicaStore store,
+            MerkleTrees merkleTrees,
+            Hints hints,
+            IncompletePartitions incompletePartitions,
+            TombstonePurge purge,
+            BackgroundBudget backgroundBudget) {
+        this.purge = purge;
+        this.self = self;
+        this.store = store;
+        this.merkleTrees = merkleTrees;
+        this.hints = hints;
+        this.incompletePartitions = incompletePartitions;
+        this.backgroundBudget = backgroundBudget;
+    }
+
+    /** Answers at once if the work is admitted, otherwise at one of the next {@link #tick}s. */
+    public void asked(Event.BackUp asked, EventContext context, PlaneEffects out) {
+        waiting.add(asked);
+        if (waiting.size() == 1) {
+            tick(context, out);
+        }
+    }
+
+    /** Whether a backup waits for a page. */
+    public boolean isBusy() {
+        return !waiting.isEmpty();
+    }
+
+    public void tick(EventContext context, PlaneEffects out) {
+        while (!waiting.isEmpty() && backgroundBudget.isOpen(context.now().nanos())) {
+            Event.BackUp next = waiting.remove();
+            BackupReply answer = answer(next.asked(), context);
+            backgroundBudget.used(bytesRead(answer), context.now().nanos());
+            out.add(new Effect.BackedUp(next.request(), answer));
+        }
+    }
+
+    /** Pages of digests count as well, because their states were read. Trees do not, because they are in memory. */
+    private static long bytesRead(BackupReply answer) {
+        long bytes = 0;
+        for (Message.KeyState record : answer.page().records()) {
+            bytes += RECORD_COST_BYTES + StateCodec.sizeHint(record.state());
+        }
+        return bytes;
+    }
+
+    private BackupReply answer(BackupRequest asked, EventContext context) {
+        ClusterState clusterState = context.cluster();
+        Ring ring = clusterState.view().topology().settled();
+        int partition = asked.partition();
+        if (partition < 0 || partition >= ring.partitions()) {
+            return BackupReply.refused(ReplicaStatus.NOT_OWNER);
+        }
+        try {
+            return switch (asked.section()) {
+                case STATES, DIGESTS ->
+                    ring.owns(self, partition) ? owned(asked, context) : BackupReply.refused(ReplicaStatus.NOT_OWNER);
+                case ROOT, LEAVES ->
+                    ring.owns(self, partition) ? tree(asked, context) : BackupReply.refused(ReplicaStatus.NOT_OWNER);
+                case HINTS -> {
+                    long fence = clusterState.purgeFences().promisedFence(partition);
+                    yield answer(partition, hinted(partition, ring), fence, context);
+                }
+            };
+        } catch (StoreBrokenException e) {
+            // The store itself reports where it is broken. The backup only needs to know that it must ask another
+            // owner.
+            return BackupReply.refused(ReplicaStatus.STORAGE_BROKEN);
+        }
+    }
+
+    private BackupReply answer(int partition, BackupPage page, long fence, EventContext context) {
+        ClusterView view = context.cluster().view();
+        boolean onlyMembersHoldData =
+                view.topology().target() == null && !purge.mayNonMembersKeepHints(partition, view);
+        long dated =
+                onlyMembersHoldData ? FenceTimestamps.ofBackup(context.now().wallMillis()) : 0;
+        long purgedFence = context.cluster().purgeFences().purgedFence(partition);
+        return new BackupReply(ReplicaStatus.OK, page, fence, purgedFence, dated, null, List.of());
+    }
+
+    private BackupReply owned(BackupRequest asked, EventContext context) {
+        int partition = asked.partition();
+        long fence = context.cluster().purgeFences().fence(partition);
+        boolean states = asked.section() == BackupSection.STATES;
+        LeafScan.Source stored = (after, until, maxBytes) ->
+                page(store.scan(partition, after, until, maxBytes, ReplicaStore.LEAST_ENTRY_BYTES), states);
+        int mostBytes = backgroundBudget.sliceBytes(PAGE_BYTES);
+        int partitions = context.cluster().view().topology().settled().partitions();
+        OwnedStates.Page page = asked.leaves().isEmpty()
+                ? stored.page(asked.after(), null, mostBytes)
+                : LeafScan.page(partition, partitions, asked.leaves(), asked.after(), mostBytes, stored);
+        return complete(partition, new BackupPage(states, page.entries(), page.complete()), fence, context);
+    }
+
+    private static OwnedStates.Page page(ReplicaStore.Page stored, boolean withStates) {
+        List<Message.KeyState> records = new ArrayList<>(stored.entries().size());
+        for (ReplicaStore.Entry entry : stored.entries()) {
+            VersionSet state = withStates ? entry.state() : VersionSet.EMPTY;
+            records.add(new Message.KeyState(entry.key(), StateDigest.of(entry.state()), state));
+        }
+        return new OwnedStates.Page(records, stored.complete());
+    }
+
+    private BackupReply tree(BackupRequest asked, EventContext context) {
+        int partition = asked.partition();
+        long fence = context.cluster().purgeFences().fence(partition);
+        if (!merkleTrees.isReady(partition)) {
+            merkleTrees.build(partition);
+        }
+        boolean isReady = merkleTrees.isReady(partition);
+        List<Long> leaves = isReady && asked.section() == BackupSection.LEAVES
+                ? Arrays.stream(merkleTrees.leaves(partition)).boxed().toList()
+                : List.of();
+        return complete(partition, new BackupPage(false, List.of(), true), fence, context)
+                .with(isReady ? merkleTrees.root(partition) : null, leaves);
+    }
+
+    /** Answers what an owner has read, unless the partition is incomplete. */
+    private BackupReply complete(int partition, BackupPage page, long fence, EventContext context) {
+        // Checked after the page was read, so that every earlier loss is known.
+        return incompletePartitions.isIncomplete(partition)
+                ? BackupReply.refused(ReplicaStatus.LACKING)
+                : answer(partition, page, fence, context);
+    }
+
+    /**
+     * Leaves out hints that point to states which this node holds as an owner, because the backup reads those anyway.
+     */
+    private BackupPage hinted(int partition, Ring ring) {
+        boolean isOwner = ring.owns(self, partition);
+        SortedMap<Key, VersionSet> states = new TreeMap<>();
+        boolean complete = true;
+        for (NodeId owner : hints.counts().keySet()) {
+            HintPage kept = hintPage(owner, partition, isOwner);
+            complete &= kept.all();
+            for (Hints.Hint hint : kept.hints()) {
+                VersionSet state = hint.state();
+                if (state.isEmpty()) {
+                    state = store.read(partition, hint.key());
+                }
+                if (!state.isEmpty()) {
+                    states.merge(hint.key(), state, VersionSet::merge);
+                }
+            }
+        }
+        List<Message.KeyState> records = new ArrayList<>(states.size());
+        states.forEach((key, state) -> records.add(new Message.KeyState(key, StateDigest.of(state), state)));
+        return new BackupPage(true, records, complete);
+    }
+
+    /**
+     * A read of hints can't continue where the last one ended. So each attempt reads more of them, as long as they are
+     * small.
+     */
+    private HintPage hintPage(NodeId owner, int partition, boolean isOwner) {
+        for (int limit = FIRST_HINTS; ; limit *= 4) {
+            List<Hints.Hint> found = hints.first(owner, partition, limit);
+            boolean isAll = found.size() < limit;
+            List<Hints.Hint> kept = found.stream()
+                    .filter(hint -> !isOwner || !hint.state().isEmpty())
+                    .toList();
+            long bytes = kept.stream()
+                    .mapToLong(hint -> StateCodec.sizeHint(hint.state()))
+                    .sum();
+            if (isAll || kept.size() >= MAX_HINTS || bytes > MAX_HINT_BYTES) {
+                return new HintPage(kept, isAll);
+            }
+        }
+    }
+}

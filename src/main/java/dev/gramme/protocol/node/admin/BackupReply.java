@@ -1,0 +1,40 @@
+package dev.gramme.protocol.node.admin;
+
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A page for a backup.
+ *
+ * @param status OK; NOT_OWNER if the node does not own the partition by the settled ring; STORAGE_BROKEN if it can't
+ *     read its store; LACKING if it may have lost some of the partition. Without OK the page is empty
+ * @param fence the records of the page are no older ({@link dev.gramme.protocol.core.PurgeFences})
+ * @param purgedFence the node's purged fence
+ * @param dated the fence of a backup that all members give now ({@link
+ *     dev.gramme.protocol.core.FenceTimestamps#ofBackup}); 0 while the ring changes, or while there are nodes outside
+ *     the ring that may hold what no member does
+ * @param root of the partition's Merkle tree, for {@link BackupSection#ROOT} and {@link BackupSection#LEAVES}; null if
+ *     it is not known at the moment
+ * @param leaves of that tree, for {@link BackupSection#LEAVES}; empty if they are not known at the moment
+ */
+public record BackupReply(
+        ReplicaStatus status,
+        BackupPage page,
+        long fence,
+        long purgedFence,
+        long dated,
+        @Nullable Long root,
+        List<Long> leaves) {
+    /** The same with what is known of the tree, if the node did not refuse. */
+    BackupReply with(@Nullable Long knownRoot, List<Long> knownLeaves) {
+        return status == ReplicaStatus.OK
+                ? new BackupReply(status, page, fence, purgedFence, dated, knownRoot, knownLeaves)
+                : this;
+    }
+
+    static BackupReply refused(ReplicaStatus status) {
+        return new BackupReply(status, new BackupPage(false, List.of(), false), 0, 0, 0, null, List.of());
+    }
+}

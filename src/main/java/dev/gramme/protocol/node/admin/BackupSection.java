@@ -1,0 +1,18 @@
+package dev.gramme.protocol.node.admin;
+
+/** The parts of a partition that a backup can ask a node for. */
+public enum BackupSection {
+    /** The keys that the node holds as an owner, with their states. */
+    STATES,
+    /** The same keys with digests of their states. */
+    DIGESTS,
+    /** The root of the Merkle tree over these keys. Owners with the same root hold the same. */
+    ROOT,
+    /** The leaves of that tree, and its root. They show which keys have changed since an earlier backup. */
+    LEAVES,
+    /**
+     * Hints that the node keeps for other owners. With a sloppy quorum a write may be acknowledged and still be nowhere
+     * else.
+     */
+    HINTS
+}

@@ -1,0 +1,134 @@
+package dev.gramme.protocol.node.admin;
+
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.StagedChange;
+import java.util.Collection;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/** Checks changes of the ring. An objection says what is in the way and what to do; it is empty if nothing is. */
+final class ChangeValidator {
+    private static final Pattern ZONE = Pattern.compile("[^\\p{Cntrl}\\s]{0,64}");
+
+    private final Ring settled;
+    private final Topology topology;
+    private final SortedMap<NodeId, MemberRecord> records;
+    private final SortedMap<NodeId, Liveness> liveness;
+
+    ChangeValidator(Topology topology, SortedMap<NodeId, MemberRecord> records, SortedMap<NodeId, Liveness> liveness) {
+        this.settled = topology.settled();
+        this.topology = topology;
+        this.records = records;
+        this.liveness = liveness;
+    }
+
+    /** @param others the changes staged for other nodes */
+    String objection(StagedChange change, Collection<StagedChange> others) {
+        NodeId node = change.node();
+        boolean isMember = settled.members().containsKey(node);
+        return switch (change.kind()) {
+            case NONE -> "";
+            case JOIN -> isMember ? node + " is in the ring already" : objectionToJoin(node);
+            case LEAVE -> !isMember ? notInRing(node) : objectionToLeave(change, others);
+            case REMOVE ->
+                !isMember && !topology.members().contains(node)
+                        ? notInRing(node)
+                        : objectionToRemove(node, "let it leave with `gramme cluster leave " + node + "`");
+            case REPLACE -> !isMember ? notInRing(node) : objectionToReplace(change, others);
+            case WEIGHT -> !isMember ? notInRing(node) : objectionToWeight(node, change.weight());
+        };
+    }
+
+    /** Why the node can't join; empty if it can. */
+    String objectionToJoin(NodeId node) {
+        MemberRecord record = records.get(node);
+        if (record == null) {
+            return node + " is not known here: start it with `--seeds` naming a member of this cluster, and ask again";
+        }
+        if (!isUp(node)) {
+            return node + " is down: start it first";
+        }
+        if (!ZONE.matcher(record.zone()).matches()) {
+            return "the zone of " + node + " is '" + record.zone()
+                    + "': start it with one of at most 64 characters without spaces";
+        }
+        if (record.storedBytes() > 0 && !topology.members().contains(node)) {
+            // It may hold the only copies of writes. A joining node sets them aside, or drops them after a cancel.
+            return node + " still holds data from before: it hands that to the owners first. Ask again when its status"
+                    + " says that it stores nothing, or start it with an empty data directory";
+        }
+        return objectionToWeight(node, record.weight());
+    }
+
+    private static String objectionToWeight(NodeId node, int weight) {
+        return weight >= 1 && weight <= RingMember.MAX_WEIGHT
+                ? ""
+                : "the weight of " + node + " must be 1 to " + RingMember.MAX_WEIGHT + " (" + RingMember.DEFAULT_WEIGHT
+                        + " is the default), not " + weight;
+    }
+
+    private String objectionToReplace(StagedChange change, Collection<StagedChange> others) {
+        NodeId old = change.node();
+        NodeId successor = change.successor();
+        if (successor == null) {
+            return "no successor for " + old + " was named: name a running node that is not in the ring";
+        }
+        if (settled.members().containsKey(successor)) {
+            return successor + " is in the ring already and can't take the place of " + old
+                    + ": start a new node for it, or `gramme cluster remove --force " + old + "`";
+        }
+        if (others.stream().anyMatch(other -> successor.equals(other.successor()))) {
+            return successor + " is to replace another member already: start one new node for each";
+        }
+        String gone = objectionToRemove(old, "let " + successor + " join and " + old + " leave in one plan");
+        return gone.isEmpty() ? objectionToJoin(successor) : gone;
+    }
+
+    private String objectionToRemove(NodeId node, String instead) {
+        Liveness status = liveness.get(node);
+        return status == null || status.state() == Liveness.State.DOWN
+                ? ""
+                : node + " is alive (" + status.state() + "), and only members that are down can be removed for good: "
+                        + instead + ", or stop it first";
+    }
+
+    /**
+     * Refuses to let a member leave if fewer than N would remain. Only dead members may reduce the ring further. A node
+     * that is staged to join but can't join now does not count.
+     */
+    private String objectionToLeave(StagedChange change, Collection<StagedChange> others) {
+        SortedSet<NodeId> left = new TreeSet<>(settled.memberIds());
+        left.remove(change.node());
+        for (StagedChange other : others) {
+            switch (other.kind()) {
+                case LEAVE, REMOVE -> left.remove(other.node());
+                case JOIN -> {
+                    if (objectionToJoin(other.node()).isEmpty()) {
+                        left.add(other.node());
+                    }
+                }
+                case NONE, WEIGHT, REPLACE -> {}
+            }
+        }
+        return left.size() >= settled.replicas()
+                ? ""
+                : change.node() + " can't leave: " + left.size() + " members would be left, fewer than N = "
+                        + settled.replicas() + "; let another node join first, or in the same plan";
+    }
+
+    boolean isUp(NodeId node) {
+        Liveness status = liveness.get(node);
+        return status != null && status.state() == Liveness.State.UP;
+    }
+
+    private String notInRing(NodeId node) {
+        return node + " is not in ring " + settled.version() + ", whose members are " + settled.memberIds();
+    }
+}

@@ -1,0 +1,213 @@
+package dev.gramme.protocol.node.admin;
+
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.protocol.node.transition.RingTransition;
+import dev.gramme.protocol.node.transition.StagedChanges;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Carries out one operator's command about the ring. */
+public final class ClusterAdmin {
+    private final NodeId self;
+    private final RingTransition transition;
+    private final StagedChanges staged;
+    private final @Nullable Proposal rival;
+    private final SortedMap<NodeId, MemberRecord> records;
+    private final SortedMap<NodeId, Liveness> liveness;
+    private final RingPlanner planner;
+    private final ChangeValidator changeValidator;
+
+    /** @param rival a higher proposal that this node can't switch to; null if there is none */
+    public ClusterAdmin(
+            NodeId self,
+            RingTransition transition,
+            StagedChanges staged,
+            @Nullable Proposal rival,
+            SortedMap<NodeId, MemberRecord> records,
+            SortedMap<NodeId, Liveness> liveness,
+            ClaimCache claimCache) {
+        this.self = self;
+        this.transition = transition;
+        this.staged = staged;
+        this.rival = rival;
+        this.records = records;
+        this.liveness = liveness;
+        this.changeValidator = new ChangeValidator(transition.topology(), records, liveness);
+        this.planner = new RingPlanner(transition.settled(), records, changeValidator, claimCache);
+    }
+
+    /** @param propose receives the proposal that a command makes */
+    public ClusterCommandOutcome administer(ClusterCommand command, Consumer<Proposal> propose) {
+        if (transition.settled().version() == 0) {
+            return ClusterCommandOutcome.refused(
+                    self + " knows no ring yet: wait until it has heard from a member, or ask a member");
+        }
+        Proposal mine = transition.proposal();
+        if (mine != null
+                && transition.isLockAssumed()
+                && !isLockSeen(mine)
+                && isAnotherUp()
+                && transition.topology().serves(self)
+                && !(command instanceof ClusterCommand.Join)) {
+            return ClusterCommandOutcome.refused(self + " has lost its disk during this change of the ring, and does"
+                    + " not know how far it went: ask another member");
+        }
+        return switch (command) {
+            case ClusterCommand.Join ignored ->
+                ClusterCommandOutcome.refused(self + " is in a cluster already, with ring "
+                        + transition.settled().version());
+            case ClusterCommand.Stage stage -> stage(stage);
+            case ClusterCommand.Plan ignored -> plan();
+            case ClusterCommand.Commit commit -> commit(commit, propose);
+            case ClusterCommand.Cancel ignored -> cancel(propose);
+        };
+    }
+
+    private ClusterCommandOutcome stage(ClusterCommand.Stage stage) {
+        long base = transition.settled().version();
+        StagedChange change = new StagedChange(stage.node(), 0, base, stage.kind(), stage.weight(), stage.successor());
+        List<StagedChange> others = new ArrayList<>(staged.wanted());
+        others.removeIf(other -> other.node().equals(stage.node()));
+        String objection = changeValidator.objection(change, others);
+        if (!objection.isEmpty()) {
+            return ClusterCommandOutcome.refused(objection);
+        }
+        boolean replace = stage.kind() == StagedChange.Kind.REPLACE;
+        boolean weight = stage.kind() == StagedChange.Kind.WEIGHT;
+        staged.stage(stage.kind(), stage.node(), weight ? stage.weight() : 0, replace ? stage.successor() : null);
+        return ClusterCommandOutcome.DONE;
+    }
+
+    private ClusterCommandOutcome plan() {
+        Proposal locked = lockedProposal();
+        return locked == null ? planner.plan(staged.wanted()) : planExclusions(locked);
+    }
+
+    /** The claim that a plan or its commit needs; null if none. */
+    @Nullable
+    public ClaimRequest claimRequest() {
+        boolean none = transition.settled().version() == 0 || lockedProposal() != null;
+        return none ? null : planner.claimRequest(staged.wanted());
+    }
+
+    private @Nullable Proposal lockedProposal() {
+        Proposal mine = transition.proposal();
+        return mine != null && !mine.isWithdrawal() && isLockedByAny(mine) ? mine : null;
+    }
+
+    /**
+     * Once a member has LOCKED a proposal, only one change is possible: members that are gone for good can be excluded,
+     * so that the others no longer wait for them.
+     */
+    private ClusterCommandOutcome planExclusions(Proposal mine) {
+        SortedSet<NodeId> dead = new TreeSet<>();
+        for (StagedChange change : staged.wanted()) {
+            boolean gone = change.kind() == StagedChange.Kind.REMOVE;
+            if (gone && transition.topology().requiredMembers().contains(change.node())) {
+                dead.add(change.node());
+            }
+        }
+        if (dead.isEmpty()) {
+            return ClusterCommandOutcome.refused("the change to ring " + (mine.base() + 1)
+                    + " is about to complete and can't be cancelled any more: wait for it (`gramme cluster"
+                    + " status`), then plan again. If it waits for a member that is gone for good: `gramme"
+                    + " cluster remove --force`");
+        }
+        return planner.planExclusions(mine, dead, staged.wanted());
+    }
+
+    /** Whether there is another member that can tell how far the change is. */
+    private boolean isAnotherUp() {
+        return transition.topology().requiredMembers().stream()
+                .anyMatch(node -> !node.equals(self)
+                        && liveness.getOrDefault(node, Liveness.UP).state() != Liveness.State.DOWN);
+    }
+
+    private boolean isLockedByAny(Proposal mine) {
+        return transition.isLockAssumed() || isLockSeen(mine);
+    }
+
+    private boolean isLockSeen(Proposal mine) {
+        Phase own = transition.phase();
+        if (own != null && own.isAtLeast(Phase.LOCKED)) {
+            return true;
+        }
+        return transition.topology().requiredMembers().stream().anyMatch(node -> {
+            MemberRecord record = records.get(node);
+            Phase phase = record == null ? null : record.progress().phase();
+            return record != null
+                    && phase != null
+                    && phase.isAtLeast(Phase.LOCKED)
+                    && mine.id().equals(record.progress().proposal());
+        });
+    }
+
+    private ClusterCommandOutcome commit(ClusterCommand.Commit commit, Consumer<Proposal> propose) {
+        if (!transition.topology().serves(self)) {
+            return ClusterCommandOutcome.refused(self + " is not in the ring: commit at one of its members");
+        }
+        ClusterCommandOutcome answer = plan();
+        RingPlan plan = answer.plan();
+        if (plan == null) {
+            return answer;
+        }
+        if (!plan.id().equals(commit.plan())) {
+            return ClusterCommandOutcome.refused(
+                    "stale plan: " + commit.plan() + " does not match the present staged changes, " + plan.id()
+                            + " does; look at it with `gramme cluster plan`");
+        }
+        Proposal mine = transition.proposal();
+        Ring target = mine == null ? null : mine.target();
+        if (mine != null && target != null && plan.after().equals(target)) {
+            if (mine.excluded().containsAll(plan.excluded())) {
+                return ClusterCommandOutcome.refused("this change is under way already: see `gramme cluster status`");
+            }
+            if (isLockedByAny(mine)) {
+                propose.accept(mine.without(plan.excluded()));
+                return answer;
+            }
+        }
+        propose.accept(new Proposal(nextNumber(), self, plan.before().version(), plan.after(), plan.excluded()));
+        return answer;
+    }
+
+    private ClusterCommandOutcome cancel(Consumer<Proposal> propose) {
+        Proposal mine = transition.proposal();
+        boolean changing = mine != null && !mine.isWithdrawal();
+        if (mine != null && changing) {
+            if (!transition.topology().serves(self)) {
+                return ClusterCommandOutcome.refused(self + " is not in the ring: cancel at one of its members");
+            }
+            if (isLockedByAny(mine)) {
+                return ClusterCommandOutcome.refused("the change to ring " + (mine.base() + 1)
+                        + " is about to complete and can't be cancelled any more: once it has, plan the"
+                        + " opposite change");
+            }
+        }
+        boolean isAnyCancelled = staged.cancel();
+        if (mine != null && changing) {
+            propose.accept(new Proposal(nextNumber(), self, mine.base(), null, new TreeSet<>()));
+            return ClusterCommandOutcome.DONE;
+        }
+        return isAnyCancelled
+                ? ClusterCommandOutcome.DONE
+                : ClusterCommandOutcome.refused(
+                        "nothing is staged and no change is under way: there is nothing to cancel");
+    }
+
+    private long nextNumber() {
+        Proposal mine = transition.proposal();
+        return 1 + Math.max(mine == null ? 0 : mine.number(), rival == null ? 0 : rival.number());
+    }
+}

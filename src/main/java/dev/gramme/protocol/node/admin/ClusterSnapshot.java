@@ -1,0 +1,57 @@
+package dev.gramme.protocol.node.admin;
+
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.node.transition.RingStatus;
+import java.util.List;
+
+/**
+ * The members as the control plane sees them, for operators and health probes.
+ *
+ * @param joined whether a majority of the members, this node included, has answered at least once, or the time to wait
+ *     for that is over
+ * @param members in order of id, this node and nodes outside the ring included
+ * @param problems of the cluster or this node as a whole, one line each; empty if all is well
+ * @param ring the state of the ring
+ */
+public record ClusterSnapshot(boolean joined, List<MemberState> members, List<String> problems, RingStatus ring) {
+
+    /**
+     * @param bridge address of its bridge, host:port
+     * @param http address of its REST interface, host:port; empty if not yet known
+     * @param ready whether it takes requests (it has recovered and is not stopping), as last heard
+     * @param writable whether its disk takes writes, as last heard
+     * @param lastHeardMillis age of its last answer in milliseconds; -1 if it never answered, 0 for this node
+     * @param partitions the number of partitions that it owns
+     * @param problem what is wrong with it, one line; empty if nothing is
+     * @param standing its own announcement, as last heard
+     * @param program version of its program; empty if not yet known
+     * @param storedBytes size of the states that it holds as an owner, about
+     * @param progress how far it is with the ring transition, as last heard
+     * @param after the number of partitions that it will own after the transition; the present number if there is none
+     */
+    public record MemberState(
+            NodeId id,
+            String zone,
+            int weight,
+            String bridge,
+            String http,
+            Liveness.State liveness,
+            boolean ready,
+            boolean writable,
+            long lastHeardMillis,
+            int partitions,
+            String problem,
+            MemberRecord.Standing standing,
+            String program,
+            long storedBytes,
+            TransitionProgress progress,
+            int after) {}
+
+    public ClusterSnapshot {
+        members = List.copyOf(members);
+        problems = List.copyOf(problems);
+    }
+}

@@ -1,0 +1,192 @@
+package dev.gramme.protocol.node.admin;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.node.Effect;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Finds out whether a majority of the members has the same access keys as this node.
+ *
+ * <p>A node asks before each request that needs the right {@code admin}, and after each change of the keys before it
+ * answers. Two majorities have a member in common. So once the removal of a key is answered, no node lets that key
+ * change anything about the cluster, even if it was down, paused or cut off meanwhile. Reads and writes of values do
+ * not ask.
+ *
+ * <p>The questions are pings, whose answers bear the digest of the member's keys. A member with others exchanges them
+ * with this node, and is asked again. Questions that come while others are under way go out together.
+ *
+ * <p>A node that may have lost its disk may have forgotten a removal that it had confirmed. Its word does not count
+ * before it has compared its keys with half of the members, which together know of each removal, or with all others.
+ */
+public final class KeyAgreement {
+    /** The time for a majority to agree. A node that has just started needs most of it to find the others. */
+    private static final long PATIENCE_NANOS = 4_000_000_000L;
+
+    /** The time for all members to agree. The client of a change waits for it, perhaps with a secret to lose. */
+    private static final long PATIENCE_WITH_ALL_NANOS = 2_000_000_000L;
+
+    private static final long REPEAT_NANOS = 25_000_000L;
+
+    /**
+     * A node with an empty disk that is configured alone may have been the first node of a cluster that has grown. The
+     * others would find it within this time.
+     */
+    private static final long ALONE_NANOS = 1_000_000_000L;
+
+    /** @param since the first wave of pings whose answers count */
+    private record Question(long request, boolean toAll, long since, long deadlineNanos) {}
+
+    /** All else that this node knows of the members now. */
+    public record Situation(
+            Topology topology,
+            SortedMap<NodeId, MemberRecord> records,
+            Predicate<NodeId> isAlive,
+            boolean isRingCurrent,
+            boolean areKeysSaved) {}
+
+    /** Sends a ping. */
+    public interface Pings {
+        void ping(NodeId to, long sequence);
+    }
+
+    private final NodeId self;
+    private final Pings pings;
+    private final long startedNanos;
+    private final long firstSequence;
+    private final List<Question> waiting = new ArrayList<>();
+    /** The last wave in which each member had the same keys. */
+    private final SortedMap<NodeId, Long> agreed = new TreeMap<>();
+    /** The members that have had the same keys as this node since its start, and those of them that lack none. */
+    private final SortedSet<NodeId> compared = new TreeSet<>();
+
+    private final SortedSet<NodeId> remembering = new TreeSet<>();
+    private long wave;
+    private long nextWaveNanos;
+    private boolean mayLack;
+    private boolean areMembersLost;
+
+    /** @param mayLack whether this node may have forgotten keys with its disk */
+    public KeyAgreement(NodeId self, long runId, boolean mayLack, Pings pings, long nowNanos) {
+        this.self = self;
+        this.pings = pings;
+        this.mayLack = mayLack;
+        this.startedNanos = nowNanos;
+        // Far from the numbers of failure detection, and of other runs.
+        this.firstSequence = 1L << 62 | runId >>> 24 << 20;
+    }
+
+    /**
+     * Asks the members. {@link Effect.AccessKeysCompared} answers.
+     *
+     * @param toAll whether to wait for all members that are up, not only for a majority
+     */
+    public void ask(long request, boolean toAll, Now now) {
+        long patienceNanos = toAll ? PATIENCE_WITH_ALL_NANOS : PATIENCE_NANOS;
+        waiting.add(new Question(request, toAll, wave + 1, now.nanos() + patienceNanos));
+    }
+
+    /** This node has taken the ring of a cluster that it did not remember, or has just joined. */
+    public void forget() {
+        mayLack = true;
+        compared.clear();
+        remembering.clear();
+        agreed.clear();
+    }
+
+    /** An operator on this machine says that most members are gone for good. It holds until a majority is back. */
+    public void membersLost() {
+        areMembersLost = true;
+        remembering.clear();
+    }
+
+    /** Whether this node may have forgotten keys, so that its word does not count. */
+    public boolean mayLack() {
+        return mayLack;
+    }
+
+    /** @param remembers whether the word of the member counts */
+    public void sameKeys(NodeId member, boolean remembers) {
+        compared.add(member);
+        if (remembers) {
+            remembering.add(member);
+        } else {
+            remembering.remove(member);
+        }
+    }
+
+    /** A member that answers a ping has the same keys. {@link #sameKeys} was called before. */
+    public void answered(NodeId member, long sequence) {
+        long answeredWave = sequence - firstSequence;
+        if (answeredWave > 0 && answeredWave <= wave) {
+            agreed.merge(member, answeredWave, Math::max);
+        }
+    }
+
+    /** When {@link #advance} is due. */
+    public long dueNanos() {
+        return waiting.isEmpty() ? Long.MAX_VALUE : nextWaveNanos;
+    }
+
+    /** Answers questions, and asks again. Must be called after each event. */
+    public List<Effect> advance(Situation situation, Now now) {
+        if (waiting.isEmpty() && !mayLack && !areMembersLost) {
+            return List.of();
+        }
+        KeyVoters voters = KeyVoters.of(situation.topology(), situation.records());
+        mayLack = mayLack && !isReminded(voters, now);
+        areMembersLost = areMembersLost && !voters.isMajority(id -> id.equals(self) || remembering.contains(id));
+        List<Effect> answers = new ArrayList<>();
+        waiting.removeIf(question -> {
+            KeyComparison result = compare(question, voters, situation);
+            boolean isOver = now.nanos() >= question.deadlineNanos()
+                    || result.isMajority()
+                            && (!question.toAll()
+                                    || areMembersLost
+                                    || result.others().stream().noneMatch(situation.isAlive()));
+            if (isOver) {
+                answers.add(new Effect.AccessKeysCompared(question.request(), result));
+            }
+            return isOver;
+        });
+        askAgain(voters, now);
+        return answers;
+    }
+
+    private boolean isReminded(KeyVoters voters, Now now) {
+        SortedSet<NodeId> others = voters.all();
+        boolean isAlone = !others.isEmpty() && others.stream().allMatch(self::equals);
+        others.remove(self);
+        return voters.knowAll(self, remembering)
+                || (isAlone
+                        ? now.nanos() - startedNanos >= ALONE_NANOS
+                        : !others.isEmpty() && compared.containsAll(others));
+    }
+
+    private KeyComparison compare(Question question, KeyVoters voters, Situation situation) {
+        Predicate<NodeId> hasSame = id -> id.equals(self) || agreed.getOrDefault(id, 0L) >= question.since();
+        Predicate<NodeId> agrees = id ->
+                id.equals(self) ? !mayLack && situation.areKeysSaved() : hasSame.test(id) && remembering.contains(id);
+        boolean isMajority = areMembersLost || situation.isRingCurrent() && voters.isMajority(agrees);
+        return new KeyComparison(
+                isMajority, voters.all().stream().filter(hasSame.negate()).toList());
+    }
+
+    private void askAgain(KeyVoters voters, Now now) {
+        boolean isWaveAnswered = waiting.stream().noneMatch(question -> question.since() <= wave);
+        if (waiting.isEmpty() || !isWaveAnswered && now.nanos() < nextWaveNanos) {
+            return;
+        }
+        wave++;
+        nextWaveNanos = now.nanos() + REPEAT_NANOS;
+        voters.all().stream().filter(id -> !id.equals(self)).forEach(id -> pings.ping(id, firstSequence + wave));
+    }
+}

@@ -1,0 +1,119 @@
+package dev.gramme.protocol.node.admin;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.StagedChange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/** The members of the ring after some changes, and the ring that they will have. */
+final class PlannedMembers {
+    private final Ring settled;
+    private final TreeMap<NodeId, RingMember> byId;
+    private final TreeSet<NodeId> excluded = new TreeSet<>();
+    private final TreeMap<NodeId, RingMember> successors = new TreeMap<>();
+    private boolean needsClaim;
+
+    PlannedMembers(Ring settled) {
+        this.settled = settled;
+        this.byId = new TreeMap<>(settled.members());
+    }
+
+    SortedMap<NodeId, RingMember> byId() {
+        return byId;
+    }
+
+    /** Members that are gone for good. */
+    SortedSet<NodeId> excluded() {
+        return excluded;
+    }
+
+    void apply(StagedChange change, SortedMap<NodeId, MemberRecord> records) {
+        NodeId node = change.node();
+        NodeId successor = change.successor();
+        RingMember member = byId.get(node);
+        switch (change.kind()) {
+            case NONE -> {}
+            case JOIN -> join(node, records);
+            case LEAVE -> needsClaim |= byId.remove(node) != null;
+            case REMOVE -> {
+                if (byId.remove(node) != null) {
+                    needsClaim = true;
+                    excluded.add(node);
+                }
+            }
+            case WEIGHT -> {
+                if (member != null && member.weight() != change.weight()) {
+                    byId.put(node, new RingMember(node, member.zone(), change.weight()));
+                    needsClaim = true;
+                }
+            }
+            case REPLACE -> {
+                MemberRecord record = successor == null ? null : records.get(successor);
+                if (member != null && record != null) {
+                    replace(member, record);
+                }
+            }
+        }
+    }
+
+    private void join(NodeId node, SortedMap<NodeId, MemberRecord> records) {
+        MemberRecord record = records.get(node);
+        if (record != null) {
+            byId.put(node, new RingMember(node, record.zone(), record.weight()));
+            needsClaim = true;
+        }
+    }
+
+    /**
+     * The successor takes the weight, too: it takes exactly the places of the old member, so it can't have a share of
+     * its own.
+     */
+    private void replace(RingMember old, MemberRecord record) {
+        RingMember successor = new RingMember(record.id(), record.zone(), old.weight());
+        byId.remove(old.id());
+        byId.put(successor.id(), successor);
+        successors.put(old.id(), successor);
+        excluded.add(old.id());
+    }
+
+    /**
+     * The next ring. A successor takes exactly the places of the member that it replaces. If other changes need a
+     * claim, that claim starts from there.
+     */
+    Ring ring(ClaimCache claimCache) {
+        ClaimRequest claimRequest = claimRequest();
+        return claimRequest == null ? withSuccessors(settled.version() + 1) : claimCache.claim(claimRequest);
+    }
+
+    /** The claim that these changes need; null if none. */
+    @Nullable
+    ClaimRequest claimRequest() {
+        return needsClaim ? new ClaimRequest(withSuccessors(settled.version()), List.copyOf(byId.values())) : null;
+    }
+
+    private Ring withSuccessors(long version) {
+        TreeMap<NodeId, RingMember> members = new TreeMap<>(settled.members());
+        successors.forEach((old, successor) -> {
+            members.remove(old);
+            members.put(successor.id(), successor);
+        });
+        UnaryOperator<NodeId> rename = id -> {
+            RingMember successor = successors.get(id);
+            return successor == null ? id : successor.id();
+        };
+        List<List<NodeId>> owners = new ArrayList<>(settled.partitions());
+        for (List<NodeId> before : settled.owners()) {
+            owners.add(before.stream().map(rename).toList());
+        }
+        return new Ring(version, settled.replicas(), members, owners);
+    }
+}

@@ -1,0 +1,24 @@
+/**
+ * The requests of operators to a node, over REST or with the command line.
+ *
+ * <ul>
+ *   <li><b>Changes of the ring.</b> Joins, leaves, removals, replacements and weights are staged first ({@code
+ *       ClusterCommand}, checked by {@code ChangeValidator}). {@code RingPlanner} then shows what all staged changes
+ *       would do together: the shares of each member, how much data moves, and what it costs in safety. A commit names
+ *       the plan that was shown, and is refused if the same plan would not be made now. {@code node.transition} carries
+ *       it out.
+ *   <li><b>The state of the cluster.</b> {@code ClusterSnapshot} lists the members, their liveness and their problems.
+ *   <li><b>Who may ask.</b> {@code KeyAgreement} finds out whether most members have the same access keys as this node,
+ *       so that no removed key does any of this.
+ *   <li><b>One key.</b> {@code ExplainOperation} asks every replica what it holds of a key.
+ *   <li><b>Backup and restore.</b> {@code BackupReader} gives a backup the records of a partition page by page, and
+ *       {@code RestoreOperation} stores such records again. The client keeps the state of both, so a node remembers
+ *       nothing between pages.
+ * </ul>
+ *
+ * <p>All of these answer at any node. Errors say what is in the way and what to do.
+ */
+@NullMarked
+package dev.gramme.protocol.node.admin;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,9 @@
+package dev.gramme.protocol.node.background;
+
+/** Whether background work gives way to clients. */
+public enum BackgroundPace {
+    /** As fast as possible without clients noticing. */
+    ADAPTIVE,
+    /** As fast as possible: for measurements, and where there are no clients. */
+    UNLIMITED
+}

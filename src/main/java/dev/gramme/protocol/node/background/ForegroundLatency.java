@@ -1,0 +1,84 @@
+package dev.gramme.protocol.node.background;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures for the controller of background work what clients notice of one data plane: how long they wait for answers,
+ * how long other nodes wait until a write that they coordinate is durable here, how late ticks come, and how many
+ * events wait then.
+ *
+ * <p>Hints and repairs look like any other replica write. That does no harm, because they wait as long as clients'
+ * writes do. Not thread-safe.
+ */
+public final class ForegroundLatency {
+    /**
+     * Writes of other nodes that are measured at once. Beyond that, the oldest ones are forgotten, because some are
+     * never answered: their node has given up, or needs to know more first.
+     */
+    static final int MAX_WATCHED = 8_192;
+
+    private record FromPeer(NodeId from, long id) {}
+
+    private final BackgroundAdmission control;
+    private final Map<Long, Long> requests = new HashMap<>();
+    private final Map<FromPeer, Long> writes = new LinkedHashMap<>() {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<FromPeer, Long> eldest) {
+            return size() > MAX_WATCHED;
+        }
+    };
+
+    public ForegroundLatency(BackgroundAdmission control) {
+        this.control = control;
+    }
+
+    /**
+     * Starts to measure the request that the event brings.
+     *
+     * @param tickDueNanos when the next tick was due
+     */
+    public void eventBegins(Event event, long tickDueNanos, long nowNanos) {
+        if (event instanceof Event.Put put) {
+            requests.put(put.request(), nowNanos);
+        } else if (event instanceof Event.Renew renew) {
+            requests.put(renew.request(), nowNanos);
+        } else if (event instanceof Event.Get get) {
+            requests.put(get.request(), nowNanos);
+        } else if (event instanceof Event.Received(NodeId from, Message.ReplicaPut put)) {
+            writes.put(new FromPeer(from, put.id()), nowNanos);
+        } else if (event instanceof Event.Tick(int queued)) {
+            control.observe(LatencySignal.LATE_TICKS, Math.max(0, nowNanos - tickDueNanos), nowNanos);
+            control.observe(LatencySignal.QUEUED_EVENTS, queued, nowNanos);
+        }
+    }
+
+    /** Ends the measurement of requests that these effects answer. */
+    public void eventEnds(List<Effect> effects, long nowNanos) {
+        for (int i = 0; i < effects.size(); i++) {
+            Effect effect = effects.get(i);
+            if (effect instanceof Effect.PutDone put) {
+                observe(LatencySignal.PUTS, requests.remove(put.request()), nowNanos);
+            } else if (effect instanceof Effect.GetDone get) {
+                observe(LatencySignal.GETS, requests.remove(get.request()), nowNanos);
+            } else if (effect instanceof Effect.Send(NodeId to, Message.ReplicaPutReply reply)) {
+                observe(LatencySignal.REPLICA_WRITES, writes.remove(new FromPeer(to, reply.id())), nowNanos);
+            }
+        }
+    }
+
+    private void observe(LatencySignal what, @Nullable Long since, long nowNanos) {
+        if (since != null) {
+            control.observe(what, nowNanos - since, nowNanos);
+        }
+    }
+}

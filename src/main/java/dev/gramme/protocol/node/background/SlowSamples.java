@@ -1,0 +1,79 @@
+package dev.gramme.protocol.node.background;
+
+/**
+ * Learns the 99th percentile of one signal while there is no background work, and counts the samples beside background
+ * work that are slow: above twice that percentile. Not thread-safe.
+ *
+ * <p>The estimate rises by 5% with each sample above it, and falls by a 99th of that with each other one. So it settles
+ * where one sample in a hundred is above it (stochastic approximation, Robbins and Monro 1951).
+ */
+final class SlowSamples {
+    /** With fewer samples the percentile is not known. */
+    static final int MIN_SAMPLES = 300;
+
+    /** So many samples are judged together. */
+    private static final int JUDGED_SAMPLES = 100;
+
+    private static final int SLOW_FACTOR = 2;
+    private static final double RISE = 1.05;
+    private static final double FALL = StrictMath.pow(RISE, -1.0 / 99);
+
+    private final LatencySignal signal;
+    /** The least value of the estimate, from which it can rise again. */
+    private final double leastP99;
+
+    private double p99;
+    private int learnt;
+    private int samples;
+    private int slow;
+    private long allSlow;
+
+    SlowSamples(LatencySignal signal) {
+        this.signal = signal;
+        this.leastP99 = signal.minLimit / 100.0;
+        this.p99 = signal.initialLimit / (double) SLOW_FACTOR;
+    }
+
+    /** Takes a sample as usual. */
+    void learn(long sample) {
+        learnt = Math.min(learnt + 1, MIN_SAMPLES);
+        p99 = Math.max(leastP99, p99 * (sample > p99 ? RISE : FALL));
+    }
+
+    /** Counts a sample beside background work. */
+    void count(long sample) {
+        samples++;
+        if (sample > limit()) {
+            slow++;
+            allSlow++;
+        }
+    }
+
+    /**
+     * Whether more than one in a hundred samples was slow. With fewer than a hundred samples since the last answer, two
+     * slow ones are needed, because one says little.
+     */
+    boolean takeIsSlow() {
+        boolean isSlow = slow > Math.max(1, samples / JUDGED_SAMPLES);
+        if (isSlow || samples >= JUDGED_SAMPLES) {
+            samples = 0;
+            slow = 0;
+        }
+        return isSlow;
+    }
+
+    boolean isKnown() {
+        return learnt == MIN_SAMPLES;
+    }
+
+    /** Samples above this are slow. */
+    long limit() {
+        return isKnown()
+                ? Math.clamp((long) (SLOW_FACTOR * p99), signal.minLimit, signal.maxLimit)
+                : signal.initialLimit;
+    }
+
+    BackgroundStatistics.SignalStatistics statistics() {
+        return new BackgroundStatistics.SignalStatistics(isKnown() ? (long) p99 : 0, limit(), allSlow);
+    }
+}

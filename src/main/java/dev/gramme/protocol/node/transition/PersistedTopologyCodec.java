@@ -1,0 +1,104 @@
+package dev.gramme.protocol.node.transition;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.RingSnapshotCodec;
+import dev.gramme.protocol.message.RingSnapshot;
+import java.util.BitSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes a {@link PersistedTopology}. The first byte is the format. Formats 2 and 3 end with the lineage; 3 is that
+ * of a node whose lock is assumed.
+ */
+public final class PersistedTopologyCodec {
+    static final int FORMAT = 3;
+    static final int WITHOUT_ASSUMED_LOCK = 2;
+    static final int WITHOUT_LINEAGE = 1;
+
+    /** A node id of one letter and an empty address. */
+    private static final int LEAST_BRIDGE_BYTES = 3;
+
+    private static final int TYPICAL_BYTES = 4_096;
+
+    private PersistedTopologyCodec() {}
+
+    public static byte[] encode(PersistedTopology topology) {
+        int withoutLock = topology.lineage() == 0 ? WITHOUT_LINEAGE : WITHOUT_ASSUMED_LOCK;
+        int format = topology.isLockAssumed() ? FORMAT : withoutLock;
+        ByteWriter out = new ByteWriter(TYPICAL_BYTES).u8(format);
+        RingSnapshotCodec.write(out, topology.table());
+        RingSnapshotCodec.writePhase(out, topology.phase());
+        out.bytes(Bytes.of(topology.received().toByteArray()));
+        out.count(topology.bridges().size());
+        topology.bridges().forEach((id, bridge) -> out.text(id.name()).text(bridge));
+        if (format != WITHOUT_LINEAGE) {
+            out.int64(topology.lineage());
+        }
+        return out.toBytes().array();
+    }
+
+    /**
+     * @throws dev.gramme.model.encoding.MalformedException if the bytes are no topology, or a newer program wrote them
+     */
+    public static PersistedTopology decode(byte[] bytes) {
+        ByteReader in = new ByteReader(bytes, 0, bytes.length);
+        int format = in.u8("the format's version");
+        if (format < WITHOUT_LINEAGE || format > FORMAT) {
+            throw in.malformed("a topology of format " + format + "; this program knows format " + FORMAT
+                    + (format > FORMAT ? ": a newer program wrote it, run that one" : ""));
+        }
+        RingSnapshot table = RingSnapshotCodec.read(in);
+        Phase phase = RingSnapshotCodec.readPhase(in);
+        BitSet received = readReceived(in, table.settled());
+        if ((phase != null || !received.isEmpty())
+                && (table.proposal() == null || table.proposal().isWithdrawal())) {
+            throw in.malformed("a phase or received partitions without a proposal");
+        }
+        SortedMap<NodeId, String> bridges = readBridges(in);
+        long lineage = format == WITHOUT_LINEAGE ? 0 : in.int64("lineage");
+        if (lineage == 0 && format == WITHOUT_ASSUMED_LOCK) {
+            throw in.malformed("a topology of format " + format + " without a lineage");
+        }
+        in.end("a topology");
+        return new PersistedTopology(table, phase, received, bridges, lineage, format == FORMAT);
+    }
+
+    private static BitSet readReceived(ByteReader in, Ring settled) {
+        Bytes set = in.bytes("received partitions");
+        BitSet received = BitSet.valueOf(set.array());
+        if (received.length() > settled.partitions() || received.toByteArray().length != set.size()) {
+            throw in.malformed("received partitions of a ring of " + settled.partitions());
+        }
+        return received;
+    }
+
+    private static SortedMap<NodeId, String> readBridges(ByteReader in) {
+        int size = in.items("addresses", LEAST_BRIDGE_BYTES);
+        TreeMap<NodeId, String> bridges = new TreeMap<>();
+        for (int i = 0; i < size; i++) {
+            NodeId id = readNode(in, bridges.isEmpty() ? null : bridges.lastKey());
+            bridges.put(id, in.text("address"));
+        }
+        return bridges;
+    }
+
+    private static NodeId readNode(ByteReader in, @Nullable NodeId before) {
+        String name = in.text("node id");
+        try {
+            NodeId id = new NodeId(name);
+            if (before != null && before.compareTo(id) >= 0) {
+                throw in.malformed(id + " after " + before + ": out of order");
+            }
+            return id;
+        } catch (IllegalArgumentException e) {
+            throw in.malformed("not a node id: " + name);
+        }
+    }
+}

@@ -1,0 +1,135 @@
+package dev.gramme.protocol.node.transition;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.protocol.message.TransitionProgress;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives a node its first ring, and asks to join until a ring contains the node.
+ *
+ * <p>If the node was configured with a list of members, it uses the ring of that list, once a member has answered and
+ * none knows a later ring. Otherwise it adopts the ring that a member sends. A node that is not in the adopted ring
+ * then stages its own join, and again whenever a ring settles without it, until an operator cancels the join. A node
+ * that has left does not ask to join again.
+ */
+public final class RingBootstrap {
+    private final NodeId self;
+    private final StagedChanges staged;
+    private @Nullable Ring listedRing;
+    private boolean hasMemberAnswered;
+    private boolean hasReceivedRing;
+    private boolean wantsToJoin;
+
+    /**
+     * @param listedRing the ring of the configured members; null if there is none, or if this node's disk has a ring
+     */
+    public RingBootstrap(NodeId self, @Nullable Ring listedRing, StagedChanges staged) {
+        this.self = self;
+        this.listedRing = listedRing;
+        this.staged = staged;
+        StagedChange own = staged.of(self);
+        this.wantsToJoin = own != null && own.kind() == StagedChange.Kind.JOIN;
+    }
+
+    /** The ring to use at once, if the list names only this node; otherwise null. */
+    @Nullable
+    public Ring ringOfOne() {
+        Ring ring = listedRing;
+        return ring != null && ring.members().size() == 1 ? ring : null;
+    }
+
+    /** The ring to use now that a member has answered; null if a member knows a later one, or there is none. */
+    @Nullable
+    public Ring memberAnswered(SortedMap<NodeId, MemberRecord> records) {
+        hasMemberAnswered = true;
+        return membersChanged(records);
+    }
+
+    /** The same after the records of members have changed. */
+    @Nullable
+    public Ring membersChanged(SortedMap<NodeId, MemberRecord> records) {
+        boolean isRingKnown = hasReceivedRing || !hasMemberAnswered;
+        for (MemberRecord record : records.values()) {
+            isRingKnown |= record.progress().settled() > 0 && !record.id().equals(self);
+        }
+        Ring listed = listedRing;
+        return isRingKnown || listed == null ? null : FirstRing.of(listed, self, records);
+    }
+
+    /** Why there is no first ring yet, for operators; empty unless the zone of a member is missing. */
+    public List<String> waitingFor(SortedMap<NodeId, MemberRecord> records) {
+        Ring listed = listedRing;
+        List<NodeId> missing = listed == null ? List.of() : FirstRing.missingZones(listed, records);
+        return missing.isEmpty()
+                ? List.of()
+                : List.of("the first ring is made when all listed members have reported their zones; still missing is"
+                        + " that of "
+                        + missing);
+    }
+
+    public void ringReceived() {
+        hasReceivedRing = true;
+    }
+
+    /**
+     * Whether this node may adopt a transition that {@code from} has sent, though it may have been LOCKED with a rival
+     * before its disk was wiped.
+     *
+     * <p>It may if the transition needs {@code from}, a member of the settled ring: as long as that member has not left
+     * for a rival, nobody reads from the rival's owners. If this node was the only member, there is no other one to
+     * ask. Then any node that takes part is enough, as long as no known node reads from the owners of a rival.
+     */
+    public boolean mayAdoptTransitionFrom(
+            NodeId from, Ring settled, Proposal proposal, SortedMap<NodeId, MemberRecord> records) {
+        boolean wasAlone = settled.members().size() == 1 && settled.members().containsKey(self);
+        return !proposal.excluded().contains(from)
+                && (settled.members().containsKey(from)
+                        || (wasAlone
+                                && records.values().stream()
+                                        .noneMatch(record -> readsFromRival(record.progress(), proposal))));
+    }
+
+    private static boolean readsFromRival(TransitionProgress progress, Proposal proposal) {
+        return progress.settled() == proposal.base()
+                && progress.phase() == Phase.READY
+                && progress.proposal() != null
+                && !progress.proposal().isSameChange(proposal.id());
+    }
+
+    /** This node has adopted a ring, and had none before. */
+    public void adopted(Ring ring) {
+        wantsToJoin = !ring.members().containsKey(self);
+    }
+
+    /** This node uses another settled ring now. */
+    public void settled(Ring ring) {
+        listedRing = null;
+        staged.rebase(ring.version());
+        wantsToJoin &= !ring.members().containsKey(self);
+        if (wantsToJoin) {
+            staged.stage(StagedChange.Kind.JOIN, self, 0, null);
+        }
+    }
+
+    /** Notes whether an operator has cancelled this node's join, or asked for it again. */
+    public void noteOwnStagedChange() {
+        StagedChange own = staged.of(self);
+        if (own != null && (own.kind() == StagedChange.Kind.NONE || own.kind() == StagedChange.Kind.JOIN)) {
+            wantsToJoin = own.kind() == StagedChange.Kind.JOIN;
+        }
+    }
+
+    /** This node has given up its ring and waits for that of another cluster. */
+    public void reset() {
+        hasReceivedRing = false;
+        wantsToJoin = false;
+        staged.rebase(0);
+    }
+}

@@ -1,0 +1,148 @@
+package dev.gramme.protocol.node.transition;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.RingSnapshot;
+import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.protocol.message.TransitionProgress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The news about the ring that members publish, and how they judge the news of others. */
+public final class RingGossip {
+    private RingGossip() {}
+
+    /** Equal for equal tables, on all nodes. */
+    public static long hash(RingSnapshot table) {
+        Proposal proposal = table.proposal();
+        long hash = table.settled().hash();
+        if (proposal != null) {
+            Proposal.Id id = proposal.id();
+            hash = 31 * (31 * (31 * hash + id.number()) + id.proposer().hashCode()) + id.hash();
+        }
+        for (StagedChange change : table.staged()) {
+            // Not the record's own hash code, because that of an enum differs from process to process.
+            hash = 31 * hash + change.node().hashCode();
+            hash = 31 * hash + change.number();
+            hash = 31 * hash + change.base();
+            hash = 31 * hash + change.kind().ordinal();
+            hash = 31 * hash + change.weight();
+            hash = 31 * hash
+                    + (change.successor() == null ? 0 : change.successor().hashCode());
+        }
+        return hash;
+    }
+
+    /** Whether {@code table} has the same settled ring and the same proposal as {@code transition}. */
+    public static boolean matches(RingSnapshot table, RingTransition transition) {
+        Proposal persisted = table.proposal();
+        Proposal mine = transition.proposal();
+        boolean same = persisted == null || mine == null
+                ? persisted == mine
+                : persisted.id().equals(mine.id());
+        return same && table.settled().version() == transition.settled().version();
+    }
+
+    /** @param error why the newest state is not on the disk; empty if it is */
+    public static RingStatus status(
+            Topology topology,
+            String error,
+            List<StagedChange> staged,
+            SortedMap<NodeId, TransitionProgress> progress,
+            List<String> waitingForMembers) {
+        List<String> waiting = new ArrayList<>();
+        if (!error.isEmpty()) {
+            waiting.add("this node can't store the ring on its disk, and takes no further step until it can: " + error);
+        }
+        waiting.addAll(waitingForMembers);
+        return new RingStatus(topology, progress, waiting, staged);
+    }
+
+    /** @param gained the number of partitions that the member gains */
+    public static TransitionProgress progressOf(
+            PersistedTopology durable, int gained, TransferProgress transferProgress) {
+        Proposal proposal = durable.table().proposal();
+        return new TransitionProgress(
+                durable.table().settled().version(),
+                proposal == null ? null : proposal.id(),
+                durable.phase(),
+                gained,
+                Math.min(durable.received().cardinality(), gained),
+                transferProgress.bytes(),
+                transferProgress.bytesPerSecond());
+    }
+
+    /** How the two rings differ in what is fixed for the life of a cluster; empty if they do not. */
+    public static String shapeObjection(Ring other, Ring mine) {
+        return other.partitions() == mine.partitions() && other.replicas() == mine.replicas()
+                ? ""
+                : "has Q = " + other.partitions() + " and N = " + other.replicas() + ", this node Q = "
+                        + mine.partitions() + " and N = " + mine.replicas() + ", both fixed for a cluster's life";
+    }
+
+    /**
+     * The stored lineage. If a program without lineages stored the ring, it follows from the first ring, or is unknown
+     * (0) if that ring is gone.
+     */
+    public static long lineage(PersistedTopology persisted) {
+        Ring settled = persisted.table().settled();
+        return persisted.lineage() != 0 ? persisted.lineage() : settled.version() == 1 ? settled.lineageIfFirst() : 0;
+    }
+
+    /**
+     * Why the two can't be rings of one cluster: they descend from different first rings, or have no member in common.
+     * Empty if they can.
+     *
+     * <p>Members are replaced one by one. So a node that finds no common member was away while all members were
+     * replaced, and an operator has removed it.
+     *
+     * @param lineage of this node's ring; 0 if it is not known
+     * @param theirLineage of the other ring; 0 if it is not known
+     */
+    public static String lineageObjection(Ring other, Ring mine, long lineage, long theirLineage) {
+        Set<NodeId> theirs = other.memberIds();
+        Set<NodeId> ours = mine.memberIds();
+        if (ours.isEmpty() || theirs.isEmpty()) {
+            return "";
+        }
+        boolean first = other.version() == 1 && mine.version() == 1;
+        boolean isOtherLineage = !first && lineage != 0 && theirLineage != 0 && lineage != theirLineage;
+        if (!isOtherLineage && !Collections.disjoint(theirs, ours)) {
+            return "";
+        }
+        return "its ring " + other.version() + " of " + theirs
+                + (isOtherLineage ? " descends from another first ring than" : " has no member in common with")
+                + " this node's ring " + mine.version() + " of " + ours
+                + ": it belongs to another cluster of the same name and key,"
+                + " and this node adopts nothing of it. Correct the seeds, or give the clusters different names;"
+                + " a node that was away while all others were replaced must begin with an empty data directory";
+    }
+
+    /**
+     * The addresses of the other members: as they published them, or else as they were before. Returns {@code before}
+     * if none is known.
+     */
+    public static SortedMap<NodeId, String> bridges(
+            Collection<NodeId> members,
+            NodeId self,
+            SortedMap<NodeId, MemberRecord> records,
+            SortedMap<NodeId, String> before) {
+        SortedMap<NodeId, String> bridges = new TreeMap<>();
+        for (NodeId member : members) {
+            MemberRecord record = records.get(member);
+            String bridge = record == null ? before.get(member) : record.bridge();
+            if (bridge != null && !bridge.isEmpty() && !member.equals(self)) {
+                bridges.put(member, bridge);
+            }
+        }
+        return bridges.isEmpty() ? before : bridges;
+    }
+}

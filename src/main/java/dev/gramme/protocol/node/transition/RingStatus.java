@@ -1,0 +1,35 @@
+package dev.gramme.protocol.node.transition;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.protocol.message.TransitionProgress;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state of the ring, as this node knows it.
+ *
+ * @param topology the newest that this node knows. Requests use it when it is on the disk, a moment later
+ * @param progress what each member has published, in order of id
+ * @param waitingFor what the transition waits for and what can be done, one line each; empty if it needs no help
+ * @param staged changes that are not committed, in order of node
+ */
+public record RingStatus(
+        Topology topology,
+        SortedMap<NodeId, TransitionProgress> progress,
+        List<String> waitingFor,
+        List<StagedChange> staged) {
+    public RingStatus {
+        waitingFor = List.copyOf(waitingFor);
+        staged = List.copyOf(staged);
+    }
+
+    /** Returns the transition in progress; null if there is none. */
+    public Proposal.@Nullable Id change() {
+        Proposal proposal = topology.proposal();
+        return proposal == null ? null : proposal.id();
+    }
+}

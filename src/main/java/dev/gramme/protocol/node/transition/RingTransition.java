@@ -1,0 +1,281 @@
+package dev.gramme.protocol.node.transition;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.message.TransitionProgress;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Objects;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's ring, and its progress with the transition: takes the steps that {@link TransitionRules} allow.
+ *
+ * <p>This node reaches a phase when its own work is done. It publishes the phase when that is on the disk, too.
+ */
+public final class RingTransition {
+    private final NodeId self;
+    private final TransitionRules rules;
+    private final long[] caughtUp;
+    private Ring settled;
+    private @Nullable Proposal proposal;
+    private @Nullable Phase phase;
+    private BitSet received = new BitSet();
+    private boolean isTransferring;
+    private boolean isReadingNew;
+    private boolean isLockAssumed;
+    private long epoch = 1;
+    private long epochToCatchUp = 1;
+    private Topology topology;
+    private int gained;
+    /** The rings that {@link #gained} was counted for. */
+    private @Nullable Ring countedFrom;
+
+    private @Nullable Ring countedTo;
+
+    /** All data planes count as caught up, because no request has begun yet. */
+    public RingTransition(NodeId self, int loops, Ring settled, TransitionRules rules) {
+        this.self = self;
+        this.rules = rules;
+        this.caughtUp = new long[loops];
+        Arrays.fill(caughtUp, epoch);
+        this.settled = settled;
+        this.topology = snapshot();
+    }
+
+    /**
+     * Continues where this node was when its process ended.
+     *
+     * <p>No request of its data planes is left. But if the node was not PREPARED, it had not yet learned which
+     * tombstones were purged. So its data planes must report once more that they are ready for the proposal.
+     */
+    public void resume(PersistedTopology persisted) {
+        settled = persisted.table().settled();
+        proposal = persisted.table().proposal();
+        phase = persisted.phase();
+        received = (BitSet) persisted.received().clone();
+        isReadingNew = phase == Phase.READY;
+        isLockAssumed = persisted.isLockAssumed();
+        if (proposal != null && phase == null) {
+            newEpoch();
+        }
+        topology = snapshot();
+    }
+
+    public Topology topology() {
+        return topology;
+    }
+
+    public Ring settled() {
+        return settled;
+    }
+
+    /** The proposal that this node uses, perhaps a withdrawal; null if there is none. */
+    @Nullable
+    public Proposal proposal() {
+        return proposal;
+    }
+
+    @Nullable
+    public Phase phase() {
+        return phase;
+    }
+
+    public BitSet received() {
+        return (BitSet) received.clone();
+    }
+
+    /**
+     * Whether this node holds on to its proposal: it is LOCKED, or it adopted the proposal with an empty disk and may
+     * have been LOCKED before.
+     */
+    public boolean isLocked() {
+        return isLockAssumed || (phase != null && phase.isAtLeast(Phase.LOCKED));
+    }
+
+    /** Whether this node adopted the proposal with an empty disk, and may have been LOCKED before. */
+    public boolean isLockAssumed() {
+        return isLockAssumed;
+    }
+
+    /** Uses this settled ring from now on, without a proposal. */
+    public void settle(Ring ring) {
+        settled = ring;
+        isLockAssumed = false;
+        startProposal(null);
+    }
+
+    /**
+     * Like {@link #settle}, for a node with an empty disk that joins a transition in progress, and may have taken part
+     * in it before.
+     */
+    public void adoptWithoutMemory(Ring ring, Proposal underWay) {
+        settled = ring;
+        startProposal(underWay);
+        isLockAssumed = !underWay.isWithdrawal();
+    }
+
+    /**
+     * Switches to another member's proposal if that is higher and this node may leave its own.
+     *
+     * @return whether anything changed
+     */
+    public boolean offer(Proposal other, SortedMap<NodeId, TransitionProgress> progressOfAll) {
+        Proposal mine = proposal;
+        if (other.base() != settled.version()) {
+            return false;
+        }
+        if (mine != null && mine.id().isSameChange(other.id())) {
+            if (mine.excluded().containsAll(other.excluded()) || mine.isWithdrawal()) {
+                return false;
+            }
+            proposal = mine.without(other.excluded());
+            topology = snapshot();
+            return true;
+        }
+        if (mine != null
+                && (!other.id().supersedes(mine.id())
+                        || !rules.mayAbandon(topology, mine, isLocked(), progressOfAll))) {
+            return false;
+        }
+        isLockAssumed = false;
+        startProposal(other);
+        return true;
+    }
+
+    private void startProposal(@Nullable Proposal next) {
+        proposal = next;
+        phase = null;
+        isReadingNew = false;
+        isTransferring = false;
+        received = new BitSet();
+        newEpoch();
+    }
+
+    /**
+     * Takes all steps that are possible now.
+     *
+     * @return whether there was any
+     */
+    public boolean advance(SortedMap<NodeId, TransitionProgress> progressOfAll) {
+        boolean hasMoved = false;
+        Proposal current = proposal;
+        while (current != null
+                && !current.isWithdrawal()
+                && topology.requiredMembers().contains(self)) {
+            TransitionRules.Work work = new TransitionRules.Work(isCaughtUp(), hasReceivedAll());
+            Phase leastPhase = rules.leastPhase(current, topology.requiredMembers(), progressOfAll);
+            TransitionRules.Step step = rules.next(phase, isTransferring, isReadingNew, work, leastPhase);
+            if (step == TransitionRules.Step.WAIT) {
+                break;
+            }
+            take(step, current);
+            hasMoved = true;
+            current = proposal;
+        }
+        return hasMoved;
+    }
+
+    private void take(TransitionRules.Step step, Proposal current) {
+        switch (step) {
+            case WAIT -> {}
+            case PREPARE -> phase = Phase.PREPARED;
+            case PULL -> isTransferring = true;
+            case RECEIVE -> phase = Phase.RECEIVED;
+            case LOCK -> phase = Phase.LOCKED;
+            case READ -> {
+                isReadingNew = true;
+                newEpoch();
+            }
+            case CONFIRM -> phase = Phase.READY;
+            case SETTLE -> {
+                Ring target = current.target();
+                settle(target == null ? settled : target);
+            }
+        }
+        topology = snapshot();
+    }
+
+    public void caughtUp(int loop, long caughtUpEpoch) {
+        if (loop >= 0 && loop < caughtUp.length) {
+            caughtUp[loop] = Math.max(caughtUp[loop], caughtUpEpoch);
+        }
+    }
+
+    /**
+     * Notes that a partition was received.
+     *
+     * @return whether it counts: this node gains the partition in the present transition
+     */
+    public boolean received(Proposal.Id change, int partition) {
+        Proposal mine = proposal;
+        Ring target = topology.target();
+        if (mine == null
+                || target == null
+                || !mine.id().isSameChange(change)
+                || partition < 0
+                || partition >= target.partitions()
+                || !gains(target, partition)) {
+            return false;
+        }
+        received.set(partition);
+        topology = snapshot();
+        return true;
+    }
+
+    /**
+     * The number of partitions that this node gains in the present transition. Cached, because it is asked for after
+     * each event.
+     */
+    public int gained() {
+        Ring target = topology.target();
+        if (!Objects.equals(settled, countedFrom) || !Objects.equals(target, countedTo)) {
+            countedFrom = settled;
+            countedTo = target;
+            gained = countGained(target);
+        }
+        return gained;
+    }
+
+    private int countGained(@Nullable Ring target) {
+        int count = 0;
+        for (int p = 0; target != null && p < target.partitions(); p++) {
+            count += gains(target, p) ? 1 : 0;
+        }
+        return count;
+    }
+
+    private boolean gains(Ring target, int partition) {
+        return target.owns(self, partition) && !settled.owns(self, partition);
+    }
+
+    private boolean hasReceivedAll() {
+        return received.cardinality() == gained();
+    }
+
+    private boolean isCaughtUp() {
+        return Arrays.stream(caughtUp).allMatch(caughtUpEpoch -> caughtUpEpoch >= epochToCatchUp);
+    }
+
+    private void newEpoch() {
+        epoch++;
+        epochToCatchUp = epoch;
+        topology = snapshot();
+    }
+
+    private Topology snapshot() {
+        boolean changing = proposal != null && !proposal.isWithdrawal();
+        return new Topology(
+                epoch,
+                settled,
+                changing ? proposal : null,
+                !changing ? null : isReadingNew ? Phase.READY : phase,
+                changing && isTransferring,
+                received(),
+                changing && isLockAssumed);
+    }
+}

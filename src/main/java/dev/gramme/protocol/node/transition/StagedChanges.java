@@ -1,0 +1,82 @@
+package dev.gramme.protocol.node.transition;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.message.StagedChange;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The changes that operators have asked for and not yet committed: at most one for each node, all for the same settled
+ * ring. A join-semilattice: of two changes for a node the higher one wins.
+ */
+public final class StagedChanges {
+    private static final Comparator<StagedChange> ORDER = Comparator.comparingLong(StagedChange::number)
+            .thenComparing(StagedChange::kind)
+            .thenComparingInt(StagedChange::weight)
+            .thenComparing(StagedChange::successor, Comparator.nullsFirst(Comparator.naturalOrder()));
+
+    /** Room for every member of a ring, and for as many nodes that join. */
+    static final int MAX_CHANGES = 2 * Ring.MAX_MEMBERS;
+
+    private final TreeMap<NodeId, StagedChange> byNode = new TreeMap<>();
+    private long base;
+
+    public StagedChanges(long base, Collection<StagedChange> changes) {
+        this.base = base;
+        merge(changes);
+    }
+
+    /** Ignores changes that were staged for another ring. */
+    public void merge(Collection<StagedChange> others) {
+        for (StagedChange change : others) {
+            StagedChange mine = byNode.get(change.node());
+            if (change.base() == base
+                    && (mine == null ? byNode.size() < MAX_CHANGES : ORDER.compare(change, mine) > 0)) {
+                byNode.put(change.node(), change);
+            }
+        }
+    }
+
+    /** Replaces what was staged for the node. */
+    public void stage(StagedChange.Kind kind, NodeId node, int weight, @Nullable NodeId successor) {
+        long number = 1;
+        for (StagedChange change : byNode.values()) {
+            number = Math.max(number, change.number() + 1);
+        }
+        merge(List.of(new StagedChange(node, number, base, kind, weight, successor)));
+    }
+
+    /** Returns whether there was anything to cancel. */
+    public boolean cancel() {
+        List<StagedChange> wanted = wanted();
+        wanted.forEach(change -> stage(StagedChange.Kind.NONE, change.node(), 0, null));
+        return !wanted.isEmpty();
+    }
+
+    /** Another ring has settled, so changes that were staged for the one before no longer count. */
+    void rebase(long settled) {
+        base = settled;
+        byNode.clear();
+    }
+
+    /** In order of node, with cancelled changes: what other members must know. */
+    public List<StagedChange> all() {
+        return List.copyOf(byNode.values());
+    }
+
+    /** In order of node. */
+    public List<StagedChange> wanted() {
+        return byNode.values().stream()
+                .filter(change -> change.kind() != StagedChange.Kind.NONE)
+                .toList();
+    }
+
+    @Nullable
+    StagedChange of(NodeId node) {
+        return byNode.get(node);
+    }
+}

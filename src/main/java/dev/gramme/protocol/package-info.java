@@ -1,0 +1,10 @@
+/**
+ * Pure state machines. Each takes an event and the current time, and returns effects: messages to send, states to
+ * persist, answers to clients. {@code node} composes them, and the same code runs in production and in the simulator.
+ *
+ * <p>They share {@code message} (what nodes say to each other), {@code codec} (its bytes) and {@code core}.
+ */
+@NullMarked
+package dev.gramme.protocol;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,126 @@
+package dev.gramme.protocol.replica;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.document.RefusedChangeException;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Turns changes of documents into versions. */
+final class DocumentWriter {
+    /** The documents that a loop has changed last, which it mostly changes again, are kept decoded. */
+    private static final int MAX_LATEST = 16;
+
+    private final VersionMinter minter;
+
+    private final Map<Dot, Latest> latest = new LinkedHashMap<>() {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<Dot, Latest> eldest) {
+            return size() > MAX_LATEST;
+        }
+    };
+
+    private record Latest(Content content, DocumentState document) {}
+
+    DocumentWriter(VersionMinter minter) {
+        this.minter = minter;
+    }
+
+    /**
+     * Merges the siblings that this node holds, changes the result, and replaces exactly these siblings by it. If the
+     * document remembers an earlier attempt of a change, that change does nothing.
+     *
+     * @param commands changes of one key, in the order in which they came
+     * @throws RefusedChangeException if the document does not allow one of the changes
+     */
+    VersionWriter.NewState change(
+            List<PutCommand> commands, BucketProperties bucket, VersionSet before, boolean owned, EventContext event) {
+        if (bucket.policy() != ConflictPolicy.MERGE) {
+            // The node that the client asked knows it. This one may have lost its disk a moment ago.
+            throw new RefusedChangeException(
+                    Failure.UNAVAILABLE, "this node has not heard yet that the bucket merges documents: try again");
+        }
+        CausalContext seen = commands.getLast().seen();
+        DocumentState document = state(before);
+        List<PutCommand> fresh = new ArrayList<>(commands.size());
+        Set<Bytes> keys = new HashSet<>();
+        DocumentState.Attempt earlier = null;
+        for (PutCommand command : commands) {
+            earlier = earlierAttempt(command, document);
+            if (earlier == null && keys.add(command.content().idempotencyKey())) {
+                fresh.add(minter.withRequestTime(command, bucket, event.now()));
+            } else {
+                event.out().count(MetricEvent.PUT_RETRY_COLLAPSED);
+            }
+        }
+        if (fresh.isEmpty()) {
+            DocumentState.Attempt done = Objects.requireNonNull(earlier);
+            return new VersionWriter.NewState(
+                    before, done.dot(), done.time(), seen.withDot(done.dot()), document.expiresMillis());
+        }
+        List<Version> minted = mint(fresh, before, owned, event);
+        Dot dot = minted.getLast().dot();
+        long time = minted.stream().mapToLong(Version::time).max().getAsLong();
+        DocumentState changed = document.with(minted, seen, time, event.now().wallMillis());
+        Content content = changed.content();
+        CausalContext replaced = CausalContext.EMPTY.withDots(
+                before.siblings().stream().map(Version::dot).toList());
+        VersionSet after = before.put(replaced, new Version(dot, time, content));
+        latest.put(dot, new Latest(content, changed));
+        // The client has replaced all that it has seen beyond the vector.
+        CausalContext context = seen.vector().withDot(dot);
+        return new VersionWriter.NewState(after, dot, time, context, content.expiresMillis());
+    }
+
+    private DocumentState state(VersionSet before) {
+        if (before.siblings().size() != 1) {
+            return DocumentState.of(before);
+        }
+        Version only = before.siblings().getFirst();
+        Latest known = latest.remove(only.dot());
+        return known != null && only.content().equals(known.content)
+                ? known.document.knowing(before.context())
+                : DocumentState.of(before);
+    }
+
+    /** Gives each change a dot of its own, all of one actor: the context of the state covers them with the last one. */
+    private List<Version> mint(List<PutCommand> commands, VersionSet before, boolean owned, EventContext event) {
+        List<Version> minted;
+        do {
+            minted = commands.stream()
+                    .map(command -> minter.mint(command, before, owned, event.now(), event.out()))
+                    .toList();
+            // Another loop of this node may have renewed the actor meanwhile.
+        } while (minted.getFirst().dot().actor() != minted.getLast().dot().actor());
+        return minted;
+    }
+
+    private static DocumentState.@Nullable Attempt earlierAttempt(PutCommand command, DocumentState document) {
+        DocumentState.Attempt earlier = document.find(command.content());
+        if (earlier != null && earlier.isOtherChange()) {
+            throw new RefusedChangeException(
+                    Failure.IDEMPOTENCY_KEY_REUSED,
+                    "the idempotency key was already used for a different change of " + command.key());
+        }
+        return earlier;
+    }
+}

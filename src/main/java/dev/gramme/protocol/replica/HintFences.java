@@ -1,0 +1,70 @@
+package dev.gramme.protocol.replica;
+
+import dev.gramme.model.ring.Key;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.BiPredicate;
+
+/**
+ * Remembers how old the hints are that this node took in this run ({@link dev.gramme.protocol.core.PurgeFences}). Of
+ * hints found on the disk only the promised fence is known, which may be an old one. All of this is in memory only: it
+ * matters only if this node learns that its disk has lost a promise.
+ */
+final class HintFences {
+    /**
+     * Up to this size, no entries are checked. An entry is made just before its hint is stored, so a check must not
+     * follow at once.
+     */
+    static final int UNCHECKED_ENTRIES = 1_024;
+
+    /**
+     * Entries checked with each new hint, in turn. Those whose hint is gone are removed, so entries disappear faster
+     * than new ones come.
+     */
+    static final int CHECKS_PER_HINT = 2;
+
+    /** Hints beyond this number count like those found on the disk. */
+    static final int MAX_ENTRIES = 65_536;
+
+    private record HintFence(int partition, long fence) {}
+
+    /** The next entry to check comes first. */
+    private final LinkedHashMap<Key, HintFence> hints = new LinkedHashMap<>();
+
+    /**
+     * Notes that a hint for the key is about to be stored.
+     *
+     * @param first whether there was no hint for the key before; an earlier one may be older
+     * @param isKept whether there is any hint for a partition's key
+     */
+    void note(int partition, Key key, boolean first, long fence, BiPredicate<Integer, Key> isKept) {
+        for (int i = 0; i < CHECKS_PER_HINT && hints.size() > UNCHECKED_ENTRIES; i++) {
+            checkNext(isKept);
+        }
+        if (first) {
+            hints.remove(key);
+            if (hints.size() < MAX_ENTRIES) {
+                hints.put(key, new HintFence(partition, fence));
+            }
+        } else {
+            hints.computeIfPresent(key, (k, before) -> new HintFence(partition, Math.min(before.fence, fence)));
+        }
+    }
+
+    private void checkNext(BiPredicate<Integer, Key> isKept) {
+        Map.Entry<Key, HintFence> next = hints.pollFirstEntry();
+        if (next != null && isKept.test(next.getValue().partition, next.getKey())) {
+            hints.putLast(next.getKey(), next.getValue());
+        }
+    }
+
+    /** Whether the hint for the key was taken in this run, under this fence or higher ones. */
+    boolean isAtLeast(Key key, long fence) {
+        HintFence known = hints.get(key);
+        return known != null && known.fence >= fence;
+    }
+
+    void clear() {
+        hints.clear();
+    }
+}

@@ -1,0 +1,96 @@
+package dev.gramme.protocol.replica;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.Outbox;
+import dev.gramme.protocol.message.ListReply;
+import dev.gramme.protocol.message.ListRequest;
+import dev.gramme.protocol.message.ReplicaStatus;
+
+/**
+ * Answers requests for pages of listings, and for the last dots, of other nodes and of this one. Hints for others are
+ * not listed.
+ */
+final class ListResponder {
+    private final NodeId self;
+    private final ReplicaStore store;
+    private final DotSource dots;
+    private final IncompletePartitions incompletePartitions;
+    private final FormerMembers formerMembers = new FormerMembers();
+
+    ListResponder(NodeId self, ReplicaStore store, DotSource dots, IncompletePartitions incompletePartitions) {
+        this.self = self;
+        this.store = store;
+        this.dots = dots;
+        this.incompletePartitions = incompletePartitions;
+    }
+
+    ListReply answer(ListRequest request, ClusterState clusterState, Now now) {
+        int partition = request.partition();
+        if (!mayAnswer(request, clusterState)) {
+            return request.refusal(ReplicaStatus.NOT_OWNER);
+        }
+        try {
+            return switch (request) {
+                case ListRequest.Keys keys -> {
+                    var page = store.list(partition, keys.range(), keys.maxKeys(), keys.withStates(), now.wallMillis());
+                    long fence = keys.range().hasRecords()
+                            ? clusterState.purgeFences().fence(partition)
+                            : 0;
+                    yield new ListReply.Keys(keys.id(), status(partition), page, fence);
+                }
+                case ListRequest.Buckets buckets -> {
+                    var page = store.buckets(partition, buckets.after());
+                    yield new ListReply.Buckets(buckets.id(), status(partition), page);
+                }
+                case ListRequest.Dots last -> {
+                    CausalContext known = formerMembers.lastDots(now.nanos()).join(lastDots());
+                    yield new ListReply.Dots(last.id(), ReplicaStatus.OK, known);
+                }
+            };
+        } catch (IndexNotReadyException notYet) {
+            return request.refusal(ReplicaStatus.OVERLOADED);
+        } catch (StoreBrokenException broken) {
+            // The store reports the damage itself.
+            return request.refusal(ReplicaStatus.STORAGE_BROKEN);
+        }
+    }
+
+    private boolean mayAnswer(ListRequest request, ClusterState clusterState) {
+        if (request instanceof ListRequest.Dots) {
+            return true;
+        }
+        return request.ring() == 0
+                ? clusterState.owns(self, request.partition())
+                : clusterState.view().topology().mayAnswerFor(self, request.partition(), request.ring());
+    }
+
+    /** Covers all dots that this node's actors have given, and none that they will give. No version gets these two. */
+    private CausalContext lastDots() {
+        return CausalContext.of(dots.mint()).withUpTo(dots.mintForHint());
+    }
+
+    /** Tells all members the last dots of this node, which has left the ring. */
+    void sayFarewell(ClusterView view, Outbox out) {
+        ListReply.Dots last = new ListReply.Dots(ListReply.Dots.FAREWELL, ReplicaStatus.OK, lastDots());
+        for (NodeId member : view.topology().members()) {
+            if (view.understands(member, MessageCodec.FORMAT_OF_LAST_DOTS)) {
+                out.send(member, last);
+            }
+        }
+    }
+
+    void heardFarewell(NodeId from, ListReply.Dots last, Now now) {
+        formerMembers.left(from, last.last(), now.nanos());
+    }
+
+    /** Call this after the read: a loss that affected it is marked by then. */
+    private ReplicaStatus status(int partition) {
+        return incompletePartitions.isIncomplete(partition) ? ReplicaStatus.LACKING : ReplicaStatus.OK;
+    }
+}

@@ -1,0 +1,134 @@
+package dev.gramme.protocol.replica;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Outbox;
+import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.core.ReadResult;
+import dev.gramme.protocol.core.WriteWaiter;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the reads and writes of coordinators at other nodes. A write is answered when it is durable. */
+public final class PeerRequestHandler {
+    /** A coordinator that waits until its write is durable here. */
+    private record WaitingCoordinator(NodeId node, long id) implements WriteWaiter {
+        @Override
+        public void writeEnded(long token, ReplicaStatus status, EventContext event) {
+            event.out().send(node, new Message.ReplicaPutReply(id, status));
+        }
+
+        @Override
+        public boolean mayWaitForDisk() {
+            return false;
+        }
+    }
+
+    private final NodeId self;
+    private final Replica replica;
+
+    public PeerRequestHandler(NodeId self, Replica replica) {
+        this.self = self;
+        this.replica = replica;
+    }
+
+    public void answerGet(NodeId from, Message.ReplicaGet message, EventContext event) {
+        ClusterState clusterState = event.cluster();
+        Outbox out = event.out();
+        int partition = clusterState.partitionOf(message.key());
+        ReadResult readResult = replica.read(partition, message.key(), clusterState);
+        if (readResult == null) {
+            out.send(from, refusal(message.id(), ReplicaStatus.STORAGE_BROKEN));
+            return;
+        }
+        // The answer of an incomplete owner does not count for a quorum anyway, but its data is useful.
+        if (message.ring() != 0
+                && !readResult.incomplete()
+                && !clusterState.view().topology().mayAnswerFor(self, partition, message.ring())) {
+            out.count(MetricEvent.REQUEST_NOT_OWNER);
+            out.send(from, refusal(message.id(), ReplicaStatus.NOT_OWNER));
+            return;
+        }
+        if (readResult.incomplete()) {
+            out.count(MetricEvent.READ_OF_LACKING);
+        }
+        boolean same = message.knownDigest() != 0 && message.knownDigest() == StateDigest.of(readResult.state());
+        out.send(
+                from,
+                new Message.ReplicaGetReply(
+                        message.id(),
+                        readResult.incomplete() ? ReplicaStatus.LACKING : ReplicaStatus.OK,
+                        same,
+                        readResult.hinted(),
+                        same ? VersionSet.EMPTY : readResult.state(),
+                        readResult.fence(),
+                        clusterState.purgeFences().purgedFence(partition)));
+    }
+
+    private static Message.ReplicaGetReply refusal(long id, ReplicaStatus status) {
+        return new Message.ReplicaGetReply(id, status, false, false, VersionSet.EMPTY);
+    }
+
+    public void answerPut(NodeId from, Message.ReplicaPut message, EventContext event) {
+        ClusterState clusterState = event.cluster();
+        Outbox out = event.out();
+        out.count(MetricEvent.REPLICA_WRITE);
+        if (!replica.isWritable()) {
+            out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.STORAGE_FULL));
+            return;
+        }
+        try {
+            int partition = clusterState.partitionOf(message.key());
+            NodeId hintFor = message.hintFor();
+            // A coordinator with an older ring could acknowledge a write that readers with the current ring miss.
+            boolean isPast = message.ring() != 0
+                    && message.ring() < clusterState.view().topology().settled().version();
+            if (isPast || ((hintFor == null || hintFor.equals(self)) && !clusterState.owns(self, partition))) {
+                out.count(MetricEvent.REQUEST_NOT_OWNER);
+                out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.NOT_OWNER));
+                return;
+            }
+            clusterState.purgeFences().observe(partition, message.fence(), 0);
+            if (isOutdated(partition, hintFor, message.fence(), clusterState.purgeFences())) {
+                out.count(MetricEvent.OUTDATED_REFUSED);
+                PurgeFences purgeFences = clusterState.purgeFences();
+                out.send(
+                        from,
+                        new Message.Outdated(
+                                message.id(),
+                                partition,
+                                purgeFences.fence(partition),
+                                purgeFences.purgedFence(partition)));
+                return;
+            }
+            if (hintFor != null && !hintFor.equals(self)) {
+                replica.recordHintFence(partition, message.key(), message.fence(), clusterState.purgeFences());
+            }
+            Long token = replica.merge(partition, message.key(), message.state(), hintFor, event);
+            if (token == null) {
+                out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.OK));
+            } else {
+                out.await(token, new WaitingCoordinator(from, message.id()));
+            }
+        } catch (StoreBrokenException e) {
+            out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.STORAGE_BROKEN));
+        }
+    }
+
+    /**
+     * Whether a write is too old to accept: for an owner, older than its last purge; for a fallback, older than its
+     * promise.
+     */
+    private boolean isOutdated(int partition, @Nullable NodeId hintFor, long fence, PurgeFences purgeFences) {
+        boolean own = hintFor == null || hintFor.equals(self);
+        return fence
+                < (own
+                        ? purgeFences.minimumMergeFence(partition)
+                        : Math.max(purgeFences.purgedFence(partition), purgeFences.minimumHintFence(partition)));
+    }
+}

@@ -1,0 +1,179 @@
+package dev.gramme.protocol.replica;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.HintedStates;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.Outbox;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The states and hints of this node, including writes that are not visible or not durable yet.
+ *
+ * <p>A write takes effect after the event that asked for it, and one event (a tick) may write the same key twice. So
+ * this view remembers the writes of the current event and shows them to the reads that follow. It also knows the last
+ * pending write of each location, because a merge that changes nothing is durable only when the state that it found is.
+ */
+public final class PendingStateView {
+    private static final int MAX_FAILED_WRITES = 16_384;
+
+    /** Where a state is stored: as an owner's if {@code hintFor} is null, else as a hint. */
+    private record Location(Key key, @Nullable NodeId hintFor) {}
+
+    private final ReplicaStore store;
+    private final HintedStates hints;
+    private final Map<Location, VersionSet> thisEvent = new HashMap<>();
+    private final Map<Location, Long> latestToken = new HashMap<>();
+    private final Map<Long, List<Location>> pendingLocations = new HashMap<>();
+    private final ArrayDeque<Location> hintedThisEvent = new ArrayDeque<>();
+
+    /**
+     * Places that show a state which could not be written, with the token of the failed write. If there are too many,
+     * no location is trusted.
+     */
+    private final Map<Location, Long> failedWrites = new HashMap<>();
+
+    private boolean tooManyFailedWrites;
+
+    PendingStateView(ReplicaStore store, HintedStates hints) {
+        this.store = store;
+        this.hints = hints;
+    }
+
+    /** Begins an event. The store shows the writes of the last one now. */
+    void eventBegins() {
+        if (!thisEvent.isEmpty()) {
+            thisEvent.clear();
+            hintedThisEvent.clear();
+        }
+    }
+
+    boolean hasJustWritten() {
+        return !thisEvent.isEmpty();
+    }
+
+    boolean hasJustWritten(Key key) {
+        return !thisEvent.isEmpty()
+                && thisEvent.keySet().stream()
+                        .anyMatch(location -> location.key().equals(key));
+    }
+
+    public boolean isWritable() {
+        return store.isWritable();
+    }
+
+    /** @throws StoreBrokenException if the store can't be read */
+    public VersionSet owned(int partition, Key key) {
+        if (!thisEvent.isEmpty()) {
+            VersionSet written = thisEvent.get(new Location(key, null));
+            if (written != null) {
+                return written;
+            }
+        }
+        return store.read(partition, key);
+    }
+
+    /** All hints for {@code key}, merged. */
+    VersionSet hinted(int partition, Key key) {
+        VersionSet state = hints.read(partition, key);
+        for (Location location : hintedThisEvent) {
+            if (location.key().equals(key)) {
+                VersionSet written = thisEvent.get(location);
+                state = written == null ? state : state.merge(written);
+            }
+        }
+        return state;
+    }
+
+    @Nullable
+    VersionSet hint(int partition, Key key, NodeId owner) {
+        if (!thisEvent.isEmpty()) {
+            VersionSet written = thisEvent.get(new Location(key, owner));
+            if (written != null) {
+                return written;
+            }
+        }
+        return hints.read(partition, key, owner);
+    }
+
+    /** @return the token of the write */
+    public long write(List<Mutation> mutations, Outbox out) {
+        Long token = out.persist(mutations);
+        List<Location> locations = new ArrayList<>(mutations.size());
+        for (Mutation mutation : mutations) {
+            switch (mutation) {
+                case Mutation.SetState set -> remember(new Location(set.key(), null), set.state(), token, locations);
+                case Mutation.SetHint set -> {
+                    Location location = new Location(set.key(), set.owner());
+                    hintedThisEvent.add(location);
+                    remember(location, set.state(), token, locations);
+                }
+                case Mutation.DropHint drop -> {
+                    // Show the hint until this event is over, so that no read misses its state.
+                }
+                default -> throw new IllegalStateException("a replica writes only states and hints, not " + mutation);
+            }
+        }
+        pendingLocations.put(token, locations);
+        return token;
+    }
+
+    private void remember(Location location, VersionSet state, Long token, List<Location> locations) {
+        thisEvent.put(location, state);
+        latestToken.put(location, token);
+        locations.add(location);
+    }
+
+    /** The token of the last write of this location that is not durable yet; null if there is none. */
+    public @Nullable Long pendingToken(Key key, @Nullable NodeId hintFor) {
+        return latestToken.isEmpty() ? null : latestToken.get(new Location(key, hintFor));
+    }
+
+    void persisted(long token) {
+        for (Location location : finish(token)) {
+            // A write that a full queue refused can fail before an earlier one is durable. Only a later write makes up
+            // for the failure.
+            Long failed = failedWrites.get(location);
+            if (failed != null && failed < token) {
+                failedWrites.remove(location);
+            }
+        }
+    }
+
+    /**
+     * Whether the state that this location shows is durable, or will be when its pending write is. If a write fails,
+     * for example on a full disk, its state stays visible, and no later write may follow. When the same state arrives
+     * again, it must not be acknowledged as stored.
+     */
+    public boolean isStored(Key key, @Nullable NodeId hintFor) {
+        return !tooManyFailedWrites
+                && (failedWrites.isEmpty() || !failedWrites.containsKey(new Location(key, hintFor)));
+    }
+
+    /** Notes that a write failed. Its state stays visible until the process ends. */
+    void persistFailed(long token) {
+        for (Location location : finish(token)) {
+            tooManyFailedWrites |= failedWrites.size() >= MAX_FAILED_WRITES;
+            if (!tooManyFailedWrites) {
+                failedWrites.merge(location, token, Math::max);
+            }
+        }
+    }
+
+    private List<Location> finish(long token) {
+        List<Location> locations = pendingLocations.remove(token);
+        if (locations == null) {
+            return List.of();
+        }
+        for (Location location : locations) {
+            latestToken.remove(location, token);
+        }
+        return locations;
+    }
+}

@@ -1,0 +1,364 @@
+package dev.gramme.protocol.replica;
+
+import dev.gramme.model.request.ClientWrite;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.Renewal;
+import dev.gramme.model.request.SharedChange;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.HintedStates;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.LocalReplica;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.Outbox;
+import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.core.ReadResult;
+import dev.gramme.protocol.core.WriteResult;
+import dev.gramme.protocol.message.ListReply;
+import dev.gramme.protocol.message.ListRequest;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replica of one loop's keys: all that this node stores of them, as an owner and as hints for others. A fence says
+ * how old a state may be ({@link dev.gramme.protocol.core.PurgeFences}). Not thread-safe.
+ *
+ * <p>The store reports its damage itself, with file and offset. To a request, a store that can't be read only means
+ * that this node can't help.
+ */
+public final class Replica implements LocalReplica {
+    private static final WriteResult.Refused OUTDATED =
+            new WriteResult.Refused(Failure.UNAVAILABLE, "tombstones were purged since the value was read: try again");
+
+    private final NodeId self;
+    private final DotSource dots;
+    private final PendingStateView stateView;
+    private final IncompletePartitions incompletePartitions;
+    private final StateMerger stateMerger;
+    private final HintWriter hints;
+    private final HintFences hintFences = new HintFences();
+    private final CurrentRunActors currentRunDots = new CurrentRunActors();
+    private final VersionMinter minter;
+    private final VersionWriter versionWriter;
+    private final ExpiryRenewal expiryRenewal;
+    private final ListResponder listResponder;
+
+    public Replica(
+            NodeId self,
+            ReplicaStore store,
+            HintedStates hinted,
+            DotSource dots,
+            IncompletePartitions incompletePartitions) {
+        this.self = self;
+        this.dots = dots;
+        this.incompletePartitions = incompletePartitions;
+        this.stateView = new PendingStateView(store, hinted);
+        HybridLogicalClock clock = new HybridLogicalClock();
+        this.stateMerger = new StateMerger(dots, clock);
+        this.hints = new HintWriter(self, stateView, stateMerger);
+        this.minter = new VersionMinter(dots, clock, currentRunDots);
+        this.versionWriter = new VersionWriter(stateView, hints, stateMerger, minter);
+        this.expiryRenewal = new ExpiryRenewal(stateView, stateMerger, hints);
+        this.listResponder = new ListResponder(self, store, dots, incompletePartitions);
+    }
+
+    /** Returns the states of this replica, with the writes that are not durable yet. */
+    public PendingStateView stateView() {
+        return stateView;
+    }
+
+    /** Returns the writer that merges many keys of a partition at once into this replica. */
+    public PartitionWriter partitionWriter() {
+        return new PartitionWriter(stateView, stateMerger);
+    }
+
+    /** Returns the writer that restores states from a backup into this replica, with hints for the other owners. */
+    public BackupRestore backupRestore() {
+        return new BackupRestore(self, stateView, stateMerger, hints, this::recordHintFence);
+    }
+
+    /** Call this before each event: see {@link PendingStateView}. */
+    public void eventBegins() {
+        stateView.eventBegins();
+    }
+
+    /** Whether the current event has written something that the store does not show yet. */
+    public boolean hasJustWritten() {
+        return stateView.hasJustWritten();
+    }
+
+    /** Like {@link #hasJustWritten()}, for the state of {@code key} and the hints for it. */
+    public boolean hasJustWritten(Key key) {
+        return stateView.hasJustWritten(key);
+    }
+
+    /** Whether this replica has created any version in this run. */
+    public boolean hasMinted() {
+        return !currentRunDots.isEmpty();
+    }
+
+    /** Returns the part of {@code state} that this replica created in this run. */
+    public VersionSet mintedInThisRun(VersionSet state) {
+        return state.restrictedTo(currentRunDots::contains);
+    }
+
+    /** Whether the state that this node holds of the key as an owner is on its disk. */
+    public boolean isOwnedStateDurable(Key key) {
+        return stateView.pendingToken(key, null) == null && stateView.isStored(key, null);
+    }
+
+    @Override
+    public boolean isWritable() {
+        return stateView.isWritable();
+    }
+
+    /**
+     * Reads a key as another node would see it: the state that this node holds as an owner, if it is one, merged with
+     * its hints.
+     */
+    @Override
+    public @Nullable ReadResult read(int partition, Key key, ClusterState clusterState) {
+        try {
+            VersionSet hinted = stateView.hinted(partition, key);
+            boolean isHinted = !hinted.isEmpty();
+            PurgeFences purgeFences = clusterState.purgeFences();
+            long fence = isHinted ? purgeFences.promisedFence(partition) : purgeFences.fence(partition);
+            if (!clusterState.owns(self, partition)) {
+                return new ReadResult(hinted, isHinted, false, fence);
+            }
+            VersionSet owned = stateView.owned(partition, key);
+            // Check this after the read: a loss that affected it is marked by now.
+            boolean incomplete = incompletePartitions.isIncomplete(partition);
+            return new ReadResult(isHinted ? owned.mergeAndRemember(hinted) : owned, isHinted, incomplete, fence);
+        } catch (StoreBrokenException e) {
+            return null;
+        }
+    }
+
+    @Override
+    public PutCommand withRequestTime(PutCommand command, EventContext event) {
+        return minter.withRequestTime(
+                command, event.cluster().bucket(command.key().bucket()), event.now());
+    }
+
+    @Override
+    public WriteResult write(
+            ClientWrite write, int partition, @Nullable NodeId hintFor, List<NodeId> unserved, EventContext event) {
+        try {
+            return switch (write) {
+                case PutCommand put -> put(put, partition, hintFor, unserved, event);
+                case SharedChange shared -> {
+                    long fence = fenceOfPut(partition, shared.key(), hintFor == null, event.cluster());
+                    yield versionWriter.change(shared.commands(), partition, hintFor, unserved, fence, event);
+                }
+                case Renewal renewal -> renew(renewal, partition, hintFor, unserved, event);
+            };
+        } catch (StoreBrokenException e) {
+            return new WriteResult.Refused(
+                    Failure.STORAGE_BROKEN, "the store of partition " + partition + " at this node can't be read");
+        }
+    }
+
+    private WriteResult put(
+            PutCommand put, int partition, @Nullable NodeId hintFor, List<NodeId> unserved, EventContext event) {
+        PutCommand.Found found = put.found();
+        PurgeFences purgeFences = event.cluster().purgeFences();
+        if (found != null && found.fence() < minimumFence(partition, hintFor, purgeFences)) {
+            return OUTDATED;
+        }
+        long fence = fenceOfPut(partition, put.key(), hintFor == null, event.cluster());
+        if (found != null) {
+            fence = Math.min(fence, fenceOfRead(partition, put.key(), hintFor == null, found.fence(), purgeFences));
+        }
+        return versionWriter.put(put, partition, hintFor, unserved, fence, event);
+    }
+
+    private WriteResult renew(
+            Renewal renewal, int partition, @Nullable NodeId hintFor, List<NodeId> unserved, EventContext event) {
+        PurgeFences purgeFences = event.cluster().purgeFences();
+        if (renewal.fence() < minimumFence(partition, hintFor, purgeFences)) {
+            return OUTDATED;
+        }
+        long fence = fenceOfRead(partition, renewal.key(), hintFor == null, renewal.fence(), purgeFences);
+        return expiryRenewal.renew(renewal, partition, hintFor, unserved, fence, event);
+    }
+
+    /** The oldest fence of a read whose result this node may store. */
+    private static long minimumFence(int partition, @Nullable NodeId hintFor, PurgeFences purgeFences) {
+        return hintFor == null ? purgeFences.minimumMergeFence(partition) : purgeFences.minimumHintFence(partition);
+    }
+
+    /** The fence of a version that this node is about to create, as an owner or as a fallback. */
+    private long fenceOfPut(int partition, Key key, boolean owned, ClusterState clusterState) {
+        if (owned) {
+            return clusterState.purgeFences().fence(partition);
+        }
+        // A client's write is new, whatever fence this node has heard of.
+        recordHintFence(partition, key, PurgeFences.HIGHEST, clusterState.purgeFences());
+        return stateView.hinted(partition, key).isEmpty()
+                ? clusterState.purgeFences().fence(partition)
+                : clusterState.purgeFences().promisedFence(partition);
+    }
+
+    /** The same for what was read under the fence {@code found} or a higher one. */
+    private long fenceOfRead(int partition, Key key, boolean owned, long found, PurgeFences purgeFences) {
+        if (owned) {
+            return Math.min(found, purgeFences.fence(partition));
+        }
+        recordHintFence(partition, key, found, purgeFences);
+        return Math.min(found, purgeFences.promisedFence(partition));
+    }
+
+    /** Notes that a hint with at least this fence is about to be stored. */
+    void recordHintFence(int partition, Key key, long fence, PurgeFences purgeFences) {
+        if (purgeFences.promisedFence(partition) == 0) {
+            // This node knows of no purge.
+            return;
+        }
+        boolean first = stateView.hinted(partition, key).isEmpty();
+        hintFences.note(
+                partition,
+                key,
+                first,
+                fence,
+                (p, other) -> !stateView.hinted(p, other).isEmpty());
+    }
+
+    /** Whether the hints for the key were taken in this run, under this fence or higher ones. */
+    public boolean isHintFenceAtLeast(Key key, long fence) {
+        return hintFences.isAtLeast(key, fence);
+    }
+
+    /** Forgets how old the hints are: they may be older than this node thinks. */
+    public void forgetHintFences() {
+        hintFences.clear();
+    }
+
+    @Override
+    public ListReply list(ListRequest request, EventContext event) {
+        return listResponder.answer(request, event.cluster(), event.now());
+    }
+
+    /**
+     * Goes on as a new actor, because versions of the current one were dropped. If this node has left the ring, the
+     * members hear of its last dots.
+     */
+    public void renewActor(ClusterState clusterState, Outbox out) {
+        dots.renewActor();
+        if (!clusterState.view().topology().members().contains(self)) {
+            listResponder.sayFarewell(clusterState.view(), out);
+        }
+    }
+
+    /** A node that has left the ring tells its last dots. */
+    public void heardFarewell(NodeId from, ListReply.Dots last, EventContext event) {
+        listResponder.heardFarewell(from, last, event.now());
+    }
+
+    /**
+     * Merges {@code state} into what this node holds, as an owner or as a hint. The caller must have checked that it is
+     * not {@linkplain dev.gramme.protocol.core.PurgeFences too old}.
+     *
+     * @param hintFor null to merge it as an owner
+     * @return the token of the write to wait for; null if the state is durable already
+     * @throws StoreBrokenException if the partition's store can't be read
+     */
+    @Nullable
+    Long merge(int partition, Key key, VersionSet state, @Nullable NodeId hintFor, EventContext event) {
+        ClusterState clusterState = event.cluster();
+        Outbox out = event.out();
+        stateMerger.observe(state, event.now());
+        if (hintFor == null || hintFor.equals(self)) {
+            return mergeOwned(partition, key, state, null, clusterState, out);
+        }
+        if (clusterState.owns(self, partition)) {
+            // An owner stores the state once. Its hint only points to that.
+            VersionSet hint = hints.hint(partition, key, hintFor, state, true, clusterState.policy(key));
+            Mutation.SetHint pointer = new Mutation.SetHint(partition, key, hintFor, hint);
+            return mergeOwned(partition, key, state, pointer, clusterState, out);
+        }
+        return hints.merge(partition, key, state, hintFor, clusterState, out);
+    }
+
+    private @Nullable Long mergeOwned(
+            int partition,
+            Key key,
+            VersionSet state,
+            Mutation.@Nullable SetHint pointer,
+            ClusterState clusterState,
+            Outbox out) {
+        VersionSet owned = stateView.owned(partition, key);
+        VersionSet merged = stateMerger.absorb(owned, key, state, clusterState, out);
+        if (owned.equals(merged) && pointer == null && stateView.isStored(key, null)) {
+            out.count(MetricEvent.REPLICA_WRITE_CHANGED_NOTHING);
+            return stateView.pendingToken(key, null);
+        }
+        Mutation change = new Mutation.SetState(partition, key, merged);
+        return stateView.write(pointer == null ? List.of(change) : List.of(change, pointer), out);
+    }
+
+    /** Merges what a read has found, unless tombstones were purged meanwhile. The client has its answer already. */
+    @Override
+    public void repair(int partition, Key key, VersionSet state, long fence, EventContext event) {
+        if (!isWritable() || fence < event.cluster().purgeFences().minimumMergeFence(partition)) {
+            return;
+        }
+        try {
+            merge(partition, key, state, null, event);
+        } catch (StoreBrokenException e) {
+            // The state was readable a moment ago.
+            return;
+        }
+    }
+
+    /** Stores a hint, which points to this node's own state if this node is an owner too. */
+    @Override
+    public long keepHint(int partition, Key key, NodeId owner, VersionSet state, long fence, EventContext event) {
+        PurgeFences purgeFences = event.cluster().purgeFences();
+        if (fence < purgeFences.minimumHintFence(partition)) {
+            // This node has lost its disk since and made a new promise, which no older write may break.
+            event.out().count(MetricEvent.OUTDATED_REFUSED);
+            return 0;
+        }
+        try {
+            recordHintFence(partition, key, fence, purgeFences);
+            return hints.keep(partition, key, owner, state, event.cluster(), event.out());
+        } catch (StoreBrokenException e) {
+            // The hint points to a state that can't be read now. It stays, and is delivered when the state can be read.
+            return 0;
+        }
+    }
+
+    /**
+     * Replaces the hint for {@code owner} with hints for {@code recipients}, in one record. If this node is a
+     * recipient, it merges the state.
+     *
+     * @param hint the hint's state; empty if it points to this node's own state
+     * @throws StoreBrokenException if the partition's store is needed for it and can't be read; then nothing was done
+     */
+    public void reassignHint(
+            int partition,
+            Key key,
+            NodeId owner,
+            VersionSet hint,
+            List<NodeId> recipients,
+            ClusterState clusterState,
+            Outbox out) {
+        hints.reassign(partition, key, owner, hint, recipients, clusterState, out);
+    }
+
+    /** Notes that a write is durable, or never will be. Call this before those who wait for it go on. */
+    public void writeEnded(long token, boolean isDurable) {
+        if (isDurable) {
+            stateView.persisted(token);
+        } else {
+            stateView.persistFailed(token);
+        }
+    }
+}

@@ -1,0 +1,99 @@
+package dev.gramme.protocol.replica;
+
+import dev.gramme.model.request.BucketPage;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Port: the states that this node holds as an owner. Only the loop that owns the partition calls it. Calls may wait for
+ * the disk.
+ *
+ * <p>Contract: a {@link dev.gramme.protocol.core.Mutation} in an effect is visible to reads once the effect is carried
+ * out, which is before the loop's next event. It is durable when {@code Persisted} says so.
+ */
+public interface ReplicaStore {
+    /**
+     * @return the key's state; {@link VersionSet#EMPTY} if the store knows nothing of the key
+     * @throws StoreBrokenException if the partition's store can't be read or a record fails its checksum
+     */
+    VersionSet read(int partition, Key key);
+
+    /**
+     * Whether {@link #read} surely returns this key's state without waiting for the disk, for the rest of this event.
+     */
+    default boolean isInMemory(int partition, Key key) {
+        return false;
+    }
+
+    /**
+     * The smallest size that counts for an entry of a page. Each key is looked up and merged within one event, while
+     * clients wait for the loop. So a page of 256 KiB has at most 256 keys, not thousands.
+     */
+    int LEAST_ENTRY_BYTES = 1 << 10;
+
+    /** @param complete whether no wanted key follows the last one */
+    record Page(List<Entry> entries, boolean complete) {}
+
+    record Entry(Key key, VersionSet state) {}
+
+    /**
+     * Returns the keys of {@code partition} between {@code after} and {@code until}, in key order, with their states.
+     *
+     * @param after null for the first page
+     * @param until null for the end of the partition
+     * @param maxBytes about how many bytes of states to return; at least one key if there is any
+     * @param minEntryBytes each entry counts as at least this much
+     * @throws StoreBrokenException if the partition's store can't be read
+     */
+    Page scan(int partition, @Nullable Key after, @Nullable Key until, int maxBytes, int minEntryBytes);
+
+    /**
+     * As above, to the end of the partition, for entries that are merged afterwards: each counts as at least {@link
+     * #LEAST_ENTRY_BYTES}.
+     */
+    default Page scan(int partition, @Nullable Key after, int maxBytes) {
+        return scan(partition, after, null, maxBytes, LEAST_ENTRY_BYTES);
+    }
+
+    /**
+     * Returns a page of the keys of {@code partition} in this range, in its order. It holds at most {@code
+     * maxKeys}, and ends earlier if there was much to look at, for example many deleted keys.
+     *
+     * @param withStates whether the page has the states of its records
+     * @param wallMillis now: values that have expired by then are left out
+     * @throws IndexNotReadyException while the store builds the index that this needs
+     * @throws StoreBrokenException if the partition's store can't be read
+     */
+    KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis);
+
+    /**
+     * Estimates what {@code partition} holds of each bucket, for some buckets that follow {@code after}.
+     *
+     * @param after empty for the first page
+     * @throws IndexNotReadyException as {@link #list}
+     * @throws StoreBrokenException if the partition's store can't be read
+     */
+    BucketPage buckets(int partition, String after);
+
+    /** Whether the store keeps anything of {@code partition}. May return true although all keys are gone. */
+    boolean holds(int partition);
+
+    /**
+     * The fence of the last visible {@link dev.gramme.protocol.core.Mutation.Purge} of {@code partition}; 0 if there is
+     * none, or none since the partition was dropped. Never waits for the disk.
+     */
+    long purgedFence(int partition);
+
+    /**
+     * The highest fence of a visible {@link dev.gramme.protocol.core.Mutation.PromiseFence}; 0 if there is none. It
+     * stays when the partition is dropped. Never waits for the disk.
+     */
+    long promisedFence(int partition);
+
+    /** Whether the disk accepts writes now. */
+    boolean isWritable();
+}

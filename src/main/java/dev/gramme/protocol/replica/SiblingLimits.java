@@ -1,0 +1,51 @@
+package dev.gramme.protocol.replica;
+
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
+
+/**
+ * Limits how far puts may enlarge the state of one key. Clients that never send a context pile up siblings. Each write
+ * then costs all of them, at every replica, until the state no longer fits into a message. So such a put is refused
+ * before a dot is minted. A put that leaves fewer siblings is never refused.
+ *
+ * <p>Merging has no limit, because a replica must keep whatever it receives. The byte limit leaves room for that: the
+ * states of three coordinators that could not reach each other fit into one frame of the transport together (12 MiB).
+ */
+final class SiblingLimits {
+    /** Values and tombstones of one key. */
+    static final int MAX_SIBLINGS = 128;
+    /** For a state with several siblings. The size of a single value is checked when a client sends it. */
+    static final int MAX_STATE_BYTES = 4 << 20;
+
+    private SiblingLimits() {}
+
+    /**
+     * Returns why {@code content} may not be added to {@code before}; empty if it may.
+     *
+     * @param replaced covers the siblings that the put replaces
+     */
+    static String objection(VersionSet before, CausalContext replaced, Content content, ConflictPolicy policy) {
+        if (before.siblings().isEmpty() || policy == ConflictPolicy.LAST_WRITE_WINS) {
+            return "";
+        }
+        int siblings = 1;
+        long bytes = StateCodec.sizeHint(content);
+        for (Version sibling : before.siblings()) {
+            if (!replaced.covers(sibling.dot())) {
+                siblings++;
+                bytes += StateCodec.sizeHint(sibling.content());
+            }
+        }
+        if (siblings > MAX_SIBLINGS && siblings >= before.siblings().size()) {
+            return "the key would have " + siblings + " siblings; the limit is " + MAX_SIBLINGS;
+        }
+        if (siblings > 1 && bytes > MAX_STATE_BYTES && bytes >= StateCodec.sizeHint(before)) {
+            return "the key's siblings would take " + bytes + " bytes together; the limit is " + MAX_STATE_BYTES;
+        }
+        return "";
+    }
+}

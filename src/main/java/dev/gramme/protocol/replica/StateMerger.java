@@ -1,0 +1,46 @@
+package dev.gramme.protocol.replica;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Now;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Outbox;
+
+/** Merges the states of other nodes into the state that this node holds as an owner. */
+final class StateMerger {
+    private final DotSource dots;
+    private final HybridLogicalClock clock;
+
+    StateMerger(DotSource dots, HybridLogicalClock clock) {
+        this.dots = dots;
+        this.clock = clock;
+    }
+
+    /** Moves this node's clock past the times of the state's versions. */
+    void observe(VersionSet state, Now now) {
+        for (Version sibling : state.siblings()) {
+            clock.observe(sibling.time(), now.wallMillis());
+        }
+    }
+
+    /** Returns the merged state, under the bucket's conflict policy. */
+    VersionSet absorb(VersionSet owned, Key key, VersionSet state, ClusterState clusterState, Outbox out) {
+        long actor = dots.actor();
+        // The context of a strong key names only its latest version.
+        boolean isStrong = state.register() != null || owned.register() != null;
+        if (!isStrong && state.context().counterOf(actor) > owned.context().counterOf(actor)) {
+            // Another node has seen more of this actor's versions than this node holds. So this store has lost some
+            // (see the package's description).
+            dots.renewActor();
+            out.count(MetricEvent.ACTOR_RENEWED);
+        }
+        if (owned.contradicts(state)) {
+            out.count(MetricEvent.VERSION_ALTERED);
+            out.versionAltered(key);
+        }
+        return owned.mergeAndRemember(state).applyPolicy(clusterState.policy(key));
+    }
+}

@@ -1,0 +1,90 @@
+package dev.gramme.protocol.replica;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Now;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Outbox;
+
+/** Gives each version its dot and its time. No other class mints dots for clients' writes. */
+final class VersionMinter {
+    /**
+     * A put that arrives within this time is prompt. This is much longer than a message takes and than clocks differ
+     * under NTP, and shorter than the wait for a coordinator.
+     */
+    private static final long PROMPT_MILLIS = 250;
+
+    private final DotSource dots;
+    private final HybridLogicalClock clock;
+    private final CurrentRunActors currentRunDots;
+
+    VersionMinter(DotSource dots, HybridLogicalClock clock, CurrentRunActors currentRunDots) {
+        this.dots = dots;
+        this.clock = clock;
+        this.currentRunDots = currentRunDots;
+    }
+
+    /**
+     * Fixes the time at which the client asked for its put, and so its expiry. The node that received the request does
+     * this once. However often the put is forwarded and applied, and however late, none of its versions is newer or
+     * lives longer.
+     *
+     * @return {@code command} itself if its time is already fixed
+     */
+    PutCommand withRequestTime(PutCommand command, BucketProperties bucket, Now now) {
+        if (command.requestTime() != 0) {
+            return command;
+        }
+        long time = clock.tickAfter(command.seenTime(), now.wallMillis());
+        long asked = command.content().expiresMillis();
+        long expires = command.content().tombstone() || asked != 0
+                ? asked
+                : TimeToLive.expiresMillis(command.options().ttlSeconds(), bucket.ttlSeconds(), now.wallMillis());
+        return command.withRequestTime(time, expires);
+    }
+
+    /**
+     * Returns the version that a put creates.
+     *
+     * @param before what this node holds
+     * @param owned whether as an owner, or as hints
+     */
+    Version mint(PutCommand command, VersionSet before, boolean owned, Now now, Outbox out) {
+        long actor = owned ? dots.actor() : dots.hintActor();
+        if (command.seen().counterOf(actor) > before.context().counterOf(actor)) {
+            // The client has seen more of this actor's versions than this node holds. So this store has lost versions
+            // that other nodes may have (see the package's description). A write that the log refused is not lost: its
+            // state stays here until the process ends, and an unclean end renews the actor.
+            renew(owned, out);
+        }
+        Dot dot = owned ? dots.mint() : dots.mintForHint();
+        currentRunDots.minted(dot);
+        return new Version(dot, time(command, before, now), command.content());
+    }
+
+    /**
+     * The time at which the client asked, but later than everything it has seen. A prompt put is also later than
+     * everything stored here, even if the clock of the node that received it is slightly behind. A late put is not: the
+     * stored versions may have been written since.
+     */
+    private long time(PutCommand command, VersionSet before, Now now) {
+        long requestTime = command.requestTime();
+        clock.observe(requestTime, now.wallMillis());
+        boolean prompt = now.wallMillis() - HybridLogicalClock.millis(requestTime) <= PROMPT_MILLIS;
+        return Math.max(requestTime, 1 + Math.max(command.seenTime(), prompt ? before.latestTime() : 0));
+    }
+
+    private void renew(boolean owned, Outbox out) {
+        out.count(MetricEvent.ACTOR_RENEWED);
+        if (owned) {
+            dots.renewActor();
+        } else {
+            dots.renewHintActor();
+        }
+    }
+}

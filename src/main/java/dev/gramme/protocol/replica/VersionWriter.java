@@ -1,0 +1,198 @@
+package dev.gramme.protocol.replica;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.document.RefusedChangeException;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Now;
+import dev.gramme.model.version.ReplacedWrite;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Outbox;
+import dev.gramme.protocol.core.WriteResult;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Turns clients' puts into versions. */
+final class VersionWriter {
+    private final PendingStateView stateView;
+    private final HintWriter hints;
+    private final StateMerger stateMerger;
+    private final VersionMinter minter;
+    private final DocumentWriter documents;
+
+    VersionWriter(PendingStateView stateView, HintWriter hints, StateMerger stateMerger, VersionMinter minter) {
+        this.stateView = stateView;
+        this.hints = hints;
+        this.stateMerger = stateMerger;
+        this.minter = minter;
+        this.documents = new DocumentWriter(minter);
+    }
+
+    /**
+     * Drops the siblings that the client's context covers and those that have expired, mints a dot, and adds the new
+     * version ("update" in Almeida et al. 2014). A retry mints nothing if its first version is still here, or is known
+     * to have been replaced. Then the other replicas receive what this node holds, and the result names the first dot.
+     *
+     * @param command without a request time if an older program forwarded it; then the current time counts
+     * @param hintFor null if this node owns the key, else the owner for which it stores the write as a hint
+     * @param unserved further owners that must receive the write later, and for which no other node keeps a hint
+     * @param fence of the result
+     * @throws StoreBrokenException if the partition's store can't be read
+     */
+    WriteResult put(
+            PutCommand command,
+            int partition,
+            @Nullable NodeId hintFor,
+            List<NodeId> unserved,
+            long fence,
+            EventContext event) {
+        Key key = command.key();
+        Outbox out = event.out();
+        BucketProperties bucket = event.cluster().bucket(key.bucket());
+        ConflictPolicy policy = bucket.policy();
+        if (policy == ConflictPolicy.MERGE || command.content().isOfDocument()) {
+            return change(List.of(command), partition, hintFor, unserved, fence, event);
+        }
+        VersionSet before = hintFor == null ? stateView.owned(partition, key) : stateView.hinted(partition, key);
+        if (before.register() != null) {
+            return new WriteResult.Refused(
+                    Failure.UNAVAILABLE, "this node has not heard yet that the bucket is strong: try again");
+        }
+        if (before.isKeyReused(command.content())) {
+            return new WriteResult.Refused(
+                    Failure.IDEMPOTENCY_KEY_REUSED,
+                    "the idempotency key was already used for a different write to " + key);
+        }
+        NewState made = retried(command, before);
+        if (made == null) {
+            CausalContext replaces =
+                    policy == ConflictPolicy.SIBLINGS ? withExpired(command, before, event.now()) : command.seen();
+            String objection = SiblingLimits.objection(before, replaces, command.content(), policy);
+            if (!objection.isEmpty()) {
+                return new WriteResult.Refused(Failure.TOO_MANY_SIBLINGS, objection);
+            }
+            made = create(command, bucket, before, replaces, hintFor == null, event);
+        } else {
+            out.count(MetricEvent.PUT_RETRY_COLLAPSED);
+        }
+        VersionSet visible = made.state().resolve(policy).unexpired(event.now().wallMillis());
+        int siblings = visibleSiblings(visible, command);
+        return written(made, siblings, partition, key, hintFor, unserved, policy, fence, out);
+    }
+
+    /**
+     * Changes a document. The parameters are those of {@link #put}.
+     *
+     * @param commands changes of one key
+     */
+    WriteResult change(
+            List<PutCommand> commands,
+            int partition,
+            @Nullable NodeId hintFor,
+            List<NodeId> unserved,
+            long fence,
+            EventContext event) {
+        PutCommand first = commands.getFirst();
+        BucketProperties bucket = event.cluster().bucket(first.key().bucket());
+        VersionSet before = known(first, partition, hintFor == null, event);
+        try {
+            NewState changed = documents.change(commands, bucket, before, hintFor == null, event);
+            return written(changed, 1, partition, first.key(), hintFor, unserved, bucket.policy(), fence, event.out());
+        } catch (RefusedChangeException e) {
+            return new WriteResult.Refused(e.failure(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns what this node holds, with what a read before the change has found. */
+    private VersionSet known(PutCommand command, int partition, boolean owned, EventContext event) {
+        Key key = command.key();
+        VersionSet held = owned ? stateView.owned(partition, key) : stateView.hinted(partition, key);
+        PutCommand.Found found = command.found();
+        if (found == null) {
+            return held;
+        }
+        stateMerger.observe(found.state(), event.now());
+        return owned
+                ? stateMerger.absorb(held, key, found.state(), event.cluster(), event.out())
+                : held.mergeAndRemember(found.state())
+                        .applyPolicy(event.cluster().policy(key));
+    }
+
+    private WriteResult.Written written(
+            NewState made,
+            int siblings,
+            int partition,
+            Key key,
+            @Nullable NodeId hintFor,
+            List<NodeId> unserved,
+            ConflictPolicy policy,
+            long fence,
+            Outbox out) {
+        long token =
+                stateView.write(hints.withHints(partition, key, made.state(), hintFor, unserved, policy, out), out);
+        return new WriteResult.Written(
+                token, made.state(), made.dot(), made.time(), made.context(), siblings, made.expiresMillis(), fence);
+    }
+
+    /** The key after a put that is not written yet. The fields are those of {@link WriteResult.Written}. */
+    record NewState(VersionSet state, Dot dot, long time, CausalContext context, long expiresMillis) {}
+
+    /** Returns the present state, if it knows an earlier attempt of the same put; else null. */
+    private static @Nullable NewState retried(PutCommand command, VersionSet before) {
+        Bytes idempotencyKey = command.content().idempotencyKey();
+        Version existing = before.find(idempotencyKey);
+        if (existing != null) {
+            CausalContext context = existing.writerContext(command.seen(), before);
+            return new NewState(
+                    before,
+                    existing.dot(),
+                    existing.time(),
+                    context,
+                    existing.content().expiresMillis());
+        }
+        ReplacedWrite replaced = before.replaced().find(idempotencyKey);
+        return replaced == null
+                ? null
+                : new NewState(
+                        before, replaced.dot(), replaced.time(), command.seen().withDot(replaced.dot()), 0);
+    }
+
+    /** @param replaces covers the siblings that the new version replaces */
+    private NewState create(
+            PutCommand command,
+            BucketProperties bucket,
+            VersionSet before,
+            CausalContext replaces,
+            boolean owned,
+            EventContext event) {
+        PutCommand dated = minter.withRequestTime(command, bucket, event.now());
+        Version version = minter.mint(dated, before, owned, event.now(), event.out())
+                .withContiguity(command.seen(), before.context());
+        VersionSet after =
+                before.put(replaces, version).applyPolicy(bucket.policy()).rememberingOverridden(version);
+        CausalContext context = version.writerContext(command.seen(), after);
+        return new NewState(
+                after, version.dot(), version.time(), context, version.content().expiresMillis());
+    }
+
+    /**
+     * Expired siblings do not count. The next write replaces them, so that every replica drops them for the same
+     * reason. Under last-write-wins they stay, and still beat earlier versions: a late copy must not replace them.
+     */
+    private static CausalContext withExpired(PutCommand command, VersionSet before, Now now) {
+        return command.seen().withDots(before.expired(now.wallMillis()));
+    }
+
+    private static int visibleSiblings(VersionSet state, PutCommand command) {
+        return state.values().size() + (command.content().tombstone() ? 1 : 0);
+    }
+}

@@ -1,0 +1,37 @@
+/**
+ * Stores one node's copies of keys: merges the states that other nodes send, answers reads, and creates new versions
+ * (DeCandia et al. 2007, 4.3 to 4.5; Almeida et al. 2014).
+ *
+ * <p><b>Merging.</b> Replicas send each other whole states and merge them ({@link
+ * dev.gramme.model.version.VersionSet#merge}). They never send only the difference: its context would cover siblings
+ * that it does not contain, and the receiver would delete them. A delete is a version like any other, with a tombstone
+ * as its content.
+ *
+ * <p><b>Acknowledgements.</b> A node acknowledges a write when the merged state is durable. If the write changes
+ * nothing, but the same state is still on its way to the disk, the node waits for that.
+ *
+ * <p><b>New versions.</b> {@code VersionWriter} guarantees that no version is replaced by a write whose writer had not
+ * seen it. A context says "all dots of this actor up to n", so an actor may mint a dot for a key only while the store
+ * holds every version that it ever created for that key. If another node or a client has seen more of them, the store
+ * has lost some. The node then continues as a new actor.
+ *
+ * <p><b>Incomplete partitions.</b> A node that may have lost part of a partition ({@link
+ * dev.gramme.protocol.core.IncompletePartitions}) still accepts writes and creates versions: its actor is new, and a
+ * version covers only what its writer has seen, here or elsewhere. It tells readers that its answer may be incomplete,
+ * because R + W &gt; N relies on owners that hold all that they have acknowledged.
+ *
+ * <p><b>Ownership.</b> A node that owns the partition by neither ring stores nothing as an owner, and tells the sender
+ * so. Its hints for other nodes survive when a change of the ring makes an owner a fallback or a fallback an owner
+ * ({@code HintWriter}).
+ *
+ * <p><b>Many keys at once.</b> {@link PartitionWriter} merges whole pages of a partition in the same
+ * way. {@link BackupRestore} does so for backups, unless they are older than the last purge of
+ * tombstones, and stores a hint for every other owner.
+ *
+ * <p>This package does not choose replicas or count answers ({@code coordinator}), deliver hints ({@code hints}), or
+ * look for differences between replicas ({@code antientropy}).
+ */
+@NullMarked
+package dev.gramme.protocol.replica;
+
+import org.jspecify.annotations.NullMarked;

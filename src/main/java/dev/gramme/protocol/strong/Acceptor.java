@@ -1,0 +1,172 @@
+package dev.gramme.protocol.strong;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.FenceTimestamps;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.Outbox;
+import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.core.WriteWaiter;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.Vote;
+import dev.gramme.protocol.message.VoteRequest;
+import dev.gramme.protocol.replica.DotSource;
+import dev.gramme.protocol.replica.PendingStateView;
+import dev.gramme.protocol.replica.StoreBrokenException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Votes on the keys of strong buckets that this node owns. The package's essay explains the rules. */
+public final class Acceptor {
+    /**
+     * A vote that holds for this node at once, and counts when it is durable.
+     *
+     * @param token of the write to wait for; null if the vote is durable already
+     */
+    public record Cast(Vote vote, @Nullable Long token) {}
+
+    /** A node that waits for a vote, which must be durable first. */
+    private record WaitingForVote(NodeId node, Vote vote) implements WriteWaiter {
+        @Override
+        public void writeEnded(long token, ReplicaStatus status, EventContext event) {
+            event.out().send(node, status == ReplicaStatus.OK ? vote : Vote.abstention(vote.id(), status));
+        }
+
+        @Override
+        public boolean mayWaitForDisk() {
+            return false;
+        }
+    }
+
+    private final NodeId self;
+    private final PendingStateView stateView;
+    private final IncompletePartitions incompletePartitions;
+    private final DotSource dots;
+
+    public Acceptor(
+            NodeId self, PendingStateView stateView, IncompletePartitions incompletePartitions, DotSource dots) {
+        this.self = self;
+        this.stateView = stateView;
+        this.incompletePartitions = incompletePartitions;
+        this.dots = dots;
+    }
+
+    /** Returns why this node can't propose in the partition now; {@link ReplicaStatus#OK} if it can. */
+    public ReplicaStatus status(int partition) {
+        if (incompletePartitions.isIncomplete(partition)) {
+            return ReplicaStatus.LACKING;
+        }
+        return stateView.isWritable() ? ReplicaStatus.OK : ReplicaStatus.STORAGE_FULL;
+    }
+
+    /** The actor of this node's ballots. It changes whenever this node may have forgotten one of them. */
+    public long actor() {
+        return dots.actor();
+    }
+
+    /** Returns the dot for a new version. */
+    public Dot mint() {
+        return dots.mint();
+    }
+
+    /** Votes on the request of another node, and sends the vote once it is durable. */
+    public void answer(NodeId from, VoteRequest request, EventContext event) {
+        Cast cast = vote(from, request, event);
+        Long token = cast.token();
+        if (token == null) {
+            event.out().send(from, cast.vote());
+        } else {
+            event.out().await(token, new WaitingForVote(from, cast.vote()));
+        }
+    }
+
+    /** Votes on a request of {@code from}, which may be this node. */
+    public Cast vote(NodeId from, VoteRequest request, EventContext event) {
+        ClusterState cluster = event.cluster();
+        int partition = cluster.partitionOf(request.key());
+        if (!mayVote(from, request, partition, cluster)) {
+            return abstain(request, ReplicaStatus.NOT_OWNER);
+        }
+        VersionSet held;
+        try {
+            held = stateView.owned(partition, request.key());
+        } catch (StoreBrokenException e) {
+            return abstain(request, ReplicaStatus.STORAGE_BROKEN);
+        }
+        // Check this after the read: a loss that affected it is marked by now.
+        ReplicaStatus status = incompletePartitions.isIncomplete(partition) ? ReplicaStatus.LACKING : ReplicaStatus.OK;
+        if (status != ReplicaStatus.OK && cluster.view().topology().settled().owns(self, partition)) {
+            return abstain(request, status);
+        }
+        Ballot lowest = Register.of(held).promised().max(floor(partition, cluster));
+        Ballot ballot = ballotOf(request);
+        if (!(request instanceof VoteRequest.Look) && lowest.isAbove(ballot)) {
+            return new Cast(Vote.outbid(request.id(), lowest), null);
+        }
+        return grant(request, status, partition, held, event.out());
+    }
+
+    private boolean mayVote(NodeId from, VoteRequest request, int partition, ClusterState cluster) {
+        return cluster.owns(self, partition)
+                && cluster.owns(from, partition)
+                && request.ring() >= cluster.view().topology().latest().version()
+                // A node that joins does not know its floor at first.
+                && cluster.purgeFences().minimumMergeFence(partition) != PurgeFences.HIGHEST;
+    }
+
+    private static Ballot floor(int partition, ClusterState cluster) {
+        long purgedMillis = FenceTimestamps.millisOf(cluster.purgeFences().minimumMergeFence(partition));
+        return new Ballot(HybridLogicalClock.firstOf(purgedMillis), 0, 0);
+    }
+
+    private static Ballot ballotOf(VoteRequest request) {
+        return switch (request) {
+            case VoteRequest.Look look -> Ballot.NONE;
+            case VoteRequest.Prepare prepare -> prepare.ballot();
+            case VoteRequest.Accept accept -> Register.of(accept.state()).accepted();
+        };
+    }
+
+    private Cast grant(VoteRequest request, ReplicaStatus status, int partition, VersionSet held, Outbox out) {
+        Key key = request.key();
+        VersionSet after = switch (request) {
+            case VoteRequest.Look look -> held;
+            case VoteRequest.Prepare prepare -> Register.promising(held, prepare.ballot());
+            case VoteRequest.Accept accept -> accept.state();
+        };
+        Long token;
+        if (after.isEmpty() || (after.equals(held) && stateView.isStored(key, null))) {
+            token = stateView.pendingToken(key, null);
+        } else if (stateView.isWritable()) {
+            token = stateView.write(List.of(new Mutation.SetState(partition, key, after)), out);
+        } else {
+            return abstain(request, ReplicaStatus.STORAGE_FULL);
+        }
+        boolean isKnown = switch (request) {
+            case VoteRequest.Look look -> isKnown(after, look.knownDigest());
+            case VoteRequest.Prepare prepare -> isKnown(after, prepare.knownDigest());
+            case VoteRequest.Accept accept -> true;
+        };
+        boolean isWanted = !isKnown && !(request instanceof VoteRequest.Look look && look.knownDigest() != 0);
+        return new Cast(
+                new Vote(request.id(), status, true, ballotOf(request), isKnown, isWanted ? after : VersionSet.EMPTY),
+                token);
+    }
+
+    private static boolean isKnown(VersionSet state, long knownDigest) {
+        return knownDigest != 0 && knownDigest == StateDigest.of(state);
+    }
+
+    private static Cast abstain(VoteRequest request, ReplicaStatus why) {
+        return new Cast(Vote.abstention(request.id(), why), null);
+    }
+}

@@ -1,0 +1,205 @@
+package dev.gramme.protocol.strong;
+
+import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.document.PlainDocument;
+import dev.gramme.model.document.RefusedChangeException;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Terms;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/**
+ * Carries out the commands of one round on the latest state of a strong key, one after the other. The outcomes are true
+ * once the owners have accepted {@link #proposal}, and must not be told before.
+ */
+public final class Decision {
+    /** Stands for a version that was replaced, and whose own dot nobody remembers. */
+    public static final Dot OUTDATED = new Dot(1, 1);
+
+    private static final String JSON = "application/json";
+
+    private final NodeId proposer;
+    private final int votes;
+    private final Supplier<Dot> dots;
+    private final long wallMillis;
+    private final RecentRequests requests;
+    private Version current;
+
+    /**
+     * @param latest the state with the highest ballot among more than half of the owners
+     * @param votes how many owners must accept the result
+     * @param dots mints the dots of new versions
+     */
+    public Decision(VersionSet latest, NodeId proposer, int votes, Supplier<Dot> dots, long wallMillis) {
+        this.proposer = proposer;
+        this.votes = votes;
+        this.dots = dots;
+        this.wallMillis = wallMillis;
+        this.requests = new RecentRequests(Register.of(latest).requests(), wallMillis);
+        this.current = versionOf(latest);
+        if (current.content().isExpired(wallMillis)) {
+            // From now on the value is gone for all nodes, whatever their clocks say.
+            replace(Content.delete(), HybridLogicalClock.firstOf(wallMillis));
+        }
+    }
+
+    /** Returns the only version of a strong key. Of several from before the bucket was strong, the latest counts. */
+    public static Version versionOf(VersionSet state) {
+        if (state.isEmpty()) {
+            return new Version(Register.NEVER_WRITTEN, 0, Content.delete());
+        }
+
+        VersionSet shown = DocumentState.resolve(state, ConflictPolicy.STRONG);
+        return Objects.requireNonNullElse(shown.latestValue(), shown.siblings().getLast());
+    }
+
+    /** Returns the state after all commands so far. */
+    public VersionSet proposal(Ballot ballot) {
+        return Register.proposed(ballot, current, requests.encode());
+    }
+
+    public PutOutcome carryOut(PutCommand command) {
+        Terms terms = Objects.requireNonNull(command.terms());
+        if (terms.kind() == Terms.Kind.READ) {
+            return written(current, true);
+        }
+        RecentRequests.Earlier earlier = requests.find(command);
+        if (earlier != null) {
+            return repeated(command, terms, earlier);
+        }
+        if (requests.isFull()) {
+            return new PutOutcome.Failed(
+                    Failure.OVERLOADED,
+                    command.key() + " has taken " + RecentRequests.MAX_REQUESTS + " requests within "
+                            + RecentRequests.ALL_SECONDS
+                            + " seconds, which is the most: spread them over several keys");
+        }
+        try {
+            check(terms, command.seen());
+            write(command);
+        } catch (RefusedChangeException e) {
+            return refuse(command, e);
+        }
+        requests.add(command, RecentRequests.Result.DONE);
+        return written(current, terms.kind() == Terms.Kind.WRITE_AND_SHOW);
+    }
+
+    private void check(Terms terms, CausalContext seen) {
+        Terms.Tags match = terms.match();
+        Terms.Tags noneMatch = terms.noneMatch();
+        if (match != null && !(hasValue() && match.names(current.dot()))) {
+            throw failed("If-Match does not hold; the key has " + (hasValue() ? "another ETag" : "no value"));
+        }
+        if (noneMatch != null && hasValue() && noneMatch.names(current.dot())) {
+            throw failed("If-None-Match does not hold; the key has " + (noneMatch.isAny() ? "a value" : "that ETag"));
+        }
+        if (!seen.isEmpty() && !seen.covers(current.dot())) {
+            throw failed("the Gramme-Context is outdated; the key was written or deleted since it was read");
+        }
+    }
+
+    private static RefusedChangeException failed(String detail) {
+        return new RefusedChangeException(Failure.CONDITION_FAILED, detail);
+    }
+
+    private boolean hasValue() {
+        return !current.content().tombstone();
+    }
+
+    private void write(PutCommand command) {
+        Content asked = command.content();
+        if (!asked.contentType().equals(Content.CHANGE)) {
+            replace(asked, command.requestTime());
+        } else if (!PlainDocument.isRenewal(asked)) {
+            replace(changed(asked), command.requestTime());
+        } else if (hasValue() && current.content().expiresMillis() != 0) {
+            long expires = Math.max(current.content().expiresMillis(), asked.expiresMillis());
+            current =
+                    new Version(current.dot(), current.time(), current.content().withExpiry(expires));
+        }
+    }
+
+    /** As in a document that merges itself, the metadata and the expiry stay. */
+    private Content changed(Content change) {
+        Bytes json = PlainDocument.changed(hasValue() ? current.content() : null, change);
+        Content kept = hasValue() ? current.content() : change;
+        return json.isEmpty()
+                ? Content.delete().withIdempotencyKey(change.idempotencyKey())
+                : new Content(false, json, JSON, kept.metadata(), change.idempotencyKey(), kept.expiresMillis());
+    }
+
+    private void replace(Content content, long time) {
+        current = new Version(dots.get(), Math.max(time, current.time() + 1), content);
+    }
+
+    /** Remembers the refusal, because another owner may still have a copy of the request. */
+    private PutOutcome refuse(PutCommand command, RefusedChangeException why) {
+        boolean isCondition = why.failure() == Failure.CONDITION_FAILED;
+        requests.add(
+                command, isCondition ? RecentRequests.Result.CONDITION_FAILED : RecentRequests.Result.CHANGE_REFUSED);
+        if (!hasValue()) {
+            // The tombstone is purged by its time, and with it the requests.
+            current = new Version(
+                    current.dot(), Math.max(current.time(), HybridLogicalClock.firstOf(wallMillis)), current.content());
+        }
+        return new PutOutcome.Failed(why.failure(), String.valueOf(why.getMessage()));
+    }
+
+    private PutOutcome repeated(PutCommand command, Terms terms, RecentRequests.Earlier earlier) {
+        if (!earlier.isSame()) {
+            return new PutOutcome.Failed(
+                    Failure.IDEMPOTENCY_KEY_REUSED,
+                    "the idempotency key was already used for a different request to " + command.key());
+        }
+        String before = "an earlier attempt with this idempotency key was refused, because ";
+        return switch (earlier.result()) {
+            case CONDITION_FAILED ->
+                new PutOutcome.Failed(Failure.CONDITION_FAILED, before + "its condition did not hold");
+            case CHANGE_REFUSED ->
+                new PutOutcome.Failed(Failure.CHANGE_REFUSED, before + "the value did not allow the change");
+            case DONE -> {
+                if (current.content().idempotencyKey().equals(command.content().idempotencyKey())) {
+                    yield written(current, terms.kind() == Terms.Kind.WRITE_AND_SHOW);
+                }
+                // Its version was replaced since. No condition holds for the dot of this answer.
+                yield written(new Version(OUTDATED, current.time(), command.content()), false);
+            }
+        };
+    }
+
+    /** Returns the outcome of a read that has found more than half of the owners with this state. */
+    public static PutOutcome found(VersionSet settled, NodeId reader, int votes) {
+        return written(versionOf(settled), true, reader, votes);
+    }
+
+    private PutOutcome written(Version version, boolean isShown) {
+        return written(version, isShown, proposer, votes);
+    }
+
+    private static PutOutcome written(Version version, boolean isShown, NodeId proposer, int votes) {
+        Content content = version.content();
+        return new PutOutcome.Written(
+                version.dot(),
+                version.time(),
+                CausalContext.of(version.dot()),
+                proposer,
+                votes,
+                0,
+                1,
+                content.expiresMillis(),
+                isShown ? content : null);
+    }
+}

@@ -1,0 +1,122 @@
+package dev.gramme.protocol.strong;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.coordinator.Admission;
+import dev.gramme.protocol.coordinator.CoordinatorContext;
+import dev.gramme.protocol.coordinator.GetRequest;
+import dev.gramme.protocol.coordinator.Proposer;
+import dev.gramme.protocol.coordinator.PutRequest;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Admits the requests on strong keys of one loop, and keeps at most one {@link Round} in progress for each key. */
+public final class LocalProposer implements Proposer {
+    private final Acceptor acceptor;
+
+    /** Used only for lookups. */
+    private final Map<Key, Round> rounds = new HashMap<>();
+
+    /** @param acceptor of the same loop: a proposer always votes itself before it asks others */
+    public LocalProposer(Acceptor acceptor) {
+        this.acceptor = acceptor;
+    }
+
+    Acceptor acceptor() {
+        return acceptor;
+    }
+
+    @Override
+    public void get(
+            GetRequest.Requester requester, GetCommand command, EventContext event, CoordinatorContext context) {
+        StrongRead.start(requester, command, acceptor, event, context);
+    }
+
+    @Override
+    public boolean look(PutRequest read, EventContext event, CoordinatorContext context) {
+        // The read shares the next round, if there is one.
+        return !rounds.containsKey(read.key()) && StrongRead.look(read, acceptor, event, context);
+    }
+
+    @Override
+    public PutOutcome.@Nullable Failed propose(
+            PutRequest request, boolean mayHaveActed, EventContext event, CoordinatorContext context) {
+        PutOutcome.Failed refusal = context.operations().isFull()
+                ? Admission.overloaded(event)
+                : refusal(request.partition(), event, context.self());
+        if (refusal != null) {
+            return refusal;
+        }
+        StrongWrite write = new StrongWrite(request, mayHaveActed, event, context);
+        context.operations().add(write);
+        context.operations().stepped(write);
+        Round running = rounds.get(request.key());
+        if (running == null) {
+            startRound(new ArrayList<>(List.of(write)), event, context);
+        } else {
+            running.add(write);
+        }
+        return null;
+    }
+
+    /** Forgets the round of {@code key}, and starts another one if writes are still waiting. */
+    void roundEnded(Key key, List<StrongWrite> waiting, EventContext event, CoordinatorContext context) {
+        rounds.remove(key);
+        if (!waiting.isEmpty()) {
+            startRound(waiting, event, context);
+        }
+    }
+
+    private void startRound(List<StrongWrite> writes, EventContext event, CoordinatorContext context) {
+        Round round = new Round(writes, this, event, context);
+        rounds.put(writes.getFirst().command().key(), round);
+        context.operations().add(round);
+        round.begin(event);
+        context.operations().stepped(round);
+    }
+
+    /** Why this node can't propose in the partition now; null if it can. */
+    PutOutcome.@Nullable Failed refusal(int partition, EventContext event, NodeId self) {
+        ClusterView view = event.cluster().view();
+        if (!view.topology().settled().owns(self, partition)) {
+            return abstention(ReplicaStatus.NOT_OWNER, self);
+        }
+        if (!view.isCurrent()) {
+            return new PutOutcome.Failed(Failure.UNAVAILABLE, self + Admission.RING_UNCONFIRMED);
+        }
+        ReplicaStatus status = acceptor.status(partition);
+        if (status != ReplicaStatus.OK) {
+            return abstention(status, self);
+        }
+        return Majority.of(view, partition).isReachedBy(owner -> Majority.mayAnswer(owner, view))
+                ? null
+                : noMajority(partition, event);
+    }
+
+    @Override
+    public PutOutcome.Failed noMajority(int partition, EventContext event) {
+        event.out().count(MetricEvent.PUT_QUORUM_FAILED);
+        ClusterView view = event.cluster().view();
+        return new PutOutcome.Failed(
+                Failure.UNAVAILABLE,
+                Majority.of(view, partition).lacking(owner -> view.isReadable(owner) ? null : "can't be reached"));
+    }
+
+    /** Refuses a command because this node can't vote on it. */
+    static PutOutcome.Failed abstention(ReplicaStatus status, NodeId self) {
+        return new PutOutcome.Failed(
+                status == ReplicaStatus.STORAGE_FULL ? Failure.STORAGE_FULL : Failure.UNAVAILABLE,
+                "a key of a strong bucket needs more than half of its owners: " + self + " "
+                        + Majority.troubleOf(status));
+    }
+}

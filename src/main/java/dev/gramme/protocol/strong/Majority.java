@@ -1,0 +1,97 @@
+package dev.gramme.protocol.strong;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.Vote;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The owners that decide about a key of a strong bucket: more than half of them, and while the ring changes more than
+ * half of the old and of the new ones. Fallbacks never count.
+ */
+record Majority(Topology topology, int partition, List<List<NodeId>> quorums) {
+    static Majority of(ClusterView view, int partition) {
+        return new Majority(view.topology(), partition, view.topology().quorums(partition));
+    }
+
+    /** Whether {@code node} is worth asking. A suspect is, because no other node can take its place. */
+    static boolean mayAnswer(NodeId node, ClusterView view) {
+        return view.serves(node)
+                && view.liveness().getOrDefault(node, Liveness.DOWN).state() != Liveness.State.DOWN;
+    }
+
+    List<NodeId> owners() {
+        return topology.owners(partition);
+    }
+
+    /** The ring that requests name. */
+    long ring() {
+        return topology.latest().version();
+    }
+
+    /** Whether this node now knows of a newer ring, or would ask other owners. */
+    boolean isOutdated(ClusterView view) {
+        return ring() < view.topology().latest().version()
+                || !quorums.equals(view.topology().quorums(partition));
+    }
+
+    /** How many of the old owners are needed. */
+    int size() {
+        return quorums.getFirst().size() / 2 + 1;
+    }
+
+    boolean isReachedBy(Predicate<NodeId> agrees) {
+        for (List<NodeId> owners : quorums) {
+            int agreeing = 0;
+            for (NodeId owner : owners) {
+                agreeing += agrees.test(owner) ? 1 : 0;
+            }
+            if (2 * agreeing <= owners.size()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** An incomplete owner counts only while it gains the partition, and no node can have ended the change. */
+    boolean counts(NodeId owner, Vote vote) {
+        return vote.isGranted()
+                && (vote.status() == ReplicaStatus.OK
+                        || (topology.phase() != Phase.READY
+                                && !topology.settled().owns(owner, partition)));
+    }
+
+    /** Says for a client why there is no majority. */
+    String lacking(Function<NodeId, @Nullable String> trouble) {
+        StringJoiner reasons = new StringJoiner(", ");
+        for (NodeId owner : owners()) {
+            String reason = trouble.apply(owner);
+            if (reason != null) {
+                reasons.add(owner + " " + reason);
+            }
+        }
+        String sets = quorums.size() == 1
+                ? "its owners " + quorums.getFirst()
+                : "its old owners " + quorums.getFirst() + " and of its new ones " + quorums.getLast();
+        return "a key of a strong bucket needs more than half of " + sets + ": " + reasons;
+    }
+
+    /** Says for a client why an owner has not voted. */
+    static String troubleOf(ReplicaStatus status) {
+        return switch (status) {
+            case LACKING, OK -> "is still filling its copy";
+            case STORAGE_FULL -> "has a full disk";
+            case STORAGE_BROKEN -> "can't use its disk";
+            case OVERLOADED -> "is overloaded";
+            case NOT_OWNER, OUTDATED, NOT_COLLECTING -> "uses another ring";
+        };
+    }
+}

@@ -1,0 +1,119 @@
+package dev.gramme.protocol.strong;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.ContextCodec;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.Terms;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.ReplacedWrite;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests that a strong key has carried out or refused lately, by their idempotency keys.
+ *
+ * <p>A key remembers every request for {@value #ALL_SECONDS} seconds, and its last {@value #LASTING} for a day. It
+ * takes no further requests rather than forget one early.
+ *
+ * <p>Each entry has 16 bytes: the hash of the idempotency key (8), the time in seconds since the epoch (4), a digest of
+ * the request (3), and its result (1). The oldest entry comes first.
+ */
+final class RecentRequests {
+    static final int ALL_SECONDS = 15;
+    static final int LASTING = 128;
+    static final int MAX_REQUESTS = 65_536;
+
+    private static final int LASTING_SECONDS = 86_400;
+    private static final int ENTRY_BYTES = 16;
+    private static final int DIGEST_MASK = 0xFFFFFF;
+
+    /** The order of the constants is part of the stored format. */
+    enum Result {
+        DONE,
+        CONDITION_FAILED,
+        CHANGE_REFUSED
+    }
+
+    /** @param isSame whether the digest is that of the request at hand */
+    record Earlier(Result result, boolean isSame) {}
+
+    private final ByteWriter entries;
+    private final int nowSeconds;
+
+    /** Takes over the entries that must still be remembered. */
+    RecentRequests(Bytes encoded, long wallMillis) {
+        this.nowSeconds = (int) (wallMillis / 1_000);
+        byte[] all = encoded.array();
+        int size = all.length / ENTRY_BYTES;
+        int first = 0;
+        while (first < size && ageSeconds(all, first) > (size - first > LASTING ? ALL_SECONDS : LASTING_SECONDS)) {
+            first++;
+        }
+        int keptBytes = (size - first) * ENTRY_BYTES;
+        this.entries = new ByteWriter(keptBytes + 4 * ENTRY_BYTES).raw(all, first * ENTRY_BYTES, keptBytes);
+    }
+
+    /** An entry from a clock that was far ahead counts as old too. Otherwise it would keep all later ones. */
+    private int ageSeconds(byte[] all, int index) {
+        return Math.abs(
+                nowSeconds - new ByteReader(all, index * ENTRY_BYTES + Long.BYTES, Integer.BYTES).int32("time"));
+    }
+
+    boolean isFull() {
+        return entries.size() >= MAX_REQUESTS * ENTRY_BYTES;
+    }
+
+    /**
+     * Returns the earlier request with the same idempotency key; null if none is remembered. A refusal counts only for
+     * the very same request, so a client may try again with another condition.
+     */
+    @Nullable
+    Earlier find(PutCommand command) {
+        long keyHash = ReplacedWrite.hash(command.content().idempotencyKey());
+        ByteReader in = new ByteReader(entries.array(), 0, entries.size());
+        Earlier found = null;
+        while (in.remaining() > 0) {
+            long hash = in.int64("hash");
+            int rest = (int) in.int64("time, digest and result");
+            if (hash == keyHash) {
+                Result result = Result.values()[Math.min(rest & 0xFF, Result.CHANGE_REFUSED.ordinal())];
+                boolean isSame = rest >>> Byte.SIZE == digest(command, result);
+                found = isSame || result == Result.DONE ? new Earlier(result, isSame) : found;
+            }
+        }
+        return found;
+    }
+
+    void add(PutCommand command, Result result) {
+        entries.int64(ReplacedWrite.hash(command.content().idempotencyKey()));
+        entries.int32(nowSeconds).int32(digest(command, result) << Byte.SIZE | result.ordinal());
+    }
+
+    /** The digest of a refused request includes its conditions. */
+    private static int digest(PutCommand command, Result result) {
+        CRC32C crc = new CRC32C();
+        crc.update(command.content().tombstone() ? 1 : 0);
+        crc.update(command.content().value().array());
+        Terms terms = command.terms();
+        if (result != Result.DONE && terms != null) {
+            ByteWriter conditions = new ByteWriter(64);
+            ContextCodec.writeContext(conditions, command.seen());
+            write(terms.match(), conditions);
+            write(terms.noneMatch(), conditions);
+            crc.update(conditions.array(), 0, conditions.size());
+        }
+        return (int) crc.getValue() & DIGEST_MASK;
+    }
+
+    private static void write(Terms.@Nullable Tags tags, ByteWriter out) {
+        out.flag(tags != null);
+        if (tags != null) {
+            tags.dots().forEach(dot -> out.int64(dot.actor()).int64(dot.counter()));
+        }
+    }
+
+    Bytes encode() {
+        return entries.toBytes();
+    }
+}

@@ -1,0 +1,263 @@
+package dev.gramme.protocol.strong;
+
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Terms;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.coordinator.Coordinator;
+import dev.gramme.protocol.coordinator.CoordinatorContext;
+import dev.gramme.protocol.coordinator.GetRequest;
+import dev.gramme.protocol.coordinator.Operation;
+import dev.gramme.protocol.coordinator.Proposer;
+import dev.gramme.protocol.coordinator.PutRequest;
+import dev.gramme.protocol.coordinator.ReplicaSelector;
+import dev.gramme.protocol.coordinator.ReplyTarget;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.Vote;
+import dev.gramme.protocol.message.VoteRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One read of a key in a strong bucket, at one of its owners. It looks at this node's state, and then at so many others
+ * that they are more than half. If they hold the same state and have promised nothing higher, that is the answer.
+ * Otherwise the read becomes a command that changes nothing.
+ */
+final class StrongRead extends Operation {
+    private static final Content NOTHING = Content.delete();
+
+    private final PutRequest request;
+    private final Acceptor acceptor;
+    private final CoordinatorContext context;
+    private final Majority majority;
+    /** The other owners that were not asked yet, best first. */
+    private final List<NodeId> candidates;
+
+    private final List<NodeId> waiting = new ArrayList<>(3);
+    private final List<NodeId> agreeing = new ArrayList<>(3);
+    private final long actor;
+    private final long beganNanos;
+    private VersionSet own = VersionSet.EMPTY;
+    private long ownDigest;
+    private long hedgeNanos;
+    private boolean over;
+
+    private StrongRead(PutRequest request, Acceptor acceptor, EventContext event, CoordinatorContext context) {
+        super(
+                event.out().nextId(RequestOrigin.COORDINATOR),
+                request.partition(),
+                event.cluster().purgeFences().fence(request.partition()));
+        ClusterView view = event.cluster().view();
+        this.request = request;
+        this.acceptor = acceptor;
+        this.context = context;
+        this.majority = Majority.of(view, partition);
+        this.candidates = ReplicaSelector.replicas(view.forReads(partition), context.self(), true, context.latency());
+        for (NodeId owner : majority.owners()) {
+            if (!candidates.contains(owner) && Majority.mayAnswer(owner, view)) {
+                candidates.add(owner);
+            }
+        }
+        candidates.remove(context.self());
+        this.actor = acceptor.actor();
+        this.beganNanos = event.nanos();
+        this.hedgeNanos = event.nanosIn(context.limits().hedgeCapMillis());
+    }
+
+    /** See {@link Proposer#get}. */
+    static void start(
+            GetRequest.Requester requester,
+            GetCommand command,
+            Acceptor acceptor,
+            EventContext event,
+            CoordinatorContext context) {
+        event.out().count(MetricEvent.GET_COORDINATED);
+        PutCommand read =
+                new PutCommand(command.key(), CausalContext.EMPTY, 0, NOTHING, command.options(), 0, null, Terms.READ);
+        PutRequest request = PutRequest.of(new ReplyTarget.Reader(requester), read, event);
+        if (!look(request, acceptor, event, context)) {
+            Coordinator.put(request, event, context);
+        }
+    }
+
+    /** Returns whether this node has begun to look. It does so only if it could propose, with a full disk too. */
+    static boolean look(PutRequest request, Acceptor acceptor, EventContext event, CoordinatorContext context) {
+        ClusterView view = event.cluster().view();
+        if (context.operations().isFull()
+                || !view.isCurrent()
+                || !view.topology().settled().owns(context.self(), request.partition())) {
+            return false;
+        }
+        StrongRead read = new StrongRead(request, acceptor, event, context);
+        if (!read.lookHere(event)) {
+            return false;
+        }
+        context.operations().add(read);
+        read.goOn(event);
+        read.candidates.forEach(context.latency()::skipped);
+        context.operations().stepped(read);
+        return true;
+    }
+
+    /** Returns whether this node's own state may be the answer. */
+    private boolean lookHere(EventContext event) {
+        NodeId self = context.self();
+        Acceptor.Cast cast = acceptor.vote(self, look(), event);
+        own = cast.vote().state();
+        // Clocks differ, so an expired value must be deleted before a client hears that it is gone.
+        if (!cast.vote().isGranted()
+                || !Register.of(own).isAtRest()
+                || Decision.versionOf(own).content().isExpired(event.now().wallMillis())) {
+            return false;
+        }
+        ownDigest = StateDigest.of(own);
+        Long token = cast.token();
+        if (token == null) {
+            agreeing.add(self);
+        } else {
+            waiting.add(self);
+            event.out().await(token, (ended, status, at) -> {
+                answered(self, status == ReplicaStatus.OK, at);
+                context.operations().stepped(this);
+            });
+        }
+        return true;
+    }
+
+    private VoteRequest look() {
+        return new VoteRequest.Look(id, request.key(), majority.ring(), ownDigest);
+    }
+
+    @Override
+    public @Nullable Key onlyKey() {
+        return request.replyTarget().getsOthersNext() ? null : request.key();
+    }
+
+    /** Answers if it can. Otherwise asks so many owners that it may, or gives the read to the proposer. */
+    private void goOn(EventContext event) {
+        while (!candidates.isEmpty() && !mayAgree()) {
+            askNext(event);
+        }
+        // With another actor, this node may have lost its own state since.
+        if (!mayAgree() || actor != acceptor.actor()) {
+            settle(event);
+        } else if (agreeing.contains(context.self()) && majority.isReachedBy(agreeing::contains)) {
+            over = true;
+            request.answer(Decision.found(own, context.self(), agreeing.size()), event);
+        }
+    }
+
+    private boolean mayAgree() {
+        Predicate<NodeId> may = owner -> agreeing.contains(owner) || waiting.contains(owner);
+        return may.test(context.self()) && majority.isReachedBy(may);
+    }
+
+    private void askNext(EventContext event) {
+        NodeId owner = candidates.removeFirst();
+        waiting.add(owner);
+        event.out().send(owner, look());
+    }
+
+    private void settle(EventContext event) {
+        over = true;
+        event.out().count(MetricEvent.STRONG_READ_UNSETTLED);
+        // The command takes the place of this operation.
+        context.operations().stepped(this);
+        if (request.replyTarget() instanceof ReplyTarget.Reader) {
+            Coordinator.put(request, event, context);
+        } else {
+            PutOutcome.Failed refusal = context.proposer().propose(request, false, event, context);
+            if (refusal != null) {
+                request.answer(refusal, event);
+            }
+        }
+    }
+
+    @Override
+    public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
+        if (reply instanceof Vote vote && waiting.contains(from)) {
+            context.latency().measured(from, event.nanos() - beganNanos);
+            answered(from, majority.counts(from, vote) && vote.unchanged(), event);
+        }
+    }
+
+    private void answered(NodeId owner, boolean agrees, EventContext event) {
+        if (!over && waiting.remove(owner)) {
+            if (agrees) {
+                agreeing.add(owner);
+            }
+            goOn(event);
+        }
+    }
+
+    @Override
+    public void undeliverable(NodeId to, EventContext event) {
+        answered(to, false, event);
+    }
+
+    @Override
+    public void viewChanged(EventContext event) {
+        for (NodeId owner : List.copyOf(waiting)) {
+            if (!Majority.mayAnswer(owner, event.cluster().view())) {
+                answered(owner, false, event);
+            }
+        }
+    }
+
+    /** Asks all other owners if the first ones are slow, and the proposer if all are. */
+    @Override
+    public void wake(EventContext event) {
+        if (over || event.nanos() < wakeNanos()) {
+            return;
+        }
+        if (event.nanos() >= giveUpNanos()) {
+            settle(event);
+            return;
+        }
+        hedgeNanos = NEVER;
+        while (!candidates.isEmpty()) {
+            event.out().count(MetricEvent.GET_HEDGED);
+            askNext(event);
+        }
+    }
+
+    private long giveUpNanos() {
+        return Math.min(
+                request.deadlineNanos(),
+                beganNanos + context.limits().replicaTimeoutMillis() * EventContext.NANOS_PER_MILLI);
+    }
+
+    @Override
+    public long wakeNanos() {
+        return Math.min(hedgeNanos, giveUpNanos());
+    }
+
+    @Override
+    public boolean isAnswered() {
+        return over;
+    }
+
+    @Override
+    public boolean isFinished() {
+        return over;
+    }
+
+    @Override
+    public void release() {
+        // It waits for an owner no longer than a put does.
+    }
+}

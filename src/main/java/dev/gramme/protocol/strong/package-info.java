@@ -1,0 +1,80 @@
+/**
+ * Strong buckets: each write of a key replaces exactly the one before it, so conditions hold, and each read shows the
+ * latest write. The Dynamo paper has no such keys. They stop while half of their owners can't be reached.
+ *
+ * <p>{@code Decision} computes what requests do to a key, and the owners agree on the result as follows: {@code Round}
+ * proposes, {@code Acceptor} votes, and {@code StrongRead} reads. {@code LocalProposer} is the coordinator's way in.
+ * The tests' package {@code strong.model} shows that none of the rules can be left out.
+ *
+ * <h2>One register for each key</h2>
+ *
+ * <p>The protocol is CASPaxos (Rystsov 2018). An owner that carries out a write is its <em>proposer</em>. It asks all
+ * owners to promise a {@linkplain dev.gramme.model.version.Ballot ballot}, and to tell what they have accepted last.
+ * Once more than half have promised, it computes the new state from the one with the highest ballot, and asks them to
+ * accept that. Once more than half have, the write is done. Owners vote only with what is forced to their disks.
+ *
+ * <p>Any owner may propose, but all nodes send the writes of a key to its first owner that is up. Writes that wait
+ * there share the next round. A proposer whose own state still shows its last ballot needs no new promise: it asks the
+ * owners to accept the next step of the same ballot (Lamport 2001, section 3). So most writes take one round. A ballot
+ * names the proposer's actor, which changes whenever a node may have forgotten something, and so no step is taken
+ * twice.
+ *
+ * <p>A read goes to any owner, which only looks. If it and more than half of all owners hold the same state, and have
+ * promised nothing higher, that is the answer. Otherwise the read goes to the proposer, as a write that changes
+ * nothing.
+ *
+ * <p>The state remembers its {@linkplain RecentRequests recent requests}, also those that it has
+ * refused. So a request that two owners carry out, or that a client repeats, has one result.
+ *
+ * <h2>Copies</h2>
+ *
+ * <p>The {@linkplain dev.gramme.model.version.Register ballots} are part of a key's state. Exchanges, transfers and
+ * restores merge such states like all others: the value that was accepted at the higher ballot stays, and so does the
+ * higher promise. A copy is no vote. If it arrives below a promise, no read takes it for settled.
+ *
+ * <h2>Lost disks</h2>
+ *
+ * <p>An owner whose partition is incomplete does not vote. It becomes complete by comparing the partition with all
+ * other owners, and that brings back all its votes that count, for three reasons:
+ *
+ * <ul>
+ *   <li>Only owners propose and look.
+ *   <li>They vote themselves before they ask others.
+ *   <li>They count no majority without their own vote on their disk, nor after their actor has changed.
+ * </ul>
+ *
+ * <h2>Purges</h2>
+ *
+ * <p>Deletes are purged like all tombstones, when all owners hold the same state and have promised nothing higher. The
+ * fence of a purge begins with a time that is later than the ballots of the purged keys. That time is the
+ * <em>floor</em> of the partition: an owner promises and accepts no earlier ballot. So a late message brings nothing
+ * back, and a new value beats a tombstone that another owner still holds.
+ *
+ * <h2>Changes of the ring</h2>
+ *
+ * <p>A node that knows of a change needs more than half of the old owners and more than half of the new ones, and only
+ * old owners propose. Partitions are copied when no request is left that asks the old owners alone. A new owner takes
+ * the values and promises of the owner whose place it takes, so every majority of the new owners has what a majority of
+ * the old ones had.
+ *
+ * <p>A new owner votes before it has the copy, because the old majority knows what it lacks. If its partition is
+ * incomplete, its vote counts only until the asking node reads from the new owners: from then on other nodes may ask
+ * the new owners alone. It may also have lost votes with its disk, so it copies from all old owners, among which the
+ * proposers are. An owner votes only for a node that it knows as an owner too, and that knows its newest ring.
+ *
+ * <p>If the change may have ended elsewhere, the new owners may have decided alone. An owner that loses its data then
+ * stays incomplete until the change has ended for it too, and is filled by the new owners.
+ *
+ * <h2>What is not covered</h2>
+ *
+ * <ul>
+ *   <li>A disk that is put back to a snapshot of a running node. The node takes that for a crash, and has forgotten
+ *       votes without knowing it.
+ *   <li>Two owners of a key that lose their data at the same time or during one change of the ring, or that
+ *        are removed by force together.
+ * </ul>
+ */
+@NullMarked
+package dev.gramme.protocol.strong;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,305 @@
+package dev.gramme.protocol.tombstone;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Outbox;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.message.PurgeReply;
+import dev.gramme.protocol.message.PurgeRequest;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the owners of partitions for their fences, because they may have purged keys that this node has never heard of.
+ *
+ * <p>A node that gains a partition must accept nothing older than the last purge of any owner, and a joining node must
+ * keep no such hint. So it asks all settled owners, and reports itself prepared only when all have answered and the
+ * answers are on its disk. Owners answer once they know of the same change of the ring; from then on they purge nothing
+ * until it is over, so their answers stay valid.
+ *
+ * <p>Meanwhile a member accepts data that is not older than its own promise, because owners purge only what all members
+ * have promised. A joining node accepts nothing, as if it were down, until the first owner answers. It then promises
+ * that owner's fence and accepts data that is not older.
+ *
+ * <p>A joining node may still keep hints or states that nobody else has: it took them as part of a change of the ring
+ * that was overtaken by this one, or it was a member before. They can't be older than its own last promise. So it waits
+ * for all owners, and drops them only if an owner has purged something since that promise.
+ *
+ * <p>A member that starts also asks, but waits for no answer. It would hear of missed purges anyway; the sooner it
+ * does, the less data it must set aside. It asks again if it learns of a ring without having seen the change: a
+ * founder that has lost its disk starts with the first ring, whose owners may know nothing.
+ */
+final class FenceDiscovery {
+    static final int FIRST_RETRY_MILLIS = 50;
+    /**
+     * Each wait is longer than the one before by a quarter. So once an owner is able to answer, it is asked again after
+     * at most a quarter of the time that has passed.
+     */
+    private static final int RETRY_GROWTH_DIVISOR = 4;
+    /** The longest wait while this node needs the answers to be prepared. */
+    static final int MAX_RETRY_MILLIS = 1_000;
+    /** The longest wait while nothing depends on the answers. */
+    static final int MAX_RELAXED_RETRY_MILLIS = 5_000;
+    /** Requests sent in one event. */
+    private static final int REQUESTS_PER_EVENT = 64;
+
+    private static final long NOT_ASKED = 0;
+
+    private record Question(int partition, NodeId owner) implements Comparable<Question> {
+        private static final Comparator<Question> ORDER =
+                Comparator.comparingInt(Question::partition).thenComparing(Question::owner);
+
+        @Override
+        public int compareTo(Question other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
+    private final NodeId self;
+    private final int loop;
+    private final int loops;
+    private final PartitionFences fences;
+    private final FenceJournal journal;
+    /**
+     * By question, the id of its requests, or {@link #NOT_ASKED}. A repeated question keeps its id, so that a late
+     * answer still counts.
+     */
+    private final SortedMap<Question, Long> unanswered = new TreeMap<>();
+
+    private final ArrayDeque<Question> toAsk = new ArrayDeque<>();
+    /** The questions in {@link #unanswered} that were asked, by id. */
+    private final Map<Long, Question> askedById = new HashMap<>();
+    /** By partition, the highest purged fence reported so far, where this node must know it before it is prepared. */
+    private final SortedMap<Integer, Long> purgedFences = new TreeMap<>();
+    /** By partition, the first fence reported, where a joining node accepts nothing yet. */
+    private final TreeMap<Integer, Long> firstFences = new TreeMap<>();
+    /** The partition that was tried last by {@link #promiseNextPartition}. */
+    private int lastPromised = -1;
+
+    private boolean askedAtStart;
+    private Proposal.@Nullable Id proposal;
+    private Topology topology;
+    private long retryNanos;
+    /** 0 to ask at once. */
+    private int retryMillis;
+
+    private final boolean off;
+
+    /** @param off whether this node does not purge; then it asks nothing and waits for nothing */
+    FenceDiscovery(
+            NodeId self,
+            int loop,
+            int loops,
+            boolean off,
+            PartitionFences fences,
+            FenceJournal journal,
+            Topology topology) {
+        this.off = off;
+        this.self = self;
+        this.loop = loop;
+        this.loops = loops;
+        this.fences = fences;
+        this.journal = journal;
+        this.topology = topology;
+    }
+
+    /** Whether this node has all the fences that it needs to be prepared. */
+    boolean isKnown() {
+        return purgedFences.isEmpty();
+    }
+
+    void topologyChanged(Topology next) {
+        long version = next.settled().version();
+        boolean hasMissedChange = version != topology.settled().version()
+                && version != topology.latest().version();
+        topology = next;
+        if (off) {
+            return;
+        }
+        Proposal committed = next.proposal();
+        Proposal.Id id = committed == null || next.target() == null ? null : committed.id();
+        askedAtStart &= !hasMissedChange;
+        if (hasMissedChange || !Objects.equals(id, proposal)) {
+            proposal = id;
+            reset();
+            if (id != null && next.serves(self) && !isPrepared(next)) {
+                startLearning();
+            }
+        }
+        if (!askedAtStart && next.settled().members().containsKey(self)) {
+            askedAtStart = true;
+            for (int p = loop; p < next.settled().partitions(); p += loops) {
+                ask(p);
+            }
+        }
+    }
+
+    /**
+     * Whether this node had already reported itself prepared. Then the fences are on its disk; or it has lost that disk
+     * during the change, and is treated like a member that starts without one.
+     */
+    private static boolean isPrepared(Topology topology) {
+        Phase phase = topology.phase();
+        return phase != null && phase.isAtLeast(Phase.PREPARED);
+    }
+
+    private void reset() {
+        unanswered.clear();
+        toAsk.clear();
+        askedById.clear();
+        purgedFences.keySet().forEach(fences::unrestrict);
+        purgedFences.clear();
+        firstFences.clear();
+    }
+
+    private void startLearning() {
+        boolean joiningNode = !topology.settled().members().containsKey(self);
+        if (joiningNode) {
+            journal.becomesMember();
+        }
+        for (int p = loop; p < topology.settled().partitions(); p += loops) {
+            boolean gains = topology.owns(self, p) && !topology.settled().owns(self, p);
+            if (joiningNode || gains) {
+                purgedFences.put(p, 0L);
+                fences.restrict(p, joiningNode);
+                if (!ask(p)) {
+                    // There is no other owner that could have purged anything.
+                    fences.accept(p, 0);
+                }
+            }
+        }
+    }
+
+    /** Returns whether there is an owner to ask. */
+    private boolean ask(int partition) {
+        boolean any = false;
+        for (NodeId owner : topology.settled().owners(partition)) {
+            if (!owner.equals(self) && topology.serves(owner)) {
+                Question question = new Question(partition, owner);
+                any = true;
+                unanswered.putIfAbsent(question, NOT_ASKED);
+                retryMillis = 0;
+            }
+        }
+        return any;
+    }
+
+    void tick(EventContext event) {
+        if (unanswered.isEmpty() && purgedFences.isEmpty()) {
+            return;
+        }
+        ask(event);
+        promiseNextPartition(event.out());
+        firstFences.keySet().removeIf(p -> !fences.acceptsNothing(p));
+        purgedFences.entrySet().removeIf(entry -> hasLearned(entry.getKey(), entry.getValue(), event));
+    }
+
+    /**
+     * Promises a fence that could not be promised when it was reported. Tries one partition per event, in turn, because
+     * this reads all that the node still holds of it.
+     */
+    private void promiseNextPartition(Outbox out) {
+        for (int i = 0; i < firstFences.size(); i++) {
+            Map.Entry<Integer, Long> after = firstFences.higherEntry(lastPromised);
+            Map.Entry<Integer, Long> next = after == null ? firstFences.firstEntry() : after;
+            lastPromised = next.getKey();
+            if (promiseFirst(lastPromised, next.getValue(), out)) {
+                return;
+            }
+        }
+    }
+
+    /** Returns whether the node's data was read, which is enough work for one event. */
+    private boolean promiseFirst(int partition, long fence, Outbox out) {
+        if (journal.keepsAnything(partition)) {
+            if (isAnyUnanswered(partition)) {
+                return false;
+            }
+            if (!fences.isUnpromised(partition, purgedFences.getOrDefault(partition, 0L))) {
+                fences.accept(partition, fences.promisedFence(partition));
+                return false;
+            }
+        }
+        return journal.promiseFirst(partition, fence, out);
+    }
+
+    private boolean isAnyUnanswered(int partition) {
+        for (NodeId owner : topology.settled().owners(partition)) {
+            if (unanswered.containsKey(new Question(partition, owner))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void ask(EventContext event) {
+        if (toAsk.isEmpty() && (retryMillis == 0 || event.nanos() - retryNanos >= 0)) {
+            toAsk.addAll(unanswered.keySet());
+            int maxMillis = purgedFences.isEmpty() ? MAX_RELAXED_RETRY_MILLIS : MAX_RETRY_MILLIS;
+            retryMillis = Math.clamp(retryMillis + retryMillis / RETRY_GROWTH_DIVISOR, FIRST_RETRY_MILLIS, maxMillis);
+            retryNanos = event.nanosIn(retryMillis);
+        }
+        for (int i = 0; i < REQUESTS_PER_EVENT && !toAsk.isEmpty(); i++) {
+            Question question = toAsk.remove();
+            if (unanswered.containsKey(question) && event.cluster().view().isReadable(question.owner())) {
+                long id = id(question, event.out());
+                long ring = topology.latest().hash();
+                event.out().send(question.owner(), new PurgeRequest.Ask(id, question.partition(), ring, List.of()));
+            }
+        }
+    }
+
+    private long id(Question question, Outbox out) {
+        long known = unanswered.getOrDefault(question, NOT_ASKED);
+        if (known != NOT_ASKED) {
+            return known;
+        }
+        long id = out.nextId(RequestOrigin.PURGES);
+        unanswered.put(question, id);
+        askedById.put(id, question);
+        return id;
+    }
+
+    /** Whether all owners have answered and the result is on the disk. */
+    private boolean hasLearned(int partition, long purgedFence, EventContext event) {
+        if (isAnyUnanswered(partition)) {
+            return false;
+        }
+        boolean gains = topology.owns(self, partition) && !topology.settled().owns(self, partition);
+        if (fences.acceptsNothing(partition) || !journal.isStored(partition, purgedFence, gains, event.out())) {
+            return false;
+        }
+        fences.unrestrict(partition);
+        return true;
+    }
+
+    void replied(NodeId from, PurgeReply.Keys reply, Outbox out) {
+        Question question = askedById.get(reply.id());
+        if (question != null && question.owner().equals(from) && reply.status() == ReplicaStatus.OK) {
+            askedById.remove(reply.id());
+            unanswered.remove(question);
+            int p = question.partition();
+            purgedFences.computeIfPresent(p, (q, purgedFence) -> Math.max(purgedFence, reply.purgedFence()));
+            if (fences.acceptsNothing(p)) {
+                // If this owner has lost data, its fence may be lower than the purges of other owners. The fences
+                // remember those purges until the first promise is durable.
+                fences.observe(p, reply.fence(), reply.purgedFence());
+                firstFences.putIfAbsent(p, reply.fence());
+                promiseFirst(p, firstFences.get(p), out);
+            } else {
+                fences.observe(p, reply.fence(), reply.purgedFence());
+            }
+        }
+    }
+}

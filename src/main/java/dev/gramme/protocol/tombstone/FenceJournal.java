@@ -1,0 +1,349 @@
+package dev.gramme.protocol.tombstone;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.Outbox;
+import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the fences of one loop to the disk, one record of a partition at a time: promises, purges, and the reaction to
+ * a purge that this node has missed. Not thread-safe.
+ */
+final class FenceJournal {
+    enum Kind {
+        PROMISE,
+        PURGE,
+        /** Drops some hints, before the record that removes the rest. */
+        DROP_HINTS,
+        /** Sets aside data that may be older than a missed purge, and promises its fence. */
+        QUARANTINE,
+        /** A joining node's first promise. */
+        FIRST_PROMISE,
+        /** The purged fence of a partition that this node gains. */
+        PURGED_FENCE
+    }
+
+    /**
+     * A record on its way to the disk.
+     *
+     * @param requester the node that waits for it; null if none does
+     */
+    record PendingWrite(Kind kind, @Nullable NodeId requester, long id, int partition, long fence) {
+        boolean isPurge() {
+            return kind == Kind.PURGE;
+        }
+    }
+
+    /** Hears of the end of each record, and then calls {@link #writeEnded}. */
+    interface Listener {
+        void writeEnded(PendingWrite write, boolean durable, EventContext event);
+    }
+
+    /**
+     * A missed purge that this node must react to later.
+     *
+     * @param purgedFence the fence of the purge
+     * @param retryNanos the earliest time for the next attempt
+     */
+    private record Retry(long purgedFence, long retryNanos) {}
+
+    /** A partition that could not be set aside is tried again after this time. */
+    private static final int RETRY_MILLIS = 1_000;
+
+    private final NodeId self;
+    private final PurgeStore purgeStore;
+    private final PartitionFences fences;
+    private final Listener listener;
+    /** By partition. */
+    private final Map<Integer, PendingWrite> pending = new HashMap<>();
+    /** The purged fences on the disk, of partitions that this node gains. */
+    private final Map<Integer, Long> storedPurgedFences = new HashMap<>();
+    /** By partition, missed purges that this node can't react to yet. */
+    private final SortedMap<Integer, Retry> retries = new TreeMap<>();
+    /** The partition that was set aside, or tried, last. */
+    private int lastPartition = -1;
+
+    FenceJournal(NodeId self, PurgeStore purgeStore, PartitionFences fences, Listener listener) {
+        this.self = self;
+        this.purgeStore = purgeStore;
+        this.fences = fences;
+        this.listener = listener;
+    }
+
+    boolean isWriting(int partition) {
+        return pending.containsKey(partition);
+    }
+
+    /** Writes a promise for which {@code requester} waits. */
+    void promise(NodeId requester, long id, int partition, long fence, Outbox out) {
+        write(
+                List.of(new Mutation.PromiseFence(partition, fence)),
+                new PendingWrite(Kind.PROMISE, requester, id, partition, fence),
+                out);
+    }
+
+    /** Writes a purge for which {@code requester} waits. */
+    void purge(NodeId requester, long id, int partition, long fence, List<KeyDigest> keys, Outbox out) {
+        write(
+                List.of(new Mutation.Purge(partition, fence, keys)),
+                new PendingWrite(Kind.PURGE, requester, id, partition, fence),
+                out);
+    }
+
+    private void write(List<Mutation> record, PendingWrite write, Outbox out) {
+        pending.put(write.partition, write);
+        out.await(
+                out.persist(record),
+                (token, status, event) -> listener.writeEnded(write, status == ReplicaStatus.OK, event));
+    }
+
+    /** Notes that a record is durable or has failed. */
+    void writeEnded(PendingWrite write, boolean durable, EventContext event) {
+        int p = write.partition;
+        pending.remove(p);
+        switch (write.kind) {
+            case PROMISE -> {
+                if (durable) {
+                    fences.promiseStored(p, write.fence);
+                }
+            }
+            case QUARANTINE -> {
+                if (!durable) {
+                    // The data is visible again. Comparisons with other owners in the meantime do not count.
+                    purgeStore.quarantineFailed(p);
+                    remember(p, write.fence, event.nanosIn(RETRY_MILLIS));
+                }
+                fences.quarantineFinished(p, write.fence, durable);
+            }
+            case FIRST_PROMISE -> {
+                if (durable) {
+                    fences.promiseStored(p, write.fence);
+                    fences.accept(p, write.fence);
+                } else {
+                    purgeStore.quarantineFailed(p);
+                }
+            }
+            case PURGED_FENCE -> {
+                if (durable) {
+                    storedPurgedFences.merge(p, write.fence, Math::max);
+                }
+            }
+            case PURGE, DROP_HINTS -> {}
+        }
+    }
+
+    /**
+     * Reacts to purges that this node has missed: sets data aside that may be older than they are.
+     *
+     * <p>Owners purge only what every node has promised. If this node hears of a purge that it has not promised, its
+     * disk was put back to an earlier time or replaced, or it was no member at that time. So it sets aside what it
+     * holds of the partition, whether it owns it or not, and the other owners send it anew. It also drops hints that
+     * may be older.
+     *
+     * <p>One record holds all of that, the promise and the purged fence, so it is done completely or not at all. Only
+     * if there are very many hints, most of them are dropped by earlier records; they must go in any case. One
+     * partition is handled per event, and the next one only after its record is finished: the log's queue has room for
+     * the largest record, not for one of every partition.
+     *
+     * <p>Versions that this node created in this run stay, because it may have acknowledged them and no other node need
+     * hold them. They bring nothing back. A purge removes only states that all owners confirmed before any node
+     * promised. This node's promise came before this run, or the node would remember it, and it makes no other promise
+     * until it has reacted. So no purged state contains a version of this run. The context kept with these versions
+     * covers none of the versions that are set aside. All others that it covers were replaced, which no purge changes.
+     *
+     * <p>Versions of other nodes are set aside. Their creators hold them, and so do the nodes that they were replicated
+     * to.
+     */
+    void quarantineOutdatedData(EventContext event) {
+        SortedMap<Integer, Long> missed = fences.takeMissedPurges();
+        if (missed.isEmpty()) {
+            return;
+        }
+        missed.entrySet().removeIf(each -> !fences.isUnpromised(each.getKey(), each.getValue()));
+        Map.Entry<Integer, Long> next = isQuarantining() || purgeStore.hasUnappliedWrites() || !purgeStore.isWritable()
+                ? null
+                : choosePartition(missed, event);
+        if (next != null) {
+            lastPartition = next.getKey();
+            if (quarantine(lastPartition, next.getValue(), event)) {
+                event.out().count(MetricEvent.COLLECTION_UNKNOWN_HERE);
+            } else {
+                remember(lastPartition, next.getValue(), event.nanosIn(RETRY_MILLIS));
+            }
+        }
+        missed.forEach((p, purgedFence) -> {
+            if (next == null || p != lastPartition) {
+                remember(p, purgedFence, event.nanos());
+            }
+        });
+    }
+
+    /** Whether a record that sets data aside is on its way. It may take up much of the log's queue. */
+    private boolean isQuarantining() {
+        for (PendingWrite write : pending.values()) {
+            if (write.kind == Kind.QUARANTINE || write.kind == Kind.DROP_HINTS) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Chooses the one partition to handle in this event, in turn, because that may read all of its data. */
+    private Map.@Nullable Entry<Integer, Long> choosePartition(SortedMap<Integer, Long> missed, EventContext event) {
+        Map.Entry<Integer, Long> first = null;
+        for (Map.Entry<Integer, Long> each : missed.entrySet()) {
+            int p = each.getKey();
+            Retry retry = retries.get(p);
+            boolean paused = retry != null && event.nanos() - retry.retryNanos < 0;
+            if (!paused && !fences.acceptsNothing(p) && !isWriting(p)) {
+                if (p > lastPartition) {
+                    return each;
+                }
+                first = first == null ? each : first;
+            }
+        }
+        return first;
+    }
+
+    private void remember(int p, long purgedFence, long retryNanos) {
+        retries.merge(
+                p,
+                new Retry(purgedFence, retryNanos),
+                (a, b) -> new Retry(
+                        Math.max(a.purgedFence, b.purgedFence),
+                        a.retryNanos - b.retryNanos > 0 ? a.retryNanos : b.retryNanos));
+    }
+
+    /** Tries again what could not be done at once. */
+    void tick(EventContext event) {
+        retries.entrySet().removeIf(each -> {
+            boolean due = event.nanos() - each.getValue().retryNanos >= 0;
+            if (due) {
+                fences.observe(each.getKey(), 0, each.getValue().purgedFence);
+            }
+            return due;
+        });
+    }
+
+    private boolean quarantine(int p, long purgedFence, EventContext event) {
+        Topology topology = event.cluster().view().topology();
+        PurgeStore.HintDrops hints = purgeStore.hintDrops(p, purgedFence, true);
+        if (!hints.complete()) {
+            dropHintsFirst(p, hints, event.out());
+            return false;
+        }
+        boolean holds = purgeStore.holds(p);
+        List<Mutation> minted = holds ? purgeStore.ownVersionsToKeep(p) : List.of();
+        if (minted == null || ((holds || topology.settled().owns(self, p)) && !purgeStore.prepareQuarantine(p))) {
+            return false;
+        }
+        boolean owns = topology.owns(self, p);
+        List<Mutation> record = new ArrayList<>(hints.mutations());
+        record.add(new Mutation.PromiseFence(p, purgedFence));
+        if (holds) {
+            record.add(new Mutation.QuarantinePartition(p, owns ? purgedFence : 0));
+            record.addAll(minted);
+        } else if (owns) {
+            record.add(new Mutation.Purge(p, purgedFence, List.of()));
+        }
+        fences.quarantining(p, purgedFence);
+        write(record, new PendingWrite(Kind.QUARANTINE, null, 0, p, purgedFence), event.out());
+        return true;
+    }
+
+    /**
+     * Drops these hints first. The rest follows when their record is finished, because the promise must not reach the
+     * disk without them.
+     */
+    private void dropHintsFirst(int p, PurgeStore.HintDrops hints, Outbox out) {
+        if (!hints.mutations().isEmpty()) {
+            write(hints.mutations(), new PendingWrite(Kind.DROP_HINTS, null, 0, p, 0), out);
+        }
+    }
+
+    /** Whether this node has hints or states of the partition. */
+    boolean keepsAnything(int partition) {
+        return purgeStore.keepsHints(partition) || purgeStore.holds(partition);
+    }
+
+    /**
+     * Makes the first promise of a joining node, which accepts nothing yet. The fence is one that an owner uses, so no
+     * purge has a higher one. The record also drops or sets aside what the node still holds from an earlier membership.
+     * Once it is durable, the node accepts data that is not older.
+     *
+     * @return whether the node's data was read, which is enough work for one event
+     */
+    boolean promiseFirst(int p, long fence, Outbox out) {
+        if (!fences.acceptsNothing(p) || isWriting(p)) {
+            return false;
+        }
+        if (!fences.isUnpromised(p, fence)) {
+            fences.accept(p, fence);
+            return false;
+        }
+        if (!purgeStore.isWritable()) {
+            return false;
+        }
+        PurgeStore.HintDrops hints = purgeStore.hintDrops(p, PurgeFences.HIGHEST, false);
+        if (!hints.complete()) {
+            dropHintsFirst(p, hints, out);
+            return true;
+        }
+        boolean holds = purgeStore.holds(p);
+        if (holds && !purgeStore.prepareQuarantine(p)) {
+            return true;
+        }
+        List<Mutation> record = new ArrayList<>(hints.mutations());
+        record.add(new Mutation.PromiseFence(p, fence));
+        if (holds) {
+            record.add(new Mutation.QuarantinePartition(p));
+        }
+        write(record, new PendingWrite(Kind.FIRST_PROMISE, null, 0, p, fence), out);
+        return true;
+    }
+
+    /**
+     * Whether this node's disk has {@code purgedFence}, the highest that any owner reported. If not, starts to write
+     * it.
+     *
+     * @param gains whether this node gains the partition, so that the fence becomes its own purged fence
+     */
+    boolean isStored(int partition, long purgedFence, boolean gains, Outbox out) {
+        if (fences.isUnpromised(partition, purgedFence)) {
+            // This node has heard of it and is writing the promise.
+            return false;
+        }
+        if (!gains || purgedFence <= storedPurgedFences.getOrDefault(partition, 0L)) {
+            return true;
+        }
+        if (!isWriting(partition) && purgeStore.isWritable()) {
+            write(
+                    List.of(new Mutation.Purge(partition, purgedFence, List.of())),
+                    new PendingWrite(Kind.PURGED_FENCE, null, 0, partition, purgedFence),
+                    out);
+        }
+        return false;
+    }
+
+    /** Forgets how old the hints are that this node took as a non-member: they may be older than it thinks. */
+    void becomesMember() {
+        purgeStore.forgetHintFences();
+    }
+
+    /** Forgets which fences were stored for the last change of the ring. They say nothing about the next one. */
+    void topologyChanged() {
+        storedPurgedFences.clear();
+    }
+}

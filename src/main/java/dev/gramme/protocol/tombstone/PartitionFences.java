@@ -1,0 +1,202 @@
+package dev.gramme.protocol.tombstone;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.core.PurgeFences;
+import java.util.Arrays;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The fences of one loop's partitions. Promised fences are on the disk. A current fence above the promised one is only
+ * in memory, and a restart falls back to the promise.
+ */
+public final class PartitionFences implements PurgeFences {
+    /** The promises of this node for one partition, and the limits of what it accepts there. */
+    private static final class State {
+        /** A current fence that is not promised yet. */
+        long adopted;
+        /** The promised fence, on the disk or on its way there. */
+        long promised;
+        /** The promised fence on the disk. */
+        long stored;
+        /** The fence below which data is being set aside, by a record that also promises it; 0 if there is none. */
+        long quarantining;
+        /**
+         * The lowest fence that this node merges as an owner while {@link FenceDiscovery} is at work, apart from the
+         * purged fence; otherwise 0.
+         */
+        long mergeFloor;
+        /** The same for hints. */
+        long hintFloor;
+
+        State(long promised) {
+            this.promised = promised;
+            this.stored = promised;
+        }
+
+        long promisedFence() {
+            return Math.max(promised, quarantining);
+        }
+    }
+
+    private final NodeId self;
+    private final PurgeStore purgeStore;
+    /** By partition. */
+    private final State[] states;
+    /** By partition, purges that this node has heard of and never promised. */
+    private SortedMap<Integer, Long> missed = new TreeMap<>();
+
+    private Topology topology;
+
+    public PartitionFences(NodeId self, Topology topology, PurgeStore purgeStore) {
+        this.self = self;
+        this.topology = topology;
+        this.purgeStore = purgeStore;
+        this.states = new State[topology.settled().partitions()];
+        Arrays.setAll(states, partition -> new State(purgeStore.promisedFence(partition)));
+    }
+
+    /**
+     * Drops current fences that are not promised, where this node gains a partition: it has confirmed nothing there.
+     */
+    void topologyChanged(Topology next) {
+        for (int partition = 0; partition < states.length; partition++) {
+            boolean ownedThroughout =
+                    topology.settled().owns(self, partition) && next.settled().owns(self, partition);
+            if (!ownedThroughout && next.owns(self, partition)) {
+                states[partition].adopted = 0;
+            }
+        }
+        topology = next;
+    }
+
+    @Override
+    public long fence(int partition) {
+        State state = states[partition];
+        return Math.max(state.adopted, state.promised);
+    }
+
+    @Override
+    public long promisedFence(int partition) {
+        return states[partition].promisedFence();
+    }
+
+    @Override
+    public long minimumHintFence(int partition) {
+        State state = states[partition];
+        return Math.max(state.promisedFence(), state.hintFloor);
+    }
+
+    @Override
+    public long purgedFence(int partition) {
+        return purgeStore.purgedFence(partition);
+    }
+
+    @Override
+    public long minimumMergeFence(int partition) {
+        return Math.max(purgeStore.purgedFence(partition), states[partition].mergeFloor);
+    }
+
+    /**
+     * A fence exists only after all owners have confirmed. So a node that does not own the partition adopts it at once.
+     * An owner waits until it is asked, because it may have lost what it confirmed.
+     */
+    @Override
+    public void observe(int partition, long fence, long purgedFence) {
+        if (partition >= states.length) {
+            return;
+        }
+        State state = states[partition];
+        if (purgedFence > state.stored && purgedFence > state.quarantining) {
+            missed.merge(partition, purgedFence, Math::max);
+        }
+        if (fence > state.adopted && !topology.owns(self, partition)) {
+            state.adopted = fence;
+        }
+    }
+
+    /** Whether this node's disk has no promise of this fence or a higher one. */
+    boolean isUnpromised(int partition, long purgedFence) {
+        return purgedFence > states[partition].stored;
+    }
+
+    boolean hasMissedPurges() {
+        return !missed.isEmpty();
+    }
+
+    /** Returns the missed purges that this node has heard of since the last call. */
+    SortedMap<Integer, Long> takeMissedPurges() {
+        SortedMap<Integer, Long> taken = missed;
+        if (!taken.isEmpty()) {
+            missed = new TreeMap<>();
+        }
+        return taken;
+    }
+
+    void adopt(int partition, long fence) {
+        State state = states[partition];
+        state.adopted = Math.max(state.adopted, fence);
+    }
+
+    /** Notes that a promise is about to be written. It must already hold. */
+    void promiseStarted(int partition, long fence) {
+        State state = states[partition];
+        state.promised = Math.max(state.promised, fence);
+    }
+
+    /** Notes that a promise is on the disk. */
+    void promiseStored(int partition, long fence) {
+        promiseStarted(partition, fence);
+        State state = states[partition];
+        state.stored = Math.max(state.stored, fence);
+    }
+
+    /** Notes that data below this fence is being set aside. It may come back until the record is durable. */
+    void quarantining(int partition, long fence) {
+        states[partition].quarantining = fence;
+    }
+
+    /**
+     * Notes that the record of {@link #quarantining} is finished.
+     *
+     * @param durable if false, nothing has changed
+     */
+    void quarantineFinished(int partition, long fence, boolean durable) {
+        states[partition].quarantining = 0;
+        if (durable) {
+            promiseStored(partition, fence);
+        }
+    }
+
+    /**
+     * Limits what this node accepts until it knows the fences of the owners.
+     *
+     * @param joiningNode whether the node was no member, so that its own promises say nothing. Otherwise nothing was
+     *     purged that it has not promised
+     */
+    void restrict(int partition, boolean joiningNode) {
+        State state = states[partition];
+        state.mergeFloor = joiningNode ? HIGHEST : state.promisedFence();
+        state.hintFloor = joiningNode ? HIGHEST : 0;
+    }
+
+    /** Accepts data with this fence or a higher one: no earlier purge has a higher fence. */
+    void accept(int partition, long fence) {
+        State state = states[partition];
+        state.mergeFloor = Math.min(state.mergeFloor, fence);
+        state.hintFloor = Math.min(state.hintFloor, fence);
+    }
+
+    /** Whether this node joins and has not made its first promise for the partition. */
+    boolean acceptsNothing(int partition) {
+        return states[partition].hintFloor == HIGHEST;
+    }
+
+    /** Ends {@link #restrict}: this node knows the fences of all owners. */
+    void unrestrict(int partition) {
+        State state = states[partition];
+        state.mergeFloor = 0;
+        state.hintFloor = 0;
+    }
+}

@@ -1,0 +1,110 @@
+package dev.gramme.protocol.tombstone;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.message.KeyDigest;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One partition in a leader's pass: how far it was read, the keys found since the last round, and the round that is
+ * under way. Nothing is read during a round. Not thread-safe.
+ */
+final class PartitionPurge {
+    final int partition;
+
+    /** The last key that was read; null before the first page and after the last one. */
+    private @Nullable Key lastKey;
+
+    private boolean isRead;
+    private final List<KeyDigest> candidates = new ArrayList<>();
+    /** The latest time at which a version of {@link #candidates} was written. */
+    private long latestMillis;
+
+    private @Nullable PurgeRound round;
+    /** Identifies the nodes that take part in the round: see {@link PurgeRoundNodes#hash}. */
+    private long participantsHash;
+
+    private long retryNanos;
+    private long deadlineNanos;
+
+    PartitionPurge(int partition) {
+        this.partition = partition;
+    }
+
+    @Nullable
+    Key lastKey() {
+        return lastKey;
+    }
+
+    /** Whether the last page was read. */
+    boolean isRead() {
+        return isRead;
+    }
+
+    @Nullable
+    PurgeRound round() {
+        return round;
+    }
+
+    /**
+     * Adds the keys of the next page.
+     *
+     * @param page null if the partition can't be read now, which ends it for this pass
+     * @return whether a round must follow
+     */
+    boolean add(PurgeStore.@Nullable Page page) {
+        int room = PurgeRound.KEYS_PER_ROUND - candidates.size();
+        if (page == null) {
+            lastKey = null;
+        } else {
+            candidates.addAll(page.keys().subList(0, Math.min(room, page.keys().size())));
+            // The next page begins behind the last key that found room.
+            lastKey = page.keys().size() > room ? page.keys().get(room - 1).key() : page.last();
+            latestMillis = Math.max(latestMillis, page.latestMillis());
+        }
+        isRead = lastKey == null;
+        return !candidates.isEmpty() && (isRead || candidates.size() == PurgeRound.KEYS_PER_ROUND);
+    }
+
+    /** @param highestFence that the leader has heard of */
+    void startRound(long highestFence, PurgeRound.RequestSender sender, EventContext event) {
+        ClusterView view = event.cluster().view();
+        round = new PurgeRound(
+                event.out().nextId(RequestOrigin.PURGES),
+                partition,
+                view,
+                List.copyOf(candidates),
+                latestMillis,
+                highestFence);
+        candidates.clear();
+        latestMillis = 0;
+        participantsHash = PurgeRoundNodes.hash(view);
+        deadlineNanos = event.nanosIn(PurgeScheduler.ROUND_TIMEOUT_MILLIS);
+        ask(sender, event);
+    }
+
+    /** Sends the request of the round's current step to all members that have not answered it. */
+    void ask(PurgeRound.RequestSender sender, EventContext event) {
+        retryNanos = event.nanosIn(PurgeScheduler.RETRY_MILLIS);
+        if (round != null) {
+            round.send(sender);
+        }
+    }
+
+    /** Whether the round has time left, among the same nodes. */
+    boolean mayGoOn(ClusterView view, long nowNanos) {
+        return PurgeRoundNodes.hash(view) == participantsHash && nowNanos - deadlineNanos < 0;
+    }
+
+    boolean mustAskAgain(long nowNanos) {
+        return nowNanos - retryNanos >= 0;
+    }
+
+    void endRound() {
+        round = null;
+    }
+}

@@ -1,0 +1,74 @@
+package dev.gramme.protocol.tombstone;
+
+/**
+ * When purges run, and how much they may write at once.
+ *
+ * @param ageMillis tombstones and expired values must be this old, because a client may still retry an earlier write.
+ *     Age alone never allows a purge: all members must agree
+ * @param passGapMillis between two passes over the data
+ * @param pageGapMillis between two pages of a pass
+ * @param keptBytes the most bytes of states that stay when a partition is set aside, and the most bytes of hints in
+ *     the same record
+ */
+public record PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis, long keptBytes) {
+    /** As long as {@link dev.gramme.model.version.ReplacedWrites} recognises a retry. */
+    public static final long DEFAULT_AGE_MILLIS = 86_400_000L;
+
+    /** The limit for the longest log queue. */
+    public static final long MAX_KEPT_BYTES = 4 << 20;
+
+    /**
+     * The record that sets a partition aside has two parts of this size, states and hints. So it takes at most a third
+     * of the log's queue, unless a single state is larger.
+     */
+    private static final int SHARE_OF_QUEUE = 6;
+
+    /** An age that nothing reaches: this node does not purge. */
+    static final long NEVER = Long.MAX_VALUE / 4;
+
+    public static final PurgeLimits DEFAULT = new PurgeLimits(DEFAULT_AGE_MILLIS, 600_000, 50);
+
+    /** @throws IllegalArgumentException if a limit is out of range */
+    public PurgeLimits {
+        if (ageMillis < 0 || passGapMillis < 1 || pageGapMillis < 1 || keptBytes < 1) {
+            throw new IllegalArgumentException(
+                    "tombstones must be 0 or more milliseconds old, passes and pages at least 1 millisecond apart,"
+                            + " and records at least 1 byte long; not "
+                            + ageMillis + ", " + passGapMillis + ", " + pageGapMillis + ", " + keptBytes);
+        }
+    }
+
+    /** Limits with the largest records. */
+    public PurgeLimits(long ageMillis, int passGapMillis, int pageGapMillis) {
+        this(ageMillis, passGapMillis, pageGapMillis, MAX_KEPT_BYTES);
+    }
+
+    /**
+     * Limits the records to what fits into the queue of a busy log. If the log refused such a record again and again,
+     * outdated data would stay in place.
+     */
+    public PurgeLimits withQueue(long queuedBytes) {
+        return new PurgeLimits(
+                ageMillis, passGapMillis, pageGapMillis, Math.clamp(queuedBytes / SHARE_OF_QUEUE, 1, MAX_KEPT_BYTES));
+    }
+
+    /**
+     * Whether this node does not purge. It then asks no other node about purges, waits for none, and takes part in no
+     * round.
+     */
+    public boolean isOff() {
+        return ageMillis == NEVER;
+    }
+
+    /**
+     * Sets the age, and shortens the pause between passes to that age if it is longer.
+     *
+     * @param millis 0 to switch purges off
+     */
+    public PurgeLimits withAge(long millis) {
+        if (millis == 0) {
+            return new PurgeLimits(NEVER, passGapMillis, pageGapMillis, keptBytes);
+        }
+        return new PurgeLimits(millis, Math.clamp(millis, 1, passGapMillis), pageGapMillis, keptBytes);
+    }
+}

@@ -1,0 +1,223 @@
+package dev.gramme.protocol.tombstone;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Outbox;
+import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.message.PurgeReply;
+import dev.gramme.protocol.message.PurgeRequest;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Takes part in purge rounds, those of other nodes and those of this one. Not thread-safe. */
+final class PurgeParticipant {
+    /** Sends a reply to another node, or to the round that this node leads. */
+    interface ReplySender {
+        void send(NodeId to, PurgeReply reply);
+    }
+
+    private final NodeId self;
+    private final PurgeStore purgeStore;
+    private final PartitionFences fences;
+    private final PurgeLimits limits;
+    private final ReplySender sender;
+    private final FenceJournal journal;
+    /** By partition, the {@link PurgeRoundNodes#hash} of the nodes that promised before the last purge of this run. */
+    private final Map<Integer, Long> participantHashes = new HashMap<>();
+
+    /**
+     * A request for a promise that does not hold yet. A leader repeats it as long as its round lasts, so it is
+     * forgotten soon.
+     */
+    private record Awaited(NodeId from, PurgeRequest.Raise raise, long untilNanos) {}
+
+    /** By partition. */
+    private final SortedMap<Integer, Awaited> awaited = new TreeMap<>();
+
+    PurgeParticipant(
+            NodeId self,
+            PurgeStore purgeStore,
+            PartitionFences fences,
+            FenceJournal journal,
+            PurgeLimits limits,
+            ReplySender sender) {
+        this.self = self;
+        this.purgeStore = purgeStore;
+        this.fences = fences;
+        this.journal = journal;
+        this.limits = limits;
+        this.sender = sender;
+    }
+
+    /** @param runId of this node; each run has another one */
+    void handle(NodeId from, PurgeRequest request, long runId, EventContext event) {
+        switch (request) {
+            case PurgeRequest.Ask ask -> {
+                boolean takesPart = !limits.isOff() || ask.keys().isEmpty();
+                sender.send(
+                        from,
+                        takesPart ? confirm(from, ask, runId, event) : refusal(ask, ReplicaStatus.NOT_COLLECTING));
+            }
+            case PurgeRequest.Raise raise -> {
+                if (!limits.isOff()) {
+                    raise(new Awaited(from, raise, event.nanosIn(2 * PurgeScheduler.RETRY_MILLIS)), runId, event);
+                }
+            }
+            case PurgeRequest.Commit commit -> commit(from, commit, event);
+        }
+    }
+
+    /**
+     * Whether this node takes part in the round: a member leads it, and the leader knows every node that may keep
+     * hints.
+     */
+    private boolean takesPart(NodeId from, int partition, long participantsHash, ClusterView view) {
+        Ring settled = view.topology().settled();
+        return PurgeRoundNodes.canPurge(view)
+                && PurgeRoundNodes.hash(view) == participantsHash
+                && partition < settled.partitions()
+                && PurgeRoundNodes.of(view).contains(self)
+                && settled.members().containsKey(from);
+    }
+
+    private PurgeReply.Keys confirm(NodeId from, PurgeRequest.Ask ask, long runId, EventContext event) {
+        int partition = ask.partition();
+        ClusterView view = event.cluster().view();
+        Ring settled = view.topology().settled();
+        boolean asksForFence = ask.keys().isEmpty();
+        // A node that asks for fences during a change of the ring is answered by owners that know of the same change.
+        // These owners purge nothing more until it is over.
+        boolean mayAsk = asksForFence
+                ? view.serves(from) && ask.ring() == view.topology().latest().hash()
+                : takesPart(from, partition, ask.ring(), view);
+        if (!mayAsk || partition >= settled.partitions() || !settled.owns(self, partition)) {
+            return refusal(ask, ReplicaStatus.NOT_OWNER);
+        }
+        if (purgeStore.isIncomplete(partition) && !asksForFence) {
+            return refusal(ask, ReplicaStatus.LACKING);
+        }
+        List<Integer> keys = new ArrayList<>();
+        int count = Math.min(ask.keys().size(), PurgeRound.KEYS_PER_ROUND);
+        for (int i = 0; i < count; i++) {
+            KeyDigest key = ask.keys().get(i);
+            if (purgeStore.isPurgeable(partition, key, event.now().wallMillis(), limits.ageMillis())) {
+                keys.add(i);
+            }
+        }
+        return new PurgeReply.Keys(
+                ask.id(), ReplicaStatus.OK, fences.fence(partition), fences.purgedFence(partition), runId, keys);
+    }
+
+    private static PurgeReply.Keys refusal(PurgeRequest.Ask ask, ReplicaStatus status) {
+        return new PurgeReply.Keys(ask.id(), status, 0, 0, 0, List.of());
+    }
+
+    private void raise(Awaited asked, long runId, EventContext event) {
+        NodeId from = asked.from;
+        PurgeRequest.Raise raise = asked.raise;
+        int partition = raise.partition();
+        ClusterView view = event.cluster().view();
+        if (!takesPart(from, partition, raise.ring(), view)) {
+            sender.send(from, promiseReply(raise, ReplicaStatus.NOT_OWNER, 0));
+            return;
+        }
+        fences.observe(partition, 0, raise.purgedFence());
+        boolean owner = view.topology().settled().owns(self, partition);
+        if (fences.isUnpromised(partition, raise.purgedFence())
+                || (owner && (raise.runId() != runId || purgeStore.isIncomplete(partition)))) {
+            // This node may have lost what it confirmed.
+            sender.send(from, promiseReply(raise, ReplicaStatus.NOT_OWNER, 0));
+        } else if (raise.fence() < fences.fence(partition)) {
+            sender.send(from, promiseReply(raise, ReplicaStatus.OK, fences.fence(partition)));
+        } else {
+            fences.adopt(partition, raise.fence());
+            promise(asked, owner, event.out());
+        }
+    }
+
+    private static PurgeReply.Done promiseReply(PurgeRequest.Raise raise, ReplicaStatus status, long fence) {
+        return new PurgeReply.Done(raise.id(), status, fence, false);
+    }
+
+    /**
+     * Makes the promises that hold by now: their older requests are over, and their hints delivered. If the leader had
+     * to ask again, it would purge fewer keys than busy clients delete.
+     */
+    void tick(long runId, EventContext event) {
+        if (!awaited.isEmpty()) {
+            List<Awaited> all = List.copyOf(awaited.values());
+            awaited.clear();
+            for (Awaited each : all) {
+                if (event.nanos() - each.untilNanos < 0) {
+                    raise(each, runId, event);
+                }
+            }
+        }
+    }
+
+    /** Promises the fence once the promise holds, now or at a later tick. */
+    private void promise(Awaited asked, boolean owner, Outbox out) {
+        PurgeRequest.Raise raise = asked.raise;
+        int partition = raise.partition();
+        if (!fences.isUnpromised(partition, raise.fence())) {
+            sender.send(asked.from, promiseReply(raise, ReplicaStatus.OK, raise.fence()));
+            return;
+        }
+        // A request that has ended in this event may have left a hint, which the stores do not show yet.
+        boolean nothingOlder = !purgeStore.hasUnappliedWrites()
+                && !purgeStore.keepsHints(partition)
+                && (owner || !purgeStore.holds(partition))
+                && !purgeStore.hasOlderRequests(partition, raise.fence());
+        if (!journal.isWriting(partition) && nothingOlder && purgeStore.isWritable()) {
+            fences.promiseStarted(partition, raise.fence());
+            journal.promise(asked.from, raise.id(), partition, raise.fence(), out);
+        } else {
+            awaited.put(partition, asked);
+        }
+    }
+
+    private void commit(NodeId from, PurgeRequest.Commit commit, EventContext event) {
+        int partition = commit.partition();
+        ClusterView view = event.cluster().view();
+        if (!takesPart(from, partition, commit.ring(), view)
+                || !view.topology().settled().owns(self, partition)) {
+            return;
+        }
+        participantHashes.put(partition, commit.ring());
+        fences.observe(partition, 0, commit.fence());
+        if (journal.isWriting(partition) || fences.isUnpromised(partition, commit.fence())) {
+            return;
+        }
+        if (commit.fence() <= fences.purgedFence(partition)) {
+            sender.send(from, new PurgeReply.Done(commit.id(), ReplicaStatus.OK, commit.fence(), true));
+        } else if (purgeStore.isWritable()) {
+            Outbox out = event.out();
+            commit.keys().forEach(key -> out.count(MetricEvent.KEY_COLLECTED));
+            journal.purge(from, commit.id(), partition, commit.fence(), commit.keys(), out);
+        }
+    }
+
+    /** Whether a node outside the ring may keep hints of the partition, as far as this owner knows. */
+    boolean mayNonMembersKeepHints(int partition, ClusterView view) {
+        return !view.nonMembers().isEmpty()
+                && participantHashes.getOrDefault(partition, 0L) != PurgeRoundNodes.hash(view);
+    }
+
+    /** Notes that a record is durable or has failed, and replies to the leader that waits for it. */
+    void writeEnded(FenceJournal.PendingWrite write, boolean durable, EventContext event) {
+        journal.writeEnded(write, durable, event);
+        if (durable && write.requester() != null) {
+            sender.send(
+                    write.requester(),
+                    new PurgeReply.Done(write.id(), ReplicaStatus.OK, write.fence(), write.isPurge()));
+        }
+    }
+}

@@ -1,0 +1,254 @@
+package dev.gramme.protocol.tombstone;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.FenceTimestamps;
+import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.message.PurgeReply;
+import dev.gramme.protocol.message.PurgeRequest;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One purge round, as its leader sees it; the package's description explains the steps. The round is kept in memory
+ * only. Each step relies on facts that stay true, so a round may stop anywhere, and each request may be lost,
+ * duplicated or repeated.
+ */
+final class PurgeRound {
+    /** The most keys in a round; they fit into one message. */
+    static final int KEYS_PER_ROUND = 256;
+
+    enum Step {
+        /**
+         * The owners confirm the keys. All other members must answer too: a round must not go on without a node that is
+         * silent or does not understand it.
+         */
+        CONFIRMING,
+        /**
+         * The owners promise the new fence. They come first, so that no member that has promised it refuses an owner
+         * that has not.
+         */
+        OWNERS_PROMISING,
+        /** The other members promise it. */
+        OTHERS_PROMISING,
+        /** The owners forget the keys. */
+        COMMITTING,
+        COMMITTED,
+        GIVEN_UP
+    }
+
+    interface RequestSender {
+        void send(NodeId member, PurgeRequest request);
+    }
+
+    final long id;
+    final int partition;
+    private final long participantsHash;
+    private final List<NodeId> owners;
+    private final SortedSet<NodeId> members;
+    private final SortedMap<NodeId, PurgeReply.Keys> confirmed = new TreeMap<>();
+    /** Members that do not own the partition and have answered. */
+    private final SortedSet<NodeId> answered = new TreeSet<>();
+    /** Members that have finished the current step. */
+    private final SortedSet<NodeId> finished = new TreeSet<>();
+
+    /** A member that does not purge, which ended the round. */
+    private @Nullable NodeId notPurging;
+
+    /** The members that had not answered when the leader abandoned the round. */
+    private List<NodeId> silent = List.of();
+
+    private List<KeyDigest> keys;
+    private final long latestMillis;
+    private Step step = Step.CONFIRMING;
+    private long highestFence;
+    private long purgedFence;
+    private long fence;
+
+    /**
+     * @param id a number that no other request of this node has
+     * @param latestMillis the latest time at which one of the keys' versions was written
+     * @param highestFence the highest fence that the leader has heard of
+     */
+    PurgeRound(long id, int partition, ClusterView view, List<KeyDigest> keys, long latestMillis, long highestFence) {
+        this.id = id;
+        this.partition = partition;
+        this.participantsHash = PurgeRoundNodes.hash(view);
+        this.owners = view.topology().settled().owners(partition);
+        this.members = PurgeRoundNodes.of(view);
+        this.keys = List.copyOf(keys);
+        this.latestMillis = latestMillis;
+        this.highestFence = highestFence;
+    }
+
+    Step step() {
+        return step;
+    }
+
+    boolean isOver() {
+        return step == Step.COMMITTED || step == Step.GIVEN_UP;
+    }
+
+    int keys() {
+        return keys.size();
+    }
+
+    long highestFence() {
+        return highestFence;
+    }
+
+    /** Gives the round up because its time is over, or because the ring or its members have changed. */
+    void abandon() {
+        silent = waitsFor();
+        giveUp();
+    }
+
+    private void giveUp() {
+        step = Step.GIVEN_UP;
+    }
+
+    List<NodeId> silent() {
+        return silent;
+    }
+
+    /** The member that does not purge, if that is why the round was given up. */
+    @Nullable
+    NodeId notPurging() {
+        return notPurging;
+    }
+
+    /** The members that have not finished the current step. */
+    List<NodeId> waitsFor() {
+        boolean includesOthers = step == Step.CONFIRMING || step == Step.OTHERS_PROMISING;
+        List<NodeId> waiting = new ArrayList<>(includesOthers ? members : owners);
+        waiting.removeAll(step == Step.CONFIRMING ? confirmed.keySet() : finished);
+        if (step == Step.CONFIRMING) {
+            waiting.removeAll(answered);
+        }
+        return waiting;
+    }
+
+    /** Sends the request of the current step to every member that has not finished it, repeatedly if necessary. */
+    void send(RequestSender sender) {
+        Step current = step;
+        for (NodeId member : waitsFor()) {
+            if (step == current) {
+                sender.send(member, request(member));
+            }
+        }
+    }
+
+    private PurgeRequest request(NodeId member) {
+        return switch (step) {
+            case CONFIRMING -> new PurgeRequest.Ask(id, partition, participantsHash, keys);
+            case OWNERS_PROMISING, OTHERS_PROMISING -> {
+                PurgeReply.Keys owner = confirmed.get(member);
+                yield new PurgeRequest.Raise(
+                        id, partition, participantsHash, fence, purgedFence, owner == null ? 0 : owner.runId());
+            }
+            case COMMITTING, COMMITTED, GIVEN_UP ->
+                new PurgeRequest.Commit(id, partition, participantsHash, fence, keys);
+        };
+    }
+
+    /** Handles a reply. Returns whether the next step has begun. */
+    boolean replied(NodeId from, PurgeReply reply) {
+        return switch (reply) {
+            case PurgeReply.Keys keys -> step == Step.CONFIRMING && confirmed(from, keys);
+            case PurgeReply.Done done -> step != Step.CONFIRMING && !isOver() && finished(from, done);
+        };
+    }
+
+    private boolean confirmed(NodeId from, PurgeReply.Keys keys) {
+        if (keys.status() == ReplicaStatus.NOT_COLLECTING) {
+            notPurging = from;
+            giveUp();
+            return false;
+        }
+        if (!owners.contains(from)) {
+            answered.add(from);
+            return chooseFenceIfConfirmed();
+        }
+        if (keys.status() != ReplicaStatus.OK) {
+            giveUp();
+            return false;
+        }
+        confirmed.putIfAbsent(from, keys);
+        highestFence = Math.max(highestFence, keys.fence());
+        purgedFence = Math.max(purgedFence, keys.purgedFence());
+        return chooseFenceIfConfirmed();
+    }
+
+    private boolean chooseFenceIfConfirmed() {
+        if (!waitsFor().isEmpty()) {
+            return false;
+        }
+        Set<Integer> common =
+                new LinkedHashSet<>(confirmed.values().iterator().next().keys());
+        confirmed.values().forEach(each -> common.retainAll(each.keys()));
+        List<KeyDigest> proposed = keys;
+        keys = common.stream()
+                .filter(place -> place < proposed.size())
+                .sorted()
+                .map(proposed::get)
+                .toList();
+        if (keys.isEmpty()) {
+            giveUp();
+            return false;
+        }
+        fence = FenceTimestamps.next(highestFence, latestMillis, uniqueBits());
+        highestFence = fence;
+        step = Step.OWNERS_PROMISING;
+        return true;
+    }
+
+    /**
+     * Two rounds can choose the same second: two leaders at once, or a leader that restarts and forgets its round. So
+     * the rest of the fence comes from the round's id and its leader's name. Two rounds then share a fence once in a
+     * hundred million cases.
+     */
+    private long uniqueBits() {
+        long hash = id;
+        for (char c : owners.getFirst().name().toCharArray()) {
+            hash = (hash ^ c) * 0x100000001B3L;
+        }
+        hash = (hash ^ (hash >>> 30)) * 0xBF58476D1CE4E5B9L;
+        return hash ^ (hash >>> 31);
+    }
+
+    private boolean finished(NodeId from, PurgeReply.Done done) {
+        if (done.committed() != (step == Step.COMMITTING)) {
+            // A late reply to an earlier step.
+            return false;
+        }
+        highestFence = Math.max(highestFence, done.fence());
+        if (done.status() != ReplicaStatus.OK || done.fence() != fence) {
+            giveUp();
+            return false;
+        }
+        finished.add(from);
+        if (!waitsFor().isEmpty()) {
+            return false;
+        }
+        step = switch (step) {
+            case OWNERS_PROMISING -> Step.OTHERS_PROMISING;
+            case OTHERS_PROMISING -> Step.COMMITTING;
+            case COMMITTING, CONFIRMING, COMMITTED, GIVEN_UP -> Step.COMMITTED;
+        };
+        if (step == Step.COMMITTING) {
+            finished.clear();
+        } else if (step == Step.OTHERS_PROMISING && waitsFor().isEmpty()) {
+            step = Step.COMMITTING;
+            finished.clear();
+        }
+        return step != Step.COMMITTED;
+    }
+}

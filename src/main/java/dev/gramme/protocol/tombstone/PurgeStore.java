@@ -1,0 +1,121 @@
+package dev.gramme.protocol.tombstone;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.message.KeyDigest;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Port: what purges need from this node's stores, hints and requests, for the partitions of one loop. */
+public interface PurgeStore {
+    /**
+     * A page of a partition.
+     *
+     * @param keys keys that may be purged, with the digests of their states
+     * @param latestMillis the latest time at which one of their versions was written, by the writer's clock; not later
+     *     than now
+     * @param last the last key of the page, after which the next one begins; null if this was the last page
+     */
+    record Page(
+            List<KeyDigest> keys,
+            long latestMillis,
+            @Nullable Key last) {}
+
+    /**
+     * Mutations that drop hints.
+     *
+     * @param mutations as many as fit into one record
+     * @param complete whether these are all that must go
+     */
+    record HintDrops(List<Mutation> mutations, boolean complete) {}
+
+    /** The fence of the last purge that this node carried out as an owner. It may not be on the disk yet. */
+    long purgedFence(int partition);
+
+    /** The highest fence that this node has promised. It may not be on the disk yet. */
+    long promisedFence(int partition);
+
+    /** Whether a request is still running that began under a lower fence. */
+    boolean hasOlderRequests(int partition, long fence);
+
+    /** Whether this node keeps any hint of the partition. */
+    boolean keepsHints(int partition);
+
+    /** Whether this node holds data of the partition as an owner does, even if it no longer owns it. */
+    boolean holds(int partition);
+
+    /** Whether this node owns the partition and may have lost some of it. */
+    boolean isIncomplete(int partition);
+
+    /** Whether the disk accepts writes now. */
+    boolean isWritable();
+
+    /**
+     * Reads a page of the partition in key order, and returns the keys that may be purged: those of which all versions
+     * were deleted, or have expired, long enough ago.
+     *
+     * @param after null for the first page
+     * @param maxBytes about how many bytes of states to read
+     * @param wallMillis the caller's wall-clock time; a delete must be at least {@code ageMillis} older
+     * @return null if the partition's store can't be read now
+     */
+    @Nullable
+    Page purgeableKeys(int partition, @Nullable Key after, int maxBytes, long wallMillis, long ageMillis);
+
+    /**
+     * Those of {@code keys} that may be purged, as a last page.
+     *
+     * @return null if the partition's store can't be read now
+     */
+    @Nullable
+    Page purgeable(int partition, List<Key> keys, long wallMillis, long ageMillis);
+
+    /** Whether the key may be purged, has a state with this digest, and holds it durably. */
+    boolean isPurgeable(int partition, KeyDigest key, long wallMillis, long ageMillis);
+
+    /**
+     * Prepares this node to set aside what it holds as an owner: marks the partition as incomplete on the disk, before
+     * anything else is written, and gives the node a new actor.
+     *
+     * @return false if the mark could not be written; then nothing has changed
+     */
+    boolean prepareQuarantine(int partition);
+
+    /**
+     * Whether the current event has written something that the store does not show yet. Then neither data nor hints may
+     * be removed now.
+     */
+    boolean hasUnappliedWrites();
+
+    /**
+     * Returns what stays when the partition is set aside: for each key the versions that this node created in this run,
+     * as if it had never seen others. The caller writes them after the {@link Mutation.QuarantinePartition}, in the
+     * same record.
+     *
+     * @return as much as fits into one record, the rest is set aside too; null if the partition's store can't be read
+     *     now
+     */
+    @Nullable
+    List<Mutation> ownVersionsToKeep(int partition);
+
+    /**
+     * Notes that the partition was not set aside after all. Comparisons with other owners since then do not make it
+     * complete.
+     */
+    void quarantineFailed(int partition);
+
+    /**
+     * Forgets how old this node's hints are, because it is becoming a member. Its promise is then all that is known
+     * about them.
+     */
+    void forgetHintFences();
+
+    /**
+     * Returns the mutations that drop hints of the partition. Hints that point to this node's own copy are always
+     * dropped. The node creates no more versions under an actor whose versions were in dropped hints.
+     *
+     * @param fence hints stay if they were taken in this run under this fence or a higher one
+     * @param keepOwnVersions whether versions that this node created in this run stay in the other hints
+     */
+    HintDrops hintDrops(int partition, long fence, boolean keepOwnVersions);
+}

@@ -1,0 +1,196 @@
+package dev.gramme.protocol.tombstone;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.PurgeReply;
+import dev.gramme.protocol.message.PurgeRequest;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the purge protocol for the partitions of one loop: leads purge rounds, takes part in the rounds of other nodes,
+ * and sets data aside that may be older than a purge. Not thread-safe.
+ */
+public final class TombstonePurge {
+    private final NodeId self;
+    private final FenceJournal journal;
+    private final PurgeParticipant participant;
+    private final PurgeScheduler scheduler;
+    private final FenceDiscovery discovery;
+    private final PartitionFences fences;
+    /** Messages of this node to itself, which are handled when the current step is over. */
+    private final ArrayDeque<PurgeReply> ownReplies = new ArrayDeque<>();
+
+    private final ArrayDeque<PurgeRequest> ownRequests = new ArrayDeque<>();
+    private @Nullable Topology topology;
+    /** The event that is being handled. */
+    private @Nullable EventContext current;
+
+    private long runId;
+
+    public TombstonePurge(
+            NodeId self,
+            int loop,
+            int loops,
+            PurgeLimits limits,
+            PurgeStore purgeStore,
+            PartitionFences fences,
+            BackgroundBudget backgroundBudget,
+            Topology first) {
+        this.self = self;
+        this.fences = fences;
+        this.journal = new FenceJournal(self, purgeStore, fences, this::writeEnded);
+        this.participant = new PurgeParticipant(self, purgeStore, fences, journal, limits, this::reply);
+        this.scheduler =
+                new PurgeScheduler(self, loop, loops, limits, purgeStore, fences, backgroundBudget, this::request);
+        this.discovery = new FenceDiscovery(self, loop, loops, limits.isOff(), fences, journal, first);
+    }
+
+    /** Whether {@code node} leads the purges of the partition. */
+    public static boolean isLeader(NodeId node, int partition, Ring ring) {
+        List<NodeId> owners = ring.owners(partition);
+        return !owners.isEmpty() && owners.getFirst().equals(node);
+    }
+
+    /** Whether there is much to purge, so that this loop needs frequent ticks. */
+    public boolean isBusy() {
+        return scheduler.isBusy();
+    }
+
+    /** Whether this loop knows all the fences that the node must know before it reports itself prepared. */
+    public boolean knowsFences() {
+        return discovery.isKnown();
+    }
+
+    /**
+     * Whether a node outside the ring may keep hints of the partition, as far as this owner knows. A node that has
+     * promised as a non-member keeps none and receives no new ones.
+     */
+    public boolean mayNonMembersKeepHints(int partition, ClusterView view) {
+        return participant.mayNonMembersKeepHints(partition, view);
+    }
+
+    private void request(NodeId member, PurgeRequest request) {
+        if (member.equals(self)) {
+            ownRequests.add(request);
+        } else {
+            currentEvent().out().send(member, request);
+        }
+    }
+
+    private void reply(NodeId to, PurgeReply reply) {
+        if (to.equals(self)) {
+            ownReplies.add(reply);
+        } else {
+            currentEvent().out().send(to, reply);
+        }
+    }
+
+    private EventContext currentEvent() {
+        EventContext event = current;
+        if (event == null) {
+            throw new IllegalStateException("a purge message can only be sent while an event is handled");
+        }
+        return event;
+    }
+
+    /** The part of an event's work that one public method adds. */
+    private interface Step {
+        void run();
+    }
+
+    private void run(EventContext event, Step step) {
+        current = event;
+        if (runId == 0) {
+            runId = event.out().nextId(RequestOrigin.PURGES);
+        }
+        adoptTopology(event);
+        step.run();
+        while (!ownReplies.isEmpty() || !ownRequests.isEmpty()) {
+            if (!ownRequests.isEmpty()) {
+                participant.handle(self, ownRequests.remove(), runId, event);
+            } else {
+                scheduler.replied(self, ownReplies.remove(), event);
+            }
+        }
+        current = null;
+    }
+
+    private void adoptTopology(EventContext event) {
+        Topology next = event.cluster().view().topology();
+        if (topology != next) {
+            topology = next;
+            fences.topologyChanged(next);
+            journal.topologyChanged();
+            discovery.topologyChanged(next);
+        }
+    }
+
+    /** Adopts a new view. Call this before anything else uses the view. */
+    public void viewChanged(EventContext event) {
+        run(event, () -> discovery.tick(event));
+    }
+
+    public void tick(EventContext event) {
+        run(event, () -> {
+            journal.tick(event);
+            discovery.tick(event);
+            participant.tick(runId, event);
+            scheduler.tick(event);
+        });
+    }
+
+    public void handle(NodeId from, PurgeRequest request, EventContext event) {
+        run(event, () -> participant.handle(from, request, runId, event));
+    }
+
+    public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
+        run(event, () -> {
+            if (reply instanceof PurgeReply.Keys keys) {
+                discovery.replied(from, keys, event.out());
+            }
+            if (reply instanceof PurgeReply purgeReply) {
+                scheduler.replied(from, purgeReply, event);
+            }
+        });
+    }
+
+    /** Notes what this node is writing, to find deletes later without reading all data. */
+    public void written(List<Mutation> mutations, EventContext event) {
+        for (Mutation mutation : mutations) {
+            if (mutation instanceof Mutation.SetState set && isDeleted(set.state())) {
+                scheduler.deleted(set.partition(), set.key(), event);
+            }
+        }
+    }
+
+    private static boolean isDeleted(VersionSet state) {
+        for (Version version : state.siblings()) {
+            if (!version.content().tombstone()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void writeEnded(FenceJournal.PendingWrite write, boolean durable, EventContext event) {
+        run(event, () -> participant.writeEnded(write, durable, event));
+    }
+
+    /** Call this at the end of each event, in which another node may have mentioned a purge unknown to this one. */
+    public void eventEnded(EventContext event) {
+        if (topology == null || fences.hasMissedPurges()) {
+            run(event, () -> journal.quarantineOutdatedData(event));
+        }
+    }
+}

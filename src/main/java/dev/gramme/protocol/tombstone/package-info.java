@@ -1,0 +1,142 @@
+/**
+ * Purges tombstones once no older copy of their keys can come back. A purge never lets a deleted value return and never
+ * loses an acknowledged write, whatever crashes, gets lost or is late. The exceptions are listed at the end.
+ *
+ * <h2>The problem</h2>
+ *
+ * <p>A delete writes a tombstone. A replica that has the tombstone discards older copies of the value. A replica that
+ * has forgotten it takes an older copy for a new write, and the deleted value is back. Older copies survive in five
+ * places:
+ *
+ * <ul>
+ *   <li>at an owner that missed the delete;
+ *   <li>among the hints of any node;
+ *   <li>in memory, in a request that is still running;
+ *   <li>in a message that is delayed or delivered twice;
+ *   <li>on a disk that is put back to an earlier time.
+ * </ul>
+ *
+ * <p>Time bounds none of them, so no grace period is safe by itself. It bounds only a client's retry of an older write;
+ * for that reason alone, tombstones are kept for a day ({@code --collect-after}). The Dynamo paper (DeCandia et al.
+ * 2007) has no deletes, so this protocol is Gramme's own.
+ *
+ * <h2>Fences</h2>
+ *
+ * <p>A <em>fence</em> is a number that grows with each purge of a partition ({@link
+ * dev.gramme.protocol.core.PurgeFences}). It says how old data may be:
+ *
+ * <ul>
+ *   <li>A node's <em>current fence</em> goes with every request that it begins. A read, and the repair after it,
+ *       carries the lowest fence among the answers that it used.
+ *   <li>An owner's <em>purged fence</em> is that of the last purge it carried out. The owner merges nothing with a
+ *       lower fence. A read ignores answers that are older than a purge it has heard of.
+ *   <li>A node's <em>promised fence</em> says: apart from what this node holds as an owner, nothing here is older. It
+ *       is on the node's disk before any other node hears of it. The node delivers its hints under this fence and
+ *       accepts no hint with a lower one.
+ * </ul>
+ *
+ * <h2>A purge round</h2>
+ *
+ * <p>The first owner of a partition leads its {@linkplain PurgeRound rounds}, while every member
+ * is up and the ring does not change:
+ *
+ * <ol>
+ *   <li><b>Confirm.</b> The leader names keys that hold only old tombstones or long expired values. Every owner
+ *       confirms those that it holds durably in the same state. All other members must answer too.
+ *   <li><b>Promise.</b> The leader chooses a fence higher than any it has heard of. First all owners, then all other
+ *       members adopt it as their current fence. Each promises it once its requests with lower fences are over and it
+ *       keeps no hint of the partition, nor any data of it unless it is an owner.
+ *   <li><b>Purge.</b> Each owner forgets the confirmed keys that have not changed since, and raises its purged fence,
+ *       in one log record.
+ * </ol>
+ *
+ * <p>After step 2 everything that began before the round is over. Its leftovers carry a lower fence: owners that have
+ * purged refuse them, and owners that have not purged still hold the tombstone. Each step relies on facts that stay
+ * true, so a round may stop anywhere and be repeated. The tests' package {@code tombstone.model} has the full argument
+ * and checks a model of the protocol against many seeds.
+ *
+ * <p>Two details go beyond that model:
+ *
+ * <ul>
+ *   <li>Owners promise before other members do, and a fallback refuses by its promised fence, not by its current one.
+ *       So no fallback refuses the request of an owner that has yet to adopt the fence. The model's fallbacks do the
+ *       same, but its leader asks all members at once. That includes the order used here, so nothing comes back; it
+ *       does not show that owners are never refused.
+ *   <li>A node that does not own the partition adopts every higher fence that it hears of, without being asked: a fence
+ *       exists only after all owners have confirmed. The model's nodes wait until they are asked, so this rests on the
+ *       argument and on the simulator.
+ * </ul>
+ *
+ * <h2>A node that has lost data</h2>
+ *
+ * <p>Owners purge only what every member has promised. If a node hears of a purge that it never promised, its disk is
+ * new or was put back to an earlier time, or the node was no member then. So it may hold older copies of purged keys.
+ * In one log record it
+ *
+ * <ul>
+ *   <li>sets aside all that it holds of the partition, whether it owns it or not, except versions that it created
+ *       itself in this run;
+ *   <li>drops the hints that may be older than the purge, and keeps those that it took in this run under that fence or
+ *       a higher one;
+ *   <li>promises the fence, and takes it as its purged fence if it owns the partition.
+ * </ul>
+ *
+ * <p>An owner's partition is then {@linkplain dev.gramme.protocol.core.IncompletePartitions incomplete} until it has
+ * been compared with all other owners. The record is small enough for the queue of a busy log; where more hints must
+ * go, the first of them are dropped by records of their own. If the log refuses the record, the data is visible again
+ * and the node retries after a second, without delaying other partitions.
+ *
+ * <p>A crash can bring dropped hints back. So a node promises nothing for a partition until every drop of a hint is on
+ * its disk. If the log has refused one, the node waits for a checkpoint that began afterwards.
+ *
+ * <h2>Changes of the ring, and nodes that take no part</h2>
+ *
+ * <ul>
+ *   <li>A joining node, and a member that gains a partition, asks all owners for their fences before it reports itself
+ *       prepared ({@link FenceDiscovery}). Owners answer when they know the same ring change; from
+ *       then on they purge nothing until it is over. The node adopts the highest purged fence. It never adopts a
+ *       promised fence as a purged one: a round that was given up leaves promises that other nodes have not made, and
+ *       reported as a purge, it would make them set their data aside.
+ *   <li>A known node outside the ring, which has left or waits to join, may still keep hints. It promises like a member
+ *       that owns nothing ({@code PurgeRoundNodes}). A node refuses a round whose leader does not know the same nodes.
+ *       A non-member that is down blocks all rounds until the cluster forgets it, an hour after it went down.
+ *   <li>A member with {@code --collect-after=0} takes no part, so nothing is purged anywhere. It says so to the leader,
+ *       which logs it once and asks again after a minute, or after the time between two passes if that is shorter.
+ * </ul>
+ *
+ * <h2>Backups</h2>
+ *
+ * <p>The pages of a backup carry fences like any answer, and a restore is accepted or refused by them like any write.
+ * An operator can override that, to bring deleted data back or to restore the backup of another cluster, whose fences
+ * mean nothing here.
+ *
+ * <p>A fence begins with a time, and no purge up to it has removed anything written later ({@link
+ * dev.gramme.protocol.core.FenceTimestamps}). So a backup to which all members contributed counts as if it carried the
+ * fence of its own time, less a margin for clocks that differ. Nothing else here relies on clocks. If one clock is
+ * behind another by more than the margin, a delete made after the backup can seem to be older than it, and the backup
+ * can then bring back what was deleted.
+ *
+ * <h2>What is not covered</h2>
+ *
+ * <ul>
+ *   <li><b>Hints of a removed node.</b> A node that was removed by force, or cut off during its removal, may still keep
+ *       hints. Owners refuse them after a purge.
+ *   <li><b>A disk put back under a running node.</b> If the node restarts before it hears of a purge, it can't tell
+ *       what it has received since from the older data, and sets all of it aside: writes that it alone has acknowledged
+ *       (W = 1), writes replicated to it, and hints that it took before it knew of any promise.
+ *   <li><b>An owner that loses its partition between promise and purge.</b> If it promised a fence, missed the purge,
+ *       lost the partition's file and was filled again, it still accepts an old copy that was on its way all that time.
+ *   <li><b>Many own writes.</b> A node that sets a partition aside keeps at most 4,096 keys, or 4 MiB, of what it wrote
+ *       in this run; less with a small heap. The rest is set aside too.
+ *   <li><b>Versions of one actor from two runs.</b> If a version of this run is a sibling of one that the same actor
+ *       created in an earlier run, no context can tell them apart, and both are set aside.
+ *   <li><b>A pause.</b> The node looks for its own writes within one event, during which the loop does nothing else.
+ *   <li><b>A write without a context while a partition is set aside.</b> If the log then refuses the record, this write
+ *       replaces what the node held of the key before. Versions that only this node had acknowledged (W = 1), and those
+ *       beyond the limits above, are lost.
+ * </ul>
+ */
+@NullMarked
+package dev.gramme.protocol.tombstone;
+
+import org.jspecify.annotations.NullMarked;

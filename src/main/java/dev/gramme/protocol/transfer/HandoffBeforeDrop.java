@@ -1,0 +1,75 @@
+package dev.gramme.protocol.transfer;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Outbox;
+import dev.gramme.protocol.core.PurgeFences;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Hands the data of a partition to its owners before this node drops it, if they may lack some of it.
+ *
+ * <p>After an ordinary change of the ring they have received everything, and there is nothing to do. But an {@linkplain
+ * dev.gramme.protocol.core.IncompletePartitions incomplete} partition did not reach its owners by such a change. For
+ * example, a node that lost its disk began its cluster anew and accepted writes alone. When it hears of the other
+ * members, they have none of these writes. So its states become hints for all owners, a page at a time. The next page
+ * follows when the owners that are up have received the last one.
+ */
+final class HandoffBeforeDrop {
+    static final int PAGE_BYTES = 64 << 10;
+
+    /**
+     * The progress in one partition.
+     *
+     * @param promisedFence the fence that this node had promised at the start. Once it promises a higher one, the
+     *     earlier hints are gone, and their owners may not have accepted them
+     * @param after the last key for which hints were created; null at the start
+     * @param complete whether no keys are left
+     */
+    private record Progress(long promisedFence, @Nullable Key after, boolean complete) {}
+
+    private final TransferStore transferStore;
+    private final SortedMap<Integer, Progress> progressByPartition = new TreeMap<>();
+
+    HandoffBeforeDrop(TransferStore transferStore) {
+        this.transferStore = transferStore;
+    }
+
+    /** Starts again in every partition, because other nodes may own them now. */
+    void reset() {
+        progressByPartition.clear();
+    }
+
+    /** Whether the owners have all that this node holds of {@code partition}, provided that no hint of it is left. */
+    boolean isDone(int partition, PurgeFences purgeFences) {
+        return !transferStore.incompletePartitions().isIncomplete(partition)
+                || progress(partition, purgeFences.promisedFence(partition)).complete;
+    }
+
+    private Progress progress(int partition, long promisedFence) {
+        Progress progress = progressByPartition.get(partition);
+        return progress == null || progress.promisedFence != promisedFence
+                ? new Progress(promisedFence, null, false)
+                : progress;
+    }
+
+    /** Creates hints for the next page. Returns false if that is impossible now. */
+    boolean handOffPage(int partition, ClusterState clusterState, Now now, Outbox out) {
+        long promisedFence = clusterState.purgeFences().promisedFence(partition);
+        if (promisedFence < clusterState.purgeFences().minimumHintFence(partition) || !transferStore.isWritable()) {
+            return false;
+        }
+        Progress progress = progress(partition, promisedFence);
+        TransferStore.Page page = transferStore.page(partition, progress.after, null, PAGE_BYTES);
+        if (page == null || !transferStore.storeHints(page.entries(), promisedFence, clusterState, now, out)) {
+            return false;
+        }
+        boolean complete = page.complete() || page.entries().isEmpty();
+        Key last = complete ? progress.after : page.entries().getLast().key();
+        progressByPartition.put(partition, new Progress(promisedFence, last, complete));
+        return true;
+    }
+}

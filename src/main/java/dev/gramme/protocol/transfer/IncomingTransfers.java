@@ -1,0 +1,218 @@
+package dev.gramme.protocol.transfer;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayDeque;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Copies the partitions that this node gains when the ring changes, for one loop: a few at a time, each from the nodes
+ * that hold it. Not thread-safe.
+ *
+ * <p>Progress is kept in memory only. After a restart the sources offer the data again, and send only the states that
+ * are missing. Data that was received for another proposal is as good a start as any.
+ */
+public final class IncomingTransfers {
+    /**
+     * Limits for one loop.
+     *
+     * @param pullsAtOnce partitions to copy at a time
+     * @param pageBytes bytes to request at a time
+     */
+    public record Limits(int pullsAtOnce, int pageBytes) {
+        /** Returns the share of one loop in the limits of a node. */
+        public static Limits ofLoop(int loop, int loops, int pullsAtOnce, int pageBytes) {
+            int share = pullsAtOnce / loops + (loop < pullsAtOnce % loops ? 1 : 0);
+            return new Limits(Math.max(1, share), pageBytes);
+        }
+    }
+
+    /** How long a source may take to answer. It reads from its disk. */
+    static final int PULL_TIMEOUT_MILLIS = 5_000;
+
+    private final NodeId self;
+    private final int loop;
+    private final int loops;
+    private final Limits limits;
+    private final TransferStore transferStore;
+    private final BackgroundBudget backgroundBudget;
+    private Proposal.@Nullable Id proposal;
+    private boolean started;
+    /** Partitions of which this node held data before the change began. */
+    private final BitSet heldBefore = new BitSet();
+
+    private final ArrayDeque<Integer> queue = new ArrayDeque<>();
+    private final SortedMap<Integer, PartitionTransfer> active = new TreeMap<>();
+    private final Map<Long, PartitionTransfer> byRequest = new HashMap<>();
+
+    public IncomingTransfers(
+            NodeId self,
+            int loop,
+            int loops,
+            Limits limits,
+            TransferStore transferStore,
+            BackgroundBudget backgroundBudget) {
+        this.self = self;
+        this.loop = loop;
+        this.loops = loops;
+        this.limits = limits;
+        this.transferStore = transferStore;
+        this.backgroundBudget = backgroundBudget;
+    }
+
+    /** Adopts a topology. Call this for every topology, including the first. */
+    public void topologyChanged(Topology topology) {
+        Ring target = topology.target();
+        Proposal committed = topology.proposal();
+        Proposal.Id id = target == null || committed == null ? null : committed.id();
+        if (!Objects.equals(id, proposal)) {
+            abandon();
+            proposal = id;
+            rememberHeldPartitions(topology);
+        }
+        if (target != null && topology.transferring() && !started) {
+            started = true;
+            for (int p = loop; p < target.partitions(); p += loops) {
+                if (isGained(p, topology) && !topology.received().get(p)) {
+                    queue.add(p);
+                }
+            }
+        }
+    }
+
+    private void abandon() {
+        started = false;
+        queue.clear();
+        active.clear();
+        byRequest.clear();
+        heldBefore.clear();
+    }
+
+    /**
+     * Remembers which of the gained partitions have data here. This must happen before the first write that goes to the
+     * owners of both rings: a single key is no reason to compare digests.
+     */
+    private void rememberHeldPartitions(Topology topology) {
+        Ring target = topology.target();
+        for (int p = loop; target != null && p < target.partitions(); p += loops) {
+            heldBefore.set(p, isGained(p, topology) && transferStore.holds(p));
+        }
+    }
+
+    private boolean isGained(int partition, Topology topology) {
+        Ring target = topology.target();
+        return target != null
+                && target.owns(self, partition)
+                && !topology.settled().owns(self, partition);
+    }
+
+    /** Whether partitions are being copied, which continues with each tick. */
+    public boolean isBusy() {
+        return !queue.isEmpty() || !active.isEmpty();
+    }
+
+    public void tick(EventContext event) {
+        if (!isBusy()) {
+            return;
+        }
+        startTransfers(event);
+        for (PartitionTransfer transfer : List.copyOf(active.values())) {
+            if (transfer.isTimedOut(event.nanos())) {
+                byRequest.remove(transfer.request());
+                transfer.backOff(event);
+            }
+            proceed(transfer, event);
+        }
+    }
+
+    private void startTransfers(EventContext event) {
+        Proposal.Id id = proposal;
+        Topology topology = event.cluster().view().topology();
+        while (id != null && active.size() < limits.pullsAtOnce() && !queue.isEmpty()) {
+            int partition = queue.remove();
+            List<NodeId> sources = topology.sources(partition, self);
+            if (sources.isEmpty()) {
+                // No node held the partition.
+                PartitionTransfer.markReceived(
+                        partition,
+                        transferStore.incompletePartitions().lossOf(partition),
+                        transferStore.incompletePartitions(),
+                        event);
+                event.out().partitionReceived(id, partition, 0, 0);
+            } else {
+                PartitionTransfer transfer = new PartitionTransfer(
+                        partition,
+                        id,
+                        sources,
+                        topology.otherSources(partition, self),
+                        topology.remainingOwners(partition),
+                        heldBefore.get(partition),
+                        transferStore);
+                active.put(partition, transfer);
+                proceed(transfer, event);
+            }
+        }
+    }
+
+    /** Takes the next step of a transfer: ends it, or asks for more if that is possible now. */
+    private void proceed(PartitionTransfer transfer, EventContext event) {
+        if (transfer.isDone()) {
+            active.remove(transfer.partition);
+            startTransfers(event);
+        } else if (transfer.canAsk(event.nanos())) {
+            if (!event.cluster().view().isReadable(transfer.source())) {
+                transfer.sourceIsDown();
+            } else if (transferStore.isWritable() && backgroundBudget.isOpen(event.nanos())) {
+                long id = event.out().nextId(RequestOrigin.TRANSFERS);
+                byRequest.put(id, transfer);
+                transfer.ask(id, backgroundBudget.sliceBytes(limits.pageBytes()), PULL_TIMEOUT_MILLIS, event);
+            }
+        }
+    }
+
+    public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
+        PartitionTransfer transfer = byRequest.get(reply.id());
+        if (transfer == null
+                || !transfer.isWaitingFor(reply.id(), from)
+                || !(reply instanceof Message.StatesPage page)) {
+            return;
+        }
+        byRequest.remove(page.id());
+        long bytes = transfer.replied(page, event);
+        backgroundBudget.used(bytes + (long) page.entries().size() * BackgroundBudget.KEY_COST_BYTES, event.nanos());
+        for (long token : transfer.tokens()) {
+            event.out().await(token, (ended, status, at) -> writeEnded(transfer, ended, status, at));
+        }
+        proceed(transfer, event);
+    }
+
+    public void undeliverable(NodeId to, long id, EventContext event) {
+        PartitionTransfer transfer = byRequest.get(id);
+        if (transfer != null && transfer.isWaitingFor(id, to)) {
+            byRequest.remove(id);
+            transfer.backOff(event);
+        }
+    }
+
+    /** Goes on with a transfer that waited for this write, unless it was abandoned. */
+    private void writeEnded(PartitionTransfer transfer, long token, ReplicaStatus status, EventContext event) {
+        if (active.get(transfer.partition) == transfer) {
+            transfer.writeEnded(token, status == ReplicaStatus.OK, event);
+            proceed(transfer, event);
+        }
+    }
+}

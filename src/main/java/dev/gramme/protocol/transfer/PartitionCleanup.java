@@ -1,0 +1,142 @@
+package dev.gramme.protocol.transfer;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.Outbox;
+import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Drops the data of partitions that this node does not own, while the ring does not change. Such data remains after a
+ * change that gave the partitions to others, and after a change that was cancelled.
+ *
+ * <p>A few partitions are dropped at a time. A partition stays while there are hints that may point to its data. It
+ * also stays while its owners may lack some of the data: they receive it first ({@link HandoffBeforeDrop}).
+ */
+public final class PartitionCleanup {
+    static final int DROPS_PER_TICK = 8;
+    /** A drop that the disk refused is tried again after this time. */
+    static final int RETRY_MILLIS = 10_000;
+    /** The node's time between two pages that it hands off. It can't notice how long the owners' clients wait. */
+    static final int PAGE_GAP_MILLIS = 50;
+
+    /** Switches to a new actor for owned keys, because versions of the current one were dropped. */
+    public interface ActorRenewal {
+        void renewActor(ClusterState clusterState, Outbox out);
+    }
+
+    private final NodeId self;
+    private final int loop;
+    private final int loops;
+    private final TransferStore transferStore;
+    private final HandoffBeforeDrop handoffBeforeDrop;
+    private final Hints hints;
+    private final ActorRenewal actorRenewal;
+    private final BitSet toDrop = new BitSet();
+    /**
+     * Partitions that were empty here when this node began to gain them. Their owners have all that has come since, or
+     * there are hints for them.
+     */
+    private final BitSet filledByOwners = new BitSet();
+
+    private @Nullable Topology topology;
+    private long resumeNanos;
+    private long nextPageNanos = Long.MIN_VALUE;
+    private boolean failed;
+
+    public PartitionCleanup(
+            NodeId self, int loop, int loops, TransferStore transferStore, Hints hints, ActorRenewal actorRenewal) {
+        this.self = self;
+        this.loop = loop;
+        this.loops = loops;
+        this.transferStore = transferStore;
+        this.handoffBeforeDrop = new HandoffBeforeDrop(transferStore);
+        this.hints = hints;
+        this.actorRenewal = actorRenewal;
+    }
+
+    /**
+     * Adopts a topology. Call this for every topology, including the first. A node that knows no ring yet may own all
+     * that it holds, and drops nothing.
+     */
+    public void topologyChanged(Topology next) {
+        if (topology != null && topology.epoch() == next.epoch()) {
+            return;
+        }
+        topology = next;
+        handoffBeforeDrop.reset();
+        toDrop.clear();
+        for (int p = loop; p < next.settled().partitions(); p += loops) {
+            boolean isOwned = next.settled().owns(self, p);
+            boolean isGainedEmpty = !isOwned && next.owns(self, p) && !transferStore.holds(p);
+            filledByOwners.set(p, !isOwned && (filledByOwners.get(p) || isGainedEmpty));
+            toDrop.set(p, isDroppable(p) && transferStore.holds(p));
+        }
+    }
+
+    private boolean isDroppable(int partition) {
+        return topology != null
+                && topology.target() == null
+                && topology.settled().version() > 0
+                && !topology.settled().owns(self, partition);
+    }
+
+    public void tick(ClusterState clusterState, Now now, Outbox out) {
+        if (toDrop.isEmpty() || (failed && now.nanos() - resumeNanos < 0)) {
+            return;
+        }
+        failed = false;
+        int dropped = 0;
+        boolean isPageHandedOff = false;
+        for (int p = toDrop.nextSetBit(0); p >= 0 && dropped < DROPS_PER_TICK; p = toDrop.nextSetBit(p + 1)) {
+            boolean isHandedOff = filledByOwners.get(p) || handoffBeforeDrop.isDone(p, clusterState.purgeFences());
+            if (isHandedOff && !hints.hasAny(p)) {
+                toDrop.clear(p);
+                int partition = p;
+                long token = out.persist(List.of(new Mutation.DropPartition(partition)));
+                out.await(token, (ended, status, event) -> dropEnded(partition, status, event.now()));
+                out.count(MetricEvent.PARTITION_DROPPED);
+                dropped++;
+            } else if (!isHandedOff
+                    && !isPageHandedOff
+                    && now.nanos() >= nextPageNanos
+                    && !awaitsDelivery(p, clusterState)) {
+                isPageHandedOff = handoffBeforeDrop.handOffPage(p, clusterState, now, out);
+                if (isPageHandedOff) {
+                    nextPageNanos = now.nanos() + PAGE_GAP_MILLIS * loops * EventContext.NANOS_PER_MILLI;
+                }
+            }
+        }
+        if (dropped > 0) {
+            actorRenewal.renewActor(clusterState, out);
+        }
+    }
+
+    /** Whether an owner that is up has yet to receive a hint of the partition. */
+    private boolean awaitsDelivery(int partition, ClusterState clusterState) {
+        Topology current = clusterState.view().topology();
+        int partitions = current.settled().partitions();
+        return hints.hasAny(partition)
+                && current.owners(partition).stream()
+                        .filter(clusterState.view()::isWritable)
+                        .anyMatch(owner ->
+                                !hints.next(owner, partition, partitions, 1, 1).isEmpty());
+    }
+
+    /** Plans to drop the partition again if a full disk has refused it. */
+    private void dropEnded(int partition, ReplicaStatus status, Now now) {
+        if (status != ReplicaStatus.OK && isDroppable(partition)) {
+            toDrop.set(partition);
+            failed = true;
+            resumeNanos = now.nanos() + RETRY_MILLIS * EventContext.NANOS_PER_MILLI;
+        }
+    }
+}

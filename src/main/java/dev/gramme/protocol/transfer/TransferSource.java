@@ -1,0 +1,210 @@
+package dev.gramme.protocol.transfer;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.Now;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.DeferredRequests;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Outbox;
+import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Sends partitions to their new owners. A new owner must have the same proposal as this node. Then coordinators send it
+ * every write that this node accepts from now on, so it misses nothing that is not in its pages.
+ */
+public final class TransferSource {
+    /** The most bytes of states in a page, whatever the new owner requests; a page with one state may be larger. */
+    static final int MAX_PAGE_BYTES = 2 << 20;
+    /**
+     * A request that has waited this long is answered with "ask later", before the new owner takes this node for
+     * silent.
+     */
+    static final int MAX_WAIT_MILLIS = IncomingTransfers.PULL_TIMEOUT_MILLIS / 2;
+
+    /** The cost of a page, apart from its entries, in bytes of states. */
+    private static final int PAGE_COST_BYTES = 4 << 10;
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+
+    /**
+     * Port: how far this node has rebuilt its {@linkplain dev.gramme.protocol.core.IncompletePartitions incomplete
+     * partitions}.
+     */
+    public interface Comparisons {
+        /**
+         * Whether an incomplete partition has been compared with every other owner that a change under way does not
+         * exclude.
+         */
+        boolean includeAllButExcluded(int partition, ClusterView view);
+    }
+
+    private final NodeId self;
+    private final TransferStore transferStore;
+    private final Comparisons comparisons;
+    private final BackgroundBudget backgroundBudget;
+    private final DeferredRequests<Message.TransferRequest> deferred = new DeferredRequests<>();
+
+    public TransferSource(
+            NodeId self, TransferStore transferStore, Comparisons comparisons, BackgroundBudget backgroundBudget) {
+        this.self = self;
+        this.transferStore = transferStore;
+        this.comparisons = comparisons;
+        this.backgroundBudget = backgroundBudget;
+    }
+
+    /** Answers a request at once if background work may run now, else in one of the next {@link #tick}s. */
+    public void handle(NodeId from, Message.TransferRequest request, ClusterState clusterState, Now now, Outbox out) {
+        if (deferred.isEmpty() && backgroundBudget.isOpen(now.nanos())) {
+            answer(from, request, clusterState, now, out);
+        } else if (deferred.add(from, request, now.nanos())) {
+            out.count(MetricEvent.RANGE_HELD_BACK);
+        } else {
+            postpone(from, request, out);
+        }
+    }
+
+    public void tick(ClusterState clusterState, Now now, Outbox out) {
+        while (!deferred.isEmpty() && backgroundBudget.isOpen(now.nanos())) {
+            DeferredRequests.Deferred<Message.TransferRequest> next = deferred.removeFirst();
+            answer(next.from(), next.request(), clusterState, now, out);
+        }
+        deferred.removeOlderThan(MAX_WAIT_MILLIS * NANOS_PER_MILLI, now.nanos())
+                .forEach(expired -> postpone(expired.from(), expired.request(), out));
+    }
+
+    private static void postpone(NodeId from, Message.TransferRequest request, Outbox out) {
+        out.count(MetricEvent.RANGE_PUT_OFF);
+        out.send(from, refused(request.id(), ReplicaStatus.OVERLOADED));
+    }
+
+    private void answer(NodeId from, Message.TransferRequest request, ClusterState clusterState, Now now, Outbox out) {
+        if (request instanceof Message.PullPartition pull) {
+            clusterState.purgeFences().observe(pull.partition(), 0, pull.purgedFence());
+            if (pull.digestsOnly()) {
+                out.count(MetricEvent.RANGE_OFFERED);
+            }
+        }
+        Message.StatesPage page = switch (request) {
+            case Message.PullPartition pull ->
+                maySend(from, pull.partition(), pull.proposal(), clusterState)
+                        ? markIfIncomplete(pull, pageAfter(pull, clusterState.purgeFences()), clusterState)
+                        : refused(pull.id(), ReplicaStatus.NOT_OWNER);
+            case Message.PullKeys pull ->
+                maySend(from, pull.partition(), pull.proposal(), clusterState)
+                        ? markIfIncomplete(pull, statesOf(pull, clusterState.purgeFences()), clusterState)
+                        : refused(pull.id(), ReplicaStatus.NOT_OWNER);
+        };
+        long bytes = PAGE_COST_BYTES;
+        for (Message.KeyState entry : page.entries()) {
+            bytes += BackgroundBudget.KEY_COST_BYTES + StateCodec.sizeHint(entry.state());
+        }
+        backgroundBudget.used(bytes, now.nanos());
+        out.send(from, page);
+    }
+
+    private boolean maySend(NodeId from, int partition, Proposal.Id id, ClusterState clusterState) {
+        Topology topology = clusterState.view().topology();
+        Proposal proposal = topology.proposal();
+        return proposal != null
+                && proposal.id().equals(id)
+                && clusterState.view().serves(from)
+                && partition < topology.settled().partitions()
+                && topology.settled().owns(self, partition);
+    }
+
+    /**
+     * Marks the page as incomplete if this node may have lost some of the partition. A new owner must not rely on this
+     * page alone: its copy would count for reads, although this node's does not.
+     *
+     * <p>Check this after the page was read: a loss that affected it is known by now. Once this node has compared the
+     * partition with every owner that the change does not exclude, it has all that is left, and the page counts. The
+     * excluded owners can't be asked, and the change needs the data.
+     */
+    private Message.StatesPage markIfIncomplete(
+            Message.TransferRequest request, Message.StatesPage page, ClusterState clusterState) {
+        int partition = request.partition();
+        return page.status() == ReplicaStatus.OK
+                        && transferStore.incompletePartitions().isIncomplete(partition)
+                        && !comparisons.includeAllButExcluded(partition, clusterState.view())
+                ? new Message.StatesPage(
+                        page.id(),
+                        ReplicaStatus.LACKING,
+                        page.entries(),
+                        page.complete(),
+                        page.fence(),
+                        page.purgedFence())
+                : page;
+    }
+
+    private Message.StatesPage pageAfter(Message.PullPartition pull, PurgeFences purgeFences) {
+        int maxBytes = backgroundBudget.sliceBytes(Math.clamp(pull.maxBytes(), 1, MAX_PAGE_BYTES));
+        TransferStore.Page page = transferStore.page(pull.partition(), pull.after(), null, maxBytes);
+        if (page == null) {
+            return refused(pull.id(), ReplicaStatus.STORAGE_BROKEN);
+        }
+        List<Message.KeyState> entries = new ArrayList<>(page.entries().size());
+        long bytes = 0;
+        for (Message.KeyState entry : page.entries()) {
+            bytes += StateCodec.sizeHint(entry.state());
+            if (!pull.digestsOnly() && bytes > 2L * maxBytes && !entries.isEmpty()) {
+                // A large state gets a page of its own, because messages are limited too.
+                return page(pull, entries, false, purgeFences);
+            }
+            entries.add(
+                    pull.digestsOnly() ? new Message.KeyState(entry.key(), entry.digest(), VersionSet.EMPTY) : entry);
+        }
+        return page(pull, entries, page.complete(), purgeFences);
+    }
+
+    private static Message.StatesPage page(
+            Message.TransferRequest request,
+            List<Message.KeyState> entries,
+            boolean complete,
+            PurgeFences purgeFences) {
+        int partition = request.partition();
+        return new Message.StatesPage(
+                request.id(),
+                ReplicaStatus.OK,
+                entries,
+                complete,
+                purgeFences.fence(partition),
+                purgeFences.purgedFence(partition));
+    }
+
+    private Message.StatesPage statesOf(Message.PullKeys pull, PurgeFences purgeFences) {
+        List<Message.KeyState> entries = new ArrayList<>(pull.keys().size());
+        int maxBytes = backgroundBudget.sliceBytes(MAX_PAGE_BYTES);
+        long bytes = 0;
+        for (Key key : pull.keys()) {
+            VersionSet state = transferStore.ownState(pull.partition(), key);
+            if (state == null) {
+                return refused(pull.id(), ReplicaStatus.STORAGE_BROKEN);
+            }
+            if (state.isEmpty()) {
+                continue;
+            }
+            bytes += StateCodec.sizeHint(state);
+            if (bytes > maxBytes && !entries.isEmpty()) {
+                return page(pull, entries, false, purgeFences);
+            }
+            entries.add(new Message.KeyState(key, StateDigest.of(state), state));
+        }
+        return page(pull, entries, true, purgeFences);
+    }
+
+    private static Message.StatesPage refused(long id, ReplicaStatus status) {
+        return new Message.StatesPage(id, status, List.of(), false);
+    }
+}

@@ -1,5 +1,0 @@
-/** REST resources for operators: members, ring changes, repair, scrub, backup and restore. */
-@NullMarked
-package dev.gramme.rest.cluster;
-
-import org.jspecify.annotations.NullMarked;

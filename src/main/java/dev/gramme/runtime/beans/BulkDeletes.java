@@ -1,0 +1,24 @@
+package dev.gramme.runtime.beans;
+
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.protocol.deletion.DeleteAnswer;
+import io.smallrye.mutiny.Uni;
+
+/** Deletes many keys in the background, and shows how far that has got. Every node knows the deletes of all nodes. */
+public interface BulkDeletes {
+    /**
+     * Begins to delete all keys in {@code range}. Values that are written later stay.
+     *
+     * @param id names the delete. If there is one with this name, no other begins
+     * @param r the number of owners to ask for keys: so many that one of them has each acknowledged write
+     */
+    Uni<DeleteAnswer> begin(String id, KeyRange range, int r);
+
+    Uni<DeleteAnswer> find(String id);
+
+    /** Finds the deletes of a bucket. */
+    Uni<DeleteAnswer> findAll(String bucket);
+
+    /** Ends a delete. Keys that it has deleted stay deleted. */
+    Uni<DeleteAnswer> cancel(String id);
+}

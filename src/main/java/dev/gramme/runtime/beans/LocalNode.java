@@ -1,0 +1,35 @@
+package dev.gramme.runtime.beans;
+
+import dev.gramme.model.ring.NodeId;
+import java.util.List;
+import java.util.SortedMap;
+
+/** The node of this process: its name, and how it is. */
+public interface LocalNode {
+    NodeId id();
+
+    String clusterName();
+
+    /** The state of the node for health checks. Unlike all else, it is known while the node starts. */
+    NodeState state();
+
+    /** For how long the node has taken requests; 0 while it starts. */
+    long uptimeNanos();
+
+    /** Problems of the cluster or of this node, one line each; empty if all is well. */
+    List<String> problems();
+
+    /** The number of hints that this node keeps, by owner. */
+    SortedMap<NodeId, Long> hints();
+
+    /**
+     * The state of a node for health checks.
+     *
+     * @param recovered whether the node has replayed its log, runs its loops, and knows whether clients need keys
+     * @param live whether no loop is stuck
+     * @param draining whether the node is about to stop; it still serves requests
+     * @param writable whether the disk takes writes
+     * @param detail one line for people; empty if all is well
+     */
+    record NodeState(boolean recovered, boolean live, boolean draining, boolean writable, String detail) {}
+}

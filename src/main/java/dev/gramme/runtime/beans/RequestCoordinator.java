@@ -1,0 +1,45 @@
+package dev.gramme.runtime.beans;
+
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Renewal;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.node.admin.Explanation;
+import io.smallrye.mutiny.Uni;
+import java.util.List;
+
+/**
+ * Carries out clients' requests on keys. This node coordinates them, or finds the node that does.
+ *
+ * <p>All failures are part of an outcome, but for {@link NotReadyException}.
+ */
+public interface RequestCoordinator {
+    Uni<GetOutcome> get(GetCommand command);
+
+    /** Writes a value, or deletes what the command's context covers: a delete is a put of a tombstone. */
+    Uni<PutOutcome> put(PutCommand command);
+
+    /** Writes records beneath one key, so that each owner stores them together. The outcomes are in the same order. */
+    Uni<List<PutOutcome>> putTogether(List<PutCommand> commands);
+
+    /**
+     * Extends the expiry of values. The outcome is {@link PutOutcome.Written} even if another client replaced or
+     * deleted them meanwhile.
+     */
+    Uni<PutOutcome> renew(Renewal renewal);
+
+    /** Reads a page of a listing, in one partition. */
+    Uni<ListOutcome> list(ListCommand command);
+
+    /** Tells which nodes are responsible for a key, and what each of them holds of it. */
+    Uni<Explanation> explain(Key key);
+
+    /** Returns the time by which requests with several steps measure what is left of their deadline. */
+    default long nanoTime() {
+        return System.nanoTime();
+    }
+}

@@ -1,0 +1,77 @@
+package dev.gramme.runtime.log;
+
+import dev.gramme.model.text.Printable;
+import java.util.Collections;
+import java.util.logging.Formatter;
+import java.util.logging.Handler;
+import org.jboss.logmanager.ExtFormatter;
+import org.jboss.logmanager.ExtHandler;
+import org.jboss.logmanager.ExtLogRecord;
+import org.jboss.logmanager.LogContext;
+
+/**
+ * Escapes control characters in messages and exceptions, so that a log has no line that somebody outside has written.
+ * The log's own format and the lines of stack traces stay as they are.
+ */
+public final class PrintableLogs {
+    private PrintableLogs() {}
+
+    /** Lets all present handlers escape what they write: consoles, files, and those of single categories. */
+    public static void install(LogContext logs) {
+        // The names may lack that of the root.
+        install(logs.getLogger("").getHandlers());
+        for (String name : Collections.list(logs.getLoggerNames())) {
+            install(logs.getLogger(name).getHandlers());
+        }
+    }
+
+    private static void install(Handler[] handlers) {
+        for (Handler handler : handlers) {
+            Formatter formatter = handler.getFormatter();
+            if (formatter != null && !(formatter instanceof Escaping)) {
+                handler.setFormatter(new Escaping(formatter));
+            }
+            // Some pass their records on, perhaps on another thread.
+            if (handler instanceof ExtHandler outer) {
+                install(outer.getHandlers());
+            }
+        }
+    }
+
+    private static final class Escaping extends ExtFormatter {
+        private final Formatter formatter;
+
+        Escaping(Formatter formatter) {
+            this.formatter = formatter;
+        }
+
+        @Override
+        public String format(ExtLogRecord entry) {
+            String message = entry.getFormattedMessage();
+            String printable = message == null ? "" : Printable.of(message);
+            Throwable thrown = entry.getThrown();
+            if (thrown == null && printable.equals(message)) {
+                return formatter.format(entry);
+            }
+            ExtLogRecord escaped = new ExtLogRecord(entry);
+            escaped.setMessage(printable, ExtLogRecord.FormatStyle.NO_FORMAT);
+            escaped.setThrown(thrown == null ? null : PrintableThrowable.of(thrown));
+            return formatter.format(escaped);
+        }
+
+        @Override
+        public String getHead(Handler handler) {
+            return formatter.getHead(handler);
+        }
+
+        @Override
+        public String getTail(Handler handler) {
+            return formatter.getTail(handler);
+        }
+
+        @Override
+        public boolean isCallerCalculationRequired() {
+            return !(formatter instanceof ExtFormatter known) || known.isCallerCalculationRequired();
+        }
+    }
+}

@@ -1,0 +1,305 @@
+package dev.gramme.runtime.loops;
+
+import dev.gramme.model.access.AccessKeyChange;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.node.ControlPlane;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.admin.ClaimRequest;
+import dev.gramme.protocol.node.admin.ClusterCommand;
+import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.node.admin.ClusterSnapshot;
+import dev.gramme.protocol.node.admin.KeyComparison;
+import dev.gramme.runtime.NodeEnvironment;
+import dev.gramme.runtime.beans.RingAdmin;
+import io.smallrye.mutiny.Uni;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+
+/**
+ * Runs the control plane on a serial loop.
+ *
+ * <p>Other threads see the cluster as a snapshot. The loop makes a new one several times a second and after each
+ * operator's command.
+ */
+public final class ControlLoop implements RingAdmin, AutoCloseable {
+    private static final int MAX_QUEUED_TASKS = 4_096;
+    /** The least time between two snapshots while the members change. */
+    private static final long SNAPSHOT_NANOS = 75_000_000L;
+    /** The least time between two snapshots while only the times since the members were last heard change. */
+    private static final long IDLE_SNAPSHOT_NANOS = 1_000_000_000L;
+    /** The same for a node that knows no other, so that it sleeps while it is idle. */
+    private static final long LONE_SNAPSHOT_NANOS = 5_000_000_000L;
+
+    private static final long STORED_BYTES_INTERVAL_NANOS = 1_000_000_000L;
+    private static final String OVERLOADED = "the node has too many changes to make at once: try again";
+
+    private final ControlPlane plane;
+    private final NodeEnvironment environment;
+    private final SerialLoop loop;
+    private final ClaimWorker claims;
+    private final Map<Long, Consumer<Effect.BucketSet>> bucketsWaiting = new HashMap<>();
+    private final Map<Long, Consumer<ClusterCommandOutcome>> commandsWaiting = new HashMap<>();
+    private final Map<Long, Consumer<KeyComparison>> comparisonsWaiting = new HashMap<>();
+    private final LongAdder sent = new LongAdder();
+    private final LongAdder contacts = new LongAdder();
+    private final LongAdder received = new LongAdder();
+    private volatile ClusterSnapshot snapshot;
+    private long nextRequest = 1;
+    private long snapshotNanos = System.nanoTime();
+    /** The value of {@code plane.changes()} when the snapshot was made. */
+    private long snapshotChanges = -1;
+
+    private long storedBytesNanos = snapshotNanos - STORED_BYTES_INTERVAL_NANOS;
+    /** The size of this node's data that the plane knows; -1 before the first report. */
+    private long reportedBytes = -1;
+
+    public ControlLoop(ControlPlane plane, NodeEnvironment environment) {
+        this.plane = plane;
+        this.environment = environment;
+        this.snapshot = plane.snapshot(now());
+        this.loop = new SerialLoop(
+                "gramme-control",
+                MAX_QUEUED_TASKS,
+                new Ticks(),
+                environment::runOnEventLoop,
+                e -> environment.stop("the control loop failed: " + e, e));
+        this.claims = new ClaimWorker(e -> environment.stop("computing a new ring failed: " + e, e));
+    }
+
+    public void start() {
+        loop.start();
+    }
+
+    /** Takes an event that may be lost without harm, such as a message from another node. */
+    void offer(Event event) {
+        if (event instanceof Event.Received) {
+            received.increment();
+        }
+        if (loop.hasRoom()) {
+            execute(event);
+        }
+    }
+
+    /** Takes an event that must not be lost. */
+    public void execute(Event event) {
+        loop.execute(() -> handle(event));
+    }
+
+    public void setBucket(BucketProperties properties, Consumer<Effect.BucketSet> done) {
+        if (!loop.hasRoom()) {
+            done.accept(new Effect.BucketSet(0, properties, OVERLOADED));
+            return;
+        }
+        loop.execute(() -> {
+            long request = nextRequest++;
+            bucketsWaiting.put(request, set -> environment.afterWrites(() -> done.accept(set)));
+            handle(new Event.SetBucket(request, properties));
+        });
+    }
+
+    @Override
+    public Uni<ClusterCommandOutcome> administer(ClusterCommand command) {
+        return LoopRequest.ask(done -> administer(command, done));
+    }
+
+    /**
+     * Carries out an operator's command. If the command needs a new ring, another thread computes it first: the other
+     * members would take a long silence of this loop for a failure.
+     */
+    private void administer(ClusterCommand command, Consumer<ClusterCommandOutcome> done) {
+        if (!loop.hasRoom()) {
+            done.accept(ClusterCommandOutcome.refused(OVERLOADED));
+            return;
+        }
+        loop.execute(() -> {
+            ClaimRequest claim = plane.claimRequest(command, now());
+            if (claim == null) {
+                carryOut(command, done);
+            } else if (!claims.compute(claim, ring -> claimed(claim, ring, command, done))) {
+                done.accept(ClusterCommandOutcome.refused(OVERLOADED));
+            }
+        });
+    }
+
+    public void changeAccessKeys(AccessKeyChange change, Consumer<ClusterCommandOutcome> done) {
+        if (!loop.hasRoom()) {
+            done.accept(ClusterCommandOutcome.refused(OVERLOADED));
+            return;
+        }
+        loop.execute(() -> {
+            long request = nextRequest++;
+            commandsWaiting.put(request, outcome -> environment.afterWrites(() -> done.accept(outcome)));
+            handle(new Event.ChangeAccessKeys(request, change));
+        });
+    }
+
+    /** Compares the keys of clients with those of the other members: {@link Event.CompareAccessKeys}. */
+    public void compareAccessKeys(boolean toAll, Consumer<KeyComparison> done) {
+        if (!loop.hasRoom()) {
+            done.accept(new KeyComparison(false, List.of()));
+            return;
+        }
+        loop.execute(() -> {
+            long request = nextRequest++;
+            comparisonsWaiting.put(request, done);
+            handle(new Event.CompareAccessKeys(request, toAll));
+        });
+    }
+
+    private void claimed(ClaimRequest claim, Ring ring, ClusterCommand command, Consumer<ClusterCommandOutcome> done) {
+        loop.execute(() -> {
+            plane.cacheClaim(claim, ring);
+            carryOut(command, done);
+        });
+    }
+
+    private void carryOut(ClusterCommand command, Consumer<ClusterCommandOutcome> done) {
+        long request = nextRequest++;
+        commandsWaiting.put(request, done);
+        handle(new Event.Administer(request, command));
+    }
+
+    public void selfChanged(boolean ready, boolean writable) {
+        execute(new Event.SelfChanged(ready, writable));
+    }
+
+    @Override
+    public ClusterView view() {
+        return environment.view();
+    }
+
+    @Override
+    public ClusterSnapshot cluster() {
+        return snapshot;
+    }
+
+    /** The number of messages sent to members. */
+    public long sent() {
+        return sent.sum();
+    }
+
+    /** The number of messages sent to addresses whose node was not known. */
+    public long contacts() {
+        return contacts.sum();
+    }
+
+    public long received() {
+        return received.sum();
+    }
+
+    public boolean isStuck() {
+        return loop.isStuck();
+    }
+
+    private final class Ticks implements SerialLoop.Ticks {
+        @Override
+        public long dueNanos(long nowNanos) {
+            return plane.dueNanos(nowNanos);
+        }
+
+        @Override
+        public void tick() {
+            handle(new Event.Tick());
+            long nowNanos = System.nanoTime();
+            if (nowNanos - storedBytesNanos >= STORED_BYTES_INTERVAL_NANOS) {
+                storedBytesNanos = nowNanos;
+                reportStoredBytes();
+            }
+            if (nowNanos - snapshotNanos >= snapshotIntervalNanos()) {
+                snapshotNanos = nowNanos;
+                snapshotChanges = plane.changes();
+                snapshot = plane.snapshot(now());
+            }
+        }
+    }
+
+    private long snapshotIntervalNanos() {
+        if (plane.changes() != snapshotChanges) {
+            return SNAPSHOT_NANOS;
+        }
+        return snapshot.members().size() > 1 ? IDLE_SNAPSHOT_NANOS : LONE_SNAPSHOT_NANOS;
+    }
+
+    private void reportStoredBytes() {
+        long bytes = environment.storedBytes();
+        if (bytes != reportedBytes) {
+            reportedBytes = bytes;
+            handle(new Event.StoredBytesChanged(bytes));
+        }
+    }
+
+    private void handle(Event event) {
+        for (Effect effect : plane.handle(event, now())) {
+            carryOut(effect);
+        }
+    }
+
+    private void carryOut(Effect effect) {
+        switch (effect) {
+            case Effect.Send send -> {
+                sent.increment();
+                environment.bridge().transport().send(send.to(), send.message());
+            }
+            case Effect.Contact contact -> {
+                contacts.increment();
+                environment.bridge().contact(contact.address(), contact.message());
+            }
+            case Effect.PublishPeers peers -> environment.bridge().setPeers(peers);
+            case Effect.PublishView view -> {
+                snapshotChanges = -1;
+                environment.publishView(view.view());
+            }
+            case Effect.PublishBuckets buckets -> environment.publishBuckets(buckets.buckets());
+            case Effect.PublishAccessKeys keys -> environment.publishAccessKeys(keys.accessKeys());
+            case Effect.PersistTopology keep -> environment.persistTopology(keep);
+            case Effect.BucketSet set -> answer(set);
+            case Effect.Administered administered -> answer(administered);
+            case Effect.AccessKeysCompared compared -> {
+                Consumer<KeyComparison> done = comparisonsWaiting.remove(compared.request());
+                if (done != null) {
+                    done.accept(compared.result());
+                }
+            }
+            case Effect.Stop stop -> environment.stop(stop.reason(), null);
+            case Effect.Observed observed -> environment.observed(observed.metricEvent(), observed.amount());
+            case Effect.OfData other -> refuse(other);
+        }
+    }
+
+    private static void refuse(Effect effect) {
+        throw new IllegalStateException("only a data plane has this effect: " + effect);
+    }
+
+    private void answer(Effect.BucketSet set) {
+        Consumer<Effect.BucketSet> done = bucketsWaiting.remove(set.request());
+        if (done != null) {
+            done.accept(set);
+        }
+    }
+
+    private void answer(Effect.Administered administered) {
+        Consumer<ClusterCommandOutcome> done = commandsWaiting.remove(administered.request());
+        if (done != null) {
+            // An operator who now asks for the status must see the result of the command.
+            snapshot = plane.snapshot(now());
+            done.accept(administered.answer());
+        }
+    }
+
+    private static Now now() {
+        return new Now(System.nanoTime(), System.currentTimeMillis());
+    }
+
+    @Override
+    public void close() {
+        claims.close();
+        loop.close();
+    }
+}

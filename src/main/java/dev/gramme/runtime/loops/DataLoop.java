@@ -1,0 +1,346 @@
+package dev.gramme.runtime.loops;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.DataPlane;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.runtime.NodeEnvironment;
+import dev.gramme.runtime.beans.NotReadyException;
+import dev.gramme.storage.NodeStorage;
+import dev.gramme.storage.PersistCallback;
+import io.smallrye.mutiny.Uni;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a data plane on a serial loop: passes events to the plane, carries out its effects, and returns answers to the
+ * callers.
+ */
+public final class DataLoop implements AutoCloseable {
+    /**
+     * The limit of a loop's queue. Beyond it, clients get the answer "overloaded", and messages from other nodes are
+     * dropped, which the protocol tolerates.
+     */
+    static final int MAX_QUEUED_TASKS = 16_384;
+
+    private static final String OVERLOADED =
+            "more than " + MAX_QUEUED_TASKS + " events already wait for the loop of this key";
+    private static final String WAITED_TOO_LONG = "the request waited for the loop of this key until its time was over";
+    /** Smaller values that wait are limited by their number. */
+    private static final int LARGE_BYTES = 4 << 10;
+
+    private final int number;
+    private final DataPlane plane;
+    private final NodeStorage storage;
+    private final NodeEnvironment environment;
+    private final SerialLoop loop;
+    /** By request, what receives the answer. */
+    private final Map<Long, Consumer<?>> clients = new HashMap<>();
+
+    private final AtomicLong lastRequest = new AtomicLong();
+    private volatile boolean refusesClients;
+    private volatile long caughtUpEpoch;
+    private @Nullable Runnable onIdle;
+
+    public DataLoop(int number, DataPlane plane, NodeStorage storage, NodeEnvironment environment) {
+        this.number = number;
+        this.plane = plane;
+        this.storage = storage;
+        this.environment = environment;
+        this.loop = new SerialLoop(
+                "gramme-loop-" + number,
+                MAX_QUEUED_TASKS,
+                new Ticks(),
+                environment::runOnEventLoop,
+                e -> environment.stop("a serial loop failed: " + e, e));
+    }
+
+    private final class Ticks implements SerialLoop.Ticks {
+        @Override
+        public long dueNanos(long nowNanos) {
+            return plane.dueNanos(nowNanos);
+        }
+
+        @Override
+        public void tick() {
+            new EventTask(new Event.Tick(queued())).run();
+        }
+    }
+
+    void start() {
+        loop.start();
+    }
+
+    /** Lets the plane handle one event. */
+    private final class EventTask implements SerialLoop.Task {
+        private final Event event;
+        private final long request;
+        private final @Nullable Consumer<?> client;
+
+        EventTask(Event event) {
+            this(event, 0, null);
+        }
+
+        /** @param client receives the answer to {@code request}, which the event names */
+        EventTask(Event event, long request, @Nullable Consumer<?> client) {
+            this.event = event;
+            this.request = request;
+            this.client = client;
+        }
+
+        @Override
+        public boolean mayWait() {
+            return plane.mayWaitForDisk(event);
+        }
+
+        /** Passes the event to the plane, and carries out its effects in order. */
+        @Override
+        public void run() {
+            if (client != null) {
+                clients.put(request, client);
+                if (event instanceof Event.PutTogether batch) {
+                    collect(batch, request);
+                }
+            }
+            List<Effect> effects = plane.handle(event, new Now(System.nanoTime(), System.currentTimeMillis()));
+            for (int i = 0; i < effects.size(); i++) {
+                carryOut(effects.get(i));
+            }
+        }
+    }
+
+    /**
+     * Asks the plane something for a client. The answer comes on the client's Vert.x context.
+     *
+     * @param event makes the event from the number of the request
+     * @param refusal makes the answer if too many events wait; null for rare requests, which the loop always takes: the
+     *     number of connections limits them
+     */
+    public <T> Uni<T> ask(LongFunction<Event> event, @Nullable BiFunction<Failure, String, T> refusal) {
+        return Uni.createFrom().emitter(emitter -> {
+            if (refusesClients) {
+                throw new NotReadyException("the node is stopping");
+            }
+            Consumer<T> client = LoopRequest.answerTo(emitter);
+            if (refusal != null && !loop.hasRoom()) {
+                client.accept(refusal.apply(Failure.OVERLOADED, OVERLOADED));
+                return;
+            }
+            long request = lastRequest.incrementAndGet();
+            Event asked = event.apply(request);
+            SerialLoop.Task task = new EventTask(asked, request, client);
+            if (refusal != null) {
+                long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis(asked));
+                Runnable refuse = () -> client.accept(refusal.apply(Failure.OVERLOADED, WAITED_TOO_LONG));
+                task = new ExpiringTask(task, endNanos, refuse);
+            }
+            loop.execute(task);
+        });
+    }
+
+    /** Lets the plane begin these puts in one event. The answer comes when all of them have theirs. */
+    Uni<List<PutOutcome>> putTogether(List<PutCommand> commands) {
+        int size = commands.size();
+        long first = lastRequest.getAndAdd(size) + 1;
+        List<Event.Put> puts = IntStream.range(0, size)
+                .mapToObj(i -> new Event.Put(first + i, commands.get(i)))
+                .toList();
+        return ask(
+                request -> new Event.PutTogether(puts),
+                (failure, detail) -> Collections.nCopies(size, new PutOutcome.Failed(failure, detail)));
+    }
+
+    /** Answers {@code request} when all puts of the batch have ended. */
+    private void collect(Event.PutTogether batch, long request) {
+        SortedMap<Long, PutOutcome> outcomes = new TreeMap<>();
+        for (Event.Put put : batch.puts()) {
+            Consumer<PutOutcome> client = outcome -> {
+                outcomes.put(put.request(), outcome);
+                if (outcomes.size() == batch.puts().size()) {
+                    answer(request, List.copyOf(outcomes.values()));
+                }
+            };
+            clients.put(put.request(), client);
+        }
+    }
+
+    private static int timeoutMillis(Event asked) {
+        return switch (asked) {
+            case Event.Get get -> get.command().options().timeoutMillis();
+            case Event.Put put -> put.command().options().timeoutMillis();
+            case Event.PutTogether batch -> timeoutMillis(batch.puts().getFirst());
+            case Event.Renew renew -> renew.renewal().options().timeoutMillis();
+            default -> RequestOptions.MAX_TIMEOUT_MILLIS;
+        };
+    }
+
+    /** Takes an event that may be lost without harm, such as a message from another node. */
+    public void offer(Event event) {
+        int bytes = valueBytes(event);
+        if (!loop.hasRoom()) {
+            return;
+        }
+        if (bytes < LARGE_BYTES) {
+            execute(event);
+        } else if (environment.waitingBytes.get() < storage.maxQueuedBytes()) {
+            environment.waitingBytes.addAndGet(bytes);
+            loop.execute(new LargeTask(new EventTask(event), bytes));
+        }
+    }
+
+    private static int valueBytes(Event event) {
+        return switch (event) {
+            case Event.Received(NodeId from, Message.ReplicaPut put) -> StateCodec.sizeHint(put.state());
+            case Event.Received(NodeId from, Message.CoordinatePut put) ->
+                StateCodec.sizeHint(put.command().content());
+            case Event.Received(NodeId from, Message.Requests several) -> MessageCodec.sizeHint(several);
+            default -> 0;
+        };
+    }
+
+    /** Counts a large value while it waits. */
+    private final class LargeTask implements SerialLoop.Task {
+        private final EventTask task;
+        private final int bytes;
+
+        LargeTask(EventTask task, int bytes) {
+            this.task = task;
+            this.bytes = bytes;
+        }
+
+        @Override
+        public boolean mayWait() {
+            return task.mayWait();
+        }
+
+        @Override
+        public void run() {
+            environment.waitingBytes.addAndGet(-bytes);
+            task.run();
+        }
+    }
+
+    /** Takes an event that must not be lost. */
+    void execute(Event event) {
+        loop.execute(new EventTask(event));
+    }
+
+    /** Takes an event that must not be lost, and runs {@code first} just before the plane handles it. */
+    public void execute(Event event, Runnable first) {
+        loop.execute(() -> {
+            first.run();
+            new EventTask(event).run();
+        });
+    }
+
+    /** An epoch of the topology. The loop has finished all requests that it began under an earlier one. */
+    long caughtUpEpoch() {
+        return caughtUpEpoch;
+    }
+
+    boolean isStuck() {
+        return loop.isStuck();
+    }
+
+    public int queued() {
+        return loop.queued();
+    }
+
+    /** Takes no more requests of clients, because the node waits for those under way. */
+    void refuseClients() {
+        refusesClients = true;
+    }
+
+    /**
+     * Waits until no client waits for an answer from this loop, or until {@code deadlineNanos}. Must not be called on a
+     * loop.
+     */
+    void awaitIdle(long deadlineNanos) {
+        CountDownLatch idle = new CountDownLatch(1);
+        loop.execute(() -> {
+            onIdle = idle::countDown;
+            notifyIfIdle();
+        });
+        try {
+            idle.await(Math.max(0, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void notifyIfIdle() {
+        if (clients.isEmpty() && onIdle != null) {
+            onIdle.run();
+        }
+    }
+
+    private void carryOut(Effect effect) {
+        switch (effect) {
+            case Effect.Send send -> environment.bridge().send(send.to(), send.message());
+            case Effect.Persist persist ->
+                storage.persist(persist.mutations(), outcome -> persisted(persist.token(), outcome));
+            case Effect.PutDone done -> answer(done.request(), done.outcome());
+            case Effect.GetDone done -> answer(done.request(), done.outcome());
+            case Effect.ListDone done -> answer(done.request(), done.outcome());
+            case Effect.ExplainDone done -> answer(done.request(), done.explanation());
+            case Effect.BackedUp done -> answer(done.request(), done.answer());
+            case Effect.RestoreDone done -> answer(done.request(), done.outcome());
+            case Effect.Observed observed -> environment.observed(observed.metricEvent(), observed.amount());
+            case Effect.CaughtUp caught -> {
+                caughtUpEpoch = caught.epoch();
+                environment.notifyControl(new Event.LoopCaughtUp(number, caught.epoch()));
+            }
+            case Effect.TellControl told -> environment.notifyControl(told.event());
+            case Effect.ExchangeEnded ended -> environment.reports().exchangeEnded(ended);
+            case Effect.VersionAltered altered -> environment.reports().versionAltered(altered.key());
+            case Effect.PurgeRoundEnded ended -> environment.reports().purgeRoundEnded(ended.purgeReport());
+            case Effect.OfControl other ->
+                throw new IllegalStateException("only a control plane has this effect: " + other);
+        }
+    }
+
+    /** Mutations are durable, or never will be. The log's thread calls this. */
+    private void persisted(long token, PersistCallback.Outcome outcome) {
+        execute(
+                switch (outcome) {
+                    case DURABLE -> new Event.Persisted(token);
+                    case FULL -> new Event.PersistFailed(token, true);
+                    case BROKEN -> new Event.PersistFailed(token, false);
+                });
+    }
+
+    private void answer(long request, Object outcome) {
+        // The plane answers each kind of event with the outcome that its client expects.
+        @SuppressWarnings("unchecked")
+        Consumer<Object> client = (Consumer<Object>) clients.remove(request);
+        if (client != null) {
+            client.accept(outcome);
+            notifyIfIdle();
+        }
+    }
+
+    @Override
+    public void close() {
+        loop.close();
+    }
+}

@@ -1,0 +1,114 @@
+package dev.gramme.runtime.loops;
+
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Renewal;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.node.DataPlane;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.admin.Explanation;
+import dev.gramme.runtime.beans.RequestCoordinator;
+import io.smallrye.mutiny.Uni;
+import java.util.List;
+
+/** The K data loops of this node. Hands each request to the loop that owns the key's partition. */
+public final class DataLoops implements RequestCoordinator {
+    private final List<DataLoop> loops;
+    private final int partitions;
+
+    /** @param partitions Q */
+    public DataLoops(List<DataLoop> loops, int partitions) {
+        this.loops = List.copyOf(loops);
+        this.partitions = partitions;
+    }
+
+    @Override
+    public Uni<GetOutcome> get(GetCommand command) {
+        return ofKey(command.key()).ask(request -> new Event.Get(request, command), GetOutcome.Failed::new);
+    }
+
+    @Override
+    public Uni<PutOutcome> put(PutCommand command) {
+        return ofKey(command.key()).ask(request -> new Event.Put(request, command), PutOutcome.Failed::new);
+    }
+
+    @Override
+    public Uni<List<PutOutcome>> putTogether(List<PutCommand> commands) {
+        return ofKey(commands.getFirst().key()).putTogether(commands);
+    }
+
+    @Override
+    public Uni<PutOutcome> renew(Renewal renewal) {
+        return ofKey(renewal.key()).ask(request -> new Event.Renew(request, renewal), PutOutcome.Failed::new);
+    }
+
+    @Override
+    public Uni<ListOutcome> list(ListCommand command) {
+        return ofPartition(command.partition())
+                .ask(request -> new Event.ListPage(request, command), ListOutcome.Failed::new);
+    }
+
+    @Override
+    public Uni<Explanation> explain(Key key) {
+        return ofKey(key).ask(request -> new Event.Explain(request, key), null);
+    }
+
+    public DataLoop ofKey(Key key) {
+        return ofPartition(key.token().partition(partitions));
+    }
+
+    public DataLoop ofPartition(int partition) {
+        return loops.get(numberOf(partition));
+    }
+
+    /** The number of the loop that owns the partition. */
+    int numberOf(int partition) {
+        return DataPlane.loopOf(partition, loops.size());
+    }
+
+    /** The loop that gave this id to a request. */
+    DataLoop ofRequestId(long id) {
+        return loops.get((int) Math.floorMod(id, (long) loops.size()));
+    }
+
+    boolean hasPartition(int partition) {
+        return partition >= 0 && partition < partitions;
+    }
+
+    /** All loops, by number. */
+    public List<DataLoop> all() {
+        return loops;
+    }
+
+    /** Gives every loop an event that must not be lost. */
+    public void executeOnAll(Event event) {
+        loops.forEach(loop -> loop.execute(event));
+    }
+
+    /** The number of loops that still have requests from before this epoch of the topology. */
+    public long behind(long epoch) {
+        return loops.stream().filter(loop -> loop.caughtUpEpoch() < epoch).count();
+    }
+
+    public boolean isAnyStuck() {
+        return loops.stream().anyMatch(DataLoop::isStuck);
+    }
+
+    public void start() {
+        loops.forEach(DataLoop::start);
+    }
+
+    /** Refuses new requests, and waits for those under way, but not beyond {@code deadlineNanos}. */
+    public void finishRequests(long deadlineNanos) {
+        loops.forEach(DataLoop::refuseClients);
+        loops.forEach(loop -> loop.awaitIdle(deadlineNanos));
+    }
+
+    public void close() {
+        loops.forEach(DataLoop::close);
+    }
+}

@@ -1,0 +1,46 @@
+package dev.gramme.runtime.loops;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.Event;
+
+/**
+ * Picks the loop for each message between nodes. A message about a key or a partition goes to the loop that owns the
+ * partition. An answer goes to the loop whose number is part of its id. All others go to the control loop.
+ */
+public record MessageRouter(DataLoops loops, ControlLoop control, LoadReports loadReports) {
+
+    public void received(NodeId from, Message message) {
+        switch (message) {
+            case Message.KeyRequest request -> loops.ofKey(request.key()).offer(new Event.Received(from, message));
+            case Message.KeyReply reply -> loops.ofRequestId(reply.id()).offer(new Event.Received(from, message));
+            case Message.PartitionRequest request -> {
+                // A partition outside this range comes from a node of a cluster with another Q, which is ignored.
+                if (loops.hasPartition(request.partition())) {
+                    loops.ofPartition(request.partition()).offer(new Event.Received(from, message));
+                }
+            }
+            case IndexRequest request ->
+                request.byLoop(loops::numberOf)
+                        .forEach((loop, part) -> loops.all().get(loop).offer(new Event.Received(from, part)));
+            case Message.Control ignored -> control.offer(new Event.Received(from, message));
+            case Message.Load load -> loadReports.received(from, load);
+        }
+    }
+
+    public void undeliverable(NodeId to, Message message) {
+        switch (message) {
+            case Message.KeyRequest request ->
+                loops.ofRequestId(request.id()).offer(new Event.Undeliverable(to, message));
+            case Message.PartitionRequest request ->
+                loops.ofRequestId(request.id()).offer(new Event.Undeliverable(to, message));
+            case IndexRequest request -> loops.ofRequestId(request.id()).offer(new Event.Undeliverable(to, message));
+            case Message.KeyReply ignored -> {
+                // The node that asked notices by its own deadline, and asks again if it needs to.
+            }
+            case Message.Control ignored -> control.offer(new Event.Undeliverable(to, message));
+            case Message.Load load -> loadReports.undeliverable(load);
+        }
+    }
+}

@@ -1,0 +1,256 @@
+package dev.gramme.runtime.loops;
+
+import io.vertx.core.Context;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+/**
+ * Runs tasks one after the other, and ticks when a tick is due. A plane on such a loop needs no locks.
+ *
+ * <p>The loop belongs to no thread. An event loop that adds a task to an idle loop runs it at once, together with the
+ * tasks that other threads add meanwhile (Hendler et al. 2010, "Flat Combining"). So a request whose data is in memory
+ * changes no threads. The loop's worker thread runs the ticks and the tasks that may wait for the disk.
+ */
+public final class SerialLoop implements AutoCloseable {
+    /** A loop that spends longer than this on its current task counts as stuck, and the liveness check fails. */
+    public static final long STUCK_NANOS = 30_000_000_000L;
+
+    /** After this time an event loop leaves the other tasks to the worker, because its connections wait. */
+    static final long MAX_TURN_NANOS = 1_000_000;
+
+    /** The work of a loop that is due at some time. It runs in turn with the tasks. */
+    interface Ticks {
+        /**
+         * When the next tick is due. The loop asks again after each task, because a task may make the tick due sooner.
+         */
+        long dueNanos(long nowNanos);
+
+        void tick();
+    }
+
+    interface Task {
+        void run();
+
+        /** Whether the task may wait for the disk. The loop asks just before the task is to run. */
+        default boolean mayWait() {
+            return true;
+        }
+    }
+
+    /** Gives the worker a turn, in which it ticks. */
+    private static final Task TICK = () -> {};
+
+    private final Queue<Task> queue = new ConcurrentLinkedQueue<>();
+    /**
+     * How many tasks wait or run. The thread that raises it from 0 owns the loop, until it is 0 again or another thread
+     * takes over.
+     */
+    private final AtomicInteger pending = new AtomicInteger();
+
+    private final int maxQueued;
+    private final Ticks ticks;
+    private final Consumer<Throwable> onFailure;
+    private final Executor eventLoop;
+    private final Thread worker;
+    private final CountDownLatch ended = new CountDownLatch(1);
+    private volatile boolean workerOwnsLoop;
+    private volatile boolean closed;
+    private volatile long progressNanos = System.nanoTime();
+    /** When the next tick is due. */
+    private volatile long dueNanos = progressNanos;
+    /** When the worker wakes up by itself. */
+    private volatile long alarmNanos = progressNanos;
+
+    /**
+     * @param maxQueued the number of tasks at which there is no {@linkplain #hasRoom room} for more
+     * @param eventLoop runs tasks that need no disk and come from other threads
+     * @param onFailure receives the exception of a task; the loop then ends, because the data that it guards may be
+     *     half changed
+     */
+    SerialLoop(String name, int maxQueued, Ticks ticks, Executor eventLoop, Consumer<Throwable> onFailure) {
+        this.maxQueued = maxQueued;
+        this.eventLoop = eventLoop;
+        this.ticks = ticks;
+        this.onFailure = onFailure;
+        this.worker = new Thread(this::work, name);
+        // The worker owns the loop from the beginning, so that nothing runs before start().
+        queue.add(TICK);
+        pending.set(1);
+        workerOwnsLoop = true;
+    }
+
+    void start() {
+        worker.start();
+    }
+
+    /**
+     * Whether the loop takes a task that may be refused, such as a client's request or a message from another node. It
+     * does not if its queue is full, or if it is closed.
+     */
+    boolean hasRoom() {
+        return !closed && pending.get() < maxQueued;
+    }
+
+    /**
+     * Takes a task, even if there is no {@linkplain #hasRoom room}. Tasks that must not be lost answer something that
+     * the loop asked for, so the work under way limits their number.
+     */
+    void execute(Task task) {
+        queue.add(task);
+        if (pending.getAndIncrement() > 0) {
+            return; // The thread that owns the loop runs this task too.
+        }
+        try {
+            if (Context.isOnEventLoopThread()) {
+                runTurn();
+            } else if (task.mayWait()) {
+                passToWorker();
+            } else {
+                eventLoop.execute(() -> stopOnFailure(this::runTurn));
+            }
+        } catch (RuntimeException | Error e) {
+            stop(e);
+        }
+    }
+
+    boolean isStuck() {
+        return System.nanoTime() - progressNanos > STUCK_NANOS && !closed;
+    }
+
+    /** How many tasks wait or run. */
+    int queued() {
+        return pending.get();
+    }
+
+    /** Runs tasks on an event loop. */
+    private void runTurn() {
+        long endNanos = System.nanoTime() + MAX_TURN_NANOS;
+        while (!endIfClosed()) {
+            Task task = queue.element();
+            if (task.mayWait() || progressNanos - endNanos > 0) {
+                passToWorker();
+                return;
+            }
+            queue.remove();
+            task.run();
+            if (finishTask()) {
+                return;
+            }
+        }
+    }
+
+    private void passToWorker() {
+        workerOwnsLoop = true;
+        LockSupport.unpark(worker);
+        endIfClosed(); // The worker may have ended just before.
+    }
+
+    private void work() {
+        stopOnFailure(() -> {
+            boolean isTickQueued = true;
+            while (!closed) {
+                if (workerOwnsLoop) {
+                    workerOwnsLoop = false;
+                    runAll();
+                    isTickQueued = false;
+                } else if (!isTickQueued && System.nanoTime() - dueNanos >= 0) {
+                    isTickQueued = true;
+                    execute(TICK);
+                } else {
+                    sleep(isTickQueued);
+                }
+            }
+            if (workerOwnsLoop) {
+                ended.countDown();
+            }
+        });
+    }
+
+    /** Sleeps until the next tick is due, or until the worker gets the loop. */
+    private void sleep(boolean isTickQueued) {
+        long due = dueNanos;
+        long now = System.nanoTime();
+        alarmNanos = isTickQueued ? now + STUCK_NANOS : due;
+        if (!workerOwnsLoop && !closed && dueNanos == due) {
+            LockSupport.parkNanos(this, alarmNanos - now);
+        }
+        alarmNanos = now;
+    }
+
+    /** Runs tasks on the worker until none is left. */
+    private void runAll() {
+        while (!endIfClosed()) {
+            long now = System.nanoTime();
+            if (now - ticks.dueNanos(now) >= 0) {
+                ticks.tick();
+            }
+            queue.remove().run();
+            if (finishTask()) {
+                return;
+            }
+        }
+    }
+
+    /**
+     * Call this after each task.
+     *
+     * @return whether it was the last, so that the loop belongs to nobody now
+     */
+    private boolean finishTask() {
+        long now = System.nanoTime();
+        progressNanos = now;
+        if (pending.get() == 1) {
+            dueNanos = ticks.dueNanos(now);
+        }
+        if (pending.decrementAndGet() > 0) {
+            return false;
+        }
+        if (dueNanos - alarmNanos < 0) {
+            LockSupport.unpark(worker);
+        }
+        return true;
+    }
+
+    private void stopOnFailure(Runnable work) {
+        try {
+            work.run();
+        } catch (RuntimeException | Error e) {
+            stop(e);
+        }
+    }
+
+    private void stop(Throwable failure) {
+        closed = true;
+        ended.countDown();
+        onFailure.accept(failure);
+    }
+
+    /** Ends the loop if it was closed. Only its owner calls this, and runs no task then. */
+    private boolean endIfClosed() {
+        if (closed) {
+            ended.countDown();
+        }
+        return closed;
+    }
+
+    /** Stops the loop after the current task, and waits for that. Tasks that still wait do not run. */
+    @Override
+    public void close() {
+        closed = true;
+        LockSupport.unpark(worker);
+        if (pending.getAndIncrement() == 0 || worker.getState() == Thread.State.NEW) {
+            return; // Nobody runs the loop, and nobody will.
+        }
+        try {
+            ended.await(5, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

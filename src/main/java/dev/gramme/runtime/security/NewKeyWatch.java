@@ -1,0 +1,91 @@
+package dev.gramme.runtime.security;
+
+import dev.gramme.model.access.AccessKeyChange;
+import dev.gramme.protocol.node.admin.KeyComparison;
+import dev.gramme.runtime.loops.ControlLoop;
+import io.vertx.core.Vertx;
+import java.io.UncheckedIOException;
+import org.jboss.logging.Logger;
+
+/** Takes up the keys that an operator leaves in the data directory while the node runs ({@link NewKeyFile}). */
+public final class NewKeyWatch implements AutoCloseable {
+    private static final Logger LOG = Logger.getLogger("gramme");
+    private static final long INTERVAL_MILLIS = 1_000;
+
+    private final NewKeyFile file;
+    private final ControlLoop control;
+    private final Vertx vertx;
+    private long timer = -1;
+    private String lastFailure = "";
+    private boolean isInstalling;
+
+    public NewKeyWatch(NewKeyFile file, ControlLoop control, Vertx vertx) {
+        this.file = file;
+        this.control = control;
+        this.vertx = vertx;
+    }
+
+    public void start() {
+        timer = vertx.setPeriodic(
+                1,
+                INTERVAL_MILLIS,
+                ignored -> vertx.executeBlocking(() -> {
+                    look();
+                    return true;
+                }));
+    }
+
+    private synchronized void look() {
+        try {
+            if (!isInstalling) {
+                file.changes().forEach(this::install);
+            }
+        } catch (UncheckedIOException e) {
+            report(e);
+        }
+    }
+
+    private void install(AccessKeyChange.Install change) {
+        isInstalling = true;
+        control.changeAccessKeys(
+                change,
+                done -> control.compareAccessKeys(
+                        true,
+                        compared -> vertx.executeBlocking(() -> {
+                            installed(change, compared);
+                            return true;
+                        })));
+    }
+
+    /** The key is on the disk by now, and the file was only a way to bring it there. */
+    private synchronized void installed(AccessKeyChange.Install change, KeyComparison compared) {
+        isInstalling = false;
+        try {
+            file.takenUp(compared.others());
+            LOG.infof(
+                    "took up the access key %s, which gramme key init left in the data directory",
+                    change.key().name());
+            if (!compared.others().isEmpty()) {
+                LOG.warnf(
+                        "%s did not hear of the access key %s. Members that know no key serve everybody when they start"
+                                + " without the others",
+                        compared.others(), change.key().name());
+            }
+        } catch (UncheckedIOException e) {
+            report(e);
+        }
+    }
+
+    private synchronized void report(UncheckedIOException failure) {
+        String text = String.valueOf(failure.getMessage());
+        if (!text.equals(lastFailure)) {
+            lastFailure = text;
+            LOG.warn(text);
+        }
+    }
+
+    @Override
+    public void close() {
+        vertx.cancelTimer(timer);
+    }
+}

@@ -1,0 +1,38 @@
+package dev.gramme.runtime.security;
+
+import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.runtime.metrics.NodeMetrics;
+import dev.gramme.transport.HostAndPort;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Warns operators while everybody who reaches this node may read and change everything: it has no access keys, and
+ * listens to more than its own machine.
+ *
+ * @param http the address at which the REST API listens, host:port
+ * @param data the data directory
+ * @param accessKeys the keys of clients; null while the node does not know whether there are any
+ */
+public record OpenAccess(String http, String data, Supplier<@Nullable AccessKeyTable> accessKeys) {
+    /** The warning, in one line; empty if it does not apply. */
+    public Optional<String> warning() {
+        AccessKeyTable known = accessKeys.get();
+        if (known == null || !known.isOpen() || HostAndPort.parse(http).isLoopback()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "everybody who reaches " + http + " can read and change everything, because this cluster has no"
+                        + " access keys. Make the first one with: gramme key init --data " + data);
+    }
+
+    public void register(NodeMetrics metrics) {
+        metrics.gauge(
+                "gramme.access.open",
+                "1 while everybody who reaches this node can read and change everything: it has no access keys, and"
+                        + " listens to more than its own machine",
+                this,
+                open -> open.warning().isPresent() ? 1 : 0);
+    }
+}

@@ -1,0 +1,30 @@
+package dev.gramme.runtime.security;
+
+import dev.gramme.runtime.metrics.NodeMetrics;
+import dev.gramme.transport.HostAndPort;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Warns operators while others can read what this node sends: it has no TLS, and is reached from other machines.
+ *
+ * @param addresses of the REST API and of the bridge
+ */
+public record PlainTraffic(List<HostAndPort> addresses, NodeCertificates certificates) {
+    /** The warning, in one line; empty if it does not apply. */
+    public Optional<String> warning() {
+        boolean secured = certificates.forNodes().isPresent();
+        return secured || addresses.stream().allMatch(HostAndPort::isLoopback)
+                ? Optional.empty()
+                : Optional.of("everybody on the network can read what this node sends and gets, because it runs without"
+                        + " --tls. Make certificates with: gramme tls init");
+    }
+
+    public void register(NodeMetrics metrics) {
+        metrics.gauge(
+                "gramme.plain.traffic",
+                "1 while others can read what this node sends: it has no TLS, and is reached from other machines",
+                this,
+                traffic -> traffic.warning().isPresent() ? 1 : 0);
+    }
+}

@@ -1,0 +1,145 @@
+package dev.gramme.http;
+
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.node.admin.ClusterCommand;
+import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.node.admin.ClusterSnapshot;
+import dev.gramme.protocol.node.admin.RingPlan;
+import dev.gramme.protocol.node.transition.RingStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The ring of a {@link MemoryNode}. Tests set its state, and see the commands that it received. */
+public final class MemoryRing {
+    private final NodeId self;
+    private final Ring first;
+    private final List<ClusterCommand> commands = new ArrayList<>();
+    private final SortedMap<NodeId, TransitionProgress> progress = new TreeMap<>();
+    private final SortedMap<NodeId, MemberRecord.Standing> standings = new TreeMap<>();
+    private Topology topology;
+    /** Null while requests use {@link #topology}. */
+    private @Nullable Topology stillInUse;
+
+    private List<StagedChange> staged = List.of();
+    private List<String> waitingFor = List.of();
+    private String refusal = "";
+    private long storedBytes = 1_000;
+    private @Nullable RingPlan plan;
+
+    MemoryRing(NodeId self, Ring first) {
+        this.self = self;
+        this.first = first;
+        this.topology = Topology.settled(first);
+    }
+
+    synchronized void reset() {
+        commands.clear();
+        progress.clear();
+        standings.clear();
+        topology = Topology.settled(first);
+        stillInUse = null;
+        staged = List.of();
+        waitingFor = List.of();
+        refusal = "";
+        storedBytes = 1_000;
+        plan = null;
+    }
+
+    Ring first() {
+        return first;
+    }
+
+    /** The topology that requests use. */
+    synchronized Topology topology() {
+        return stillInUse == null ? topology : stillInUse;
+    }
+
+    /** All commands since the last reset. */
+    public synchronized List<ClusterCommand> commands() {
+        return List.copyOf(commands);
+    }
+
+    public synchronized void refuse(String why) {
+        refusal = why;
+    }
+
+    public synchronized void plan(RingPlan next) {
+        plan = next;
+    }
+
+    public synchronized void stage(StagedChange... changes) {
+        staged = List.of(changes);
+    }
+
+    synchronized void standing(String node, MemberRecord.Standing standing) {
+        standings.put(new NodeId(node), standing);
+    }
+
+    /** Makes the ring one of other nodes only. This node stores nothing. */
+    synchronized void excludeThisNode() {
+        List<RingMember> others = new ArrayList<>(first.members().values());
+        others.removeIf(member -> member.id().equals(self));
+        topology = Topology.settled(Claim.first(first.partitions(), first.replicas(), others));
+        storedBytes = 0;
+    }
+
+    synchronized void forgetRing() {
+        topology = Topology.settled(Ring.empty(first.partitions(), first.replicas()));
+    }
+
+    /** Starts a change of the ring that waits for something. */
+    synchronized void startChange(
+            Topology next, SortedMap<NodeId, TransitionProgress> progressOfMembers, String... waits) {
+        topology = next;
+        progress.putAll(progressOfMembers);
+        waitingFor = List.of(waits);
+    }
+
+    /** Ends the change of the ring, which is not on this node's disk yet. */
+    public synchronized void endChangeBeforeItIsOnTheDisk() {
+        stillInUse = topology;
+        topology = Topology.settled(topology.latest());
+    }
+
+    synchronized ClusterCommandOutcome administer(ClusterCommand command) {
+        commands.add(command);
+        if (!refusal.isEmpty()) {
+            return ClusterCommandOutcome.refused(refusal);
+        }
+        boolean shown = command instanceof ClusterCommand.Plan || command instanceof ClusterCommand.Commit;
+        return shown ? new ClusterCommandOutcome("", plan) : ClusterCommandOutcome.DONE;
+    }
+
+    synchronized ClusterSnapshot snapshot(SortedMap<NodeId, Liveness> liveness) {
+        List<ClusterSnapshot.MemberState> members = new ArrayList<>();
+        liveness.forEach((id, seen) -> members.add(new ClusterSnapshot.MemberState(
+                id,
+                "z" + id,
+                RingMember.DEFAULT_WEIGHT,
+                "127.0.0.1:1",
+                "127.0.0.1:2",
+                seen.state(),
+                true,
+                seen.writable(),
+                0,
+                topology.settled().ownedPartitions(id),
+                "",
+                standings.getOrDefault(id, MemberRecord.Standing.SERVING),
+                "test",
+                storedBytes,
+                progress.getOrDefault(id, TransitionProgress.NONE),
+                topology.latest().ownedPartitions(id))));
+        return new ClusterSnapshot(true, members, List.of(), new RingStatus(topology, progress, waitingFor, staged));
+    }
+}

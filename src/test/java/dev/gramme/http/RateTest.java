@@ -1,0 +1,32 @@
+package dev.gramme.http;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import org.junit.jupiter.api.Test;
+
+class RateTest {
+    private static final long SECOND = 1_000_000_000L;
+
+    @Test
+    void a_bucket_holds_the_tokens_of_one_second_and_fills_again() {
+        long now = -5;
+        Rate rate = new Rate(4, now);
+        for (int i = 0; i < 4; i++) {
+            assertEquals(0, rate.waitNanos(now));
+            assertEquals(0, rate.take(1, now));
+        }
+        assertEquals(SECOND / 4, rate.waitNanos(now));
+        assertEquals(0, rate.waitNanos(now + SECOND / 4));
+        assertEquals(0, rate.take(1, now + SECOND / 4));
+        assertEquals(SECOND / 4, rate.waitNanos(now + SECOND / 4));
+        assertEquals(0, rate.take(4, now + 100 * SECOND), "full again, and not fuller");
+        assertEquals(SECOND / 4, rate.take(1, now + 100 * SECOND));
+    }
+
+    @Test
+    void tokens_of_the_future_are_waited_for() {
+        Rate rate = new Rate(1_000, 0);
+        assertEquals(9 * SECOND, rate.take(10_000, 0));
+        assertEquals(SECOND / 1_000, rate.waitNanos(9 * SECOND));
+    }
+}

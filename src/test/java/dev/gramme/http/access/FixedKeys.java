@@ -1,0 +1,43 @@
+package dev.gramme.http.access;
+
+import dev.gramme.http.AuditLog;
+import dev.gramme.http.FilteredServer;
+import dev.gramme.model.access.AccessKeyChange;
+import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
+import dev.gramme.protocol.node.admin.KeyComparison;
+import dev.gramme.runtime.beans.AccessKeys;
+import dev.gramme.runtime.settings.NodeConfig;
+import dev.gramme.runtime.settings.NodeConfig.Given;
+import dev.gramme.runtime.settings.Setting;
+import io.smallrye.mutiny.Uni;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Access keys that a test chooses, for a server with the {@link AccessFilter} alone. */
+record FixedKeys(Supplier<AccessKeyTable> keys) implements AccessKeys {
+    static FilteredServer server(Supplier<AccessKeyTable> keys, Function<Setting<?>, Optional<Given>> settings) {
+        IdentityProvider provider = new IdentityProvider(new NodeConfig(settings), TimeUnit.MILLISECONDS.toNanos(200));
+        return new FilteredServer(
+                new AccessFilter(new FixedKeys(keys), provider, new ClientCertificates(Optional::empty), new AuditLog())
+                        ::registerFilter);
+    }
+
+    @Override
+    public AccessKeyTable table() {
+        return keys.get();
+    }
+
+    @Override
+    public Uni<ClusterCommandOutcome> change(AccessKeyChange change) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public Uni<KeyComparison> compare(boolean toAll) {
+        return Uni.createFrom().item(new KeyComparison(true, List.of()));
+    }
+}

@@ -1,0 +1,269 @@
+package dev.gramme.http.rest.cluster;
+
+import static io.restassured.RestAssured.given;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.hamcrest.Matchers.containsString;
+import static org.hamcrest.Matchers.equalTo;
+import static org.hamcrest.Matchers.hasItem;
+
+import dev.gramme.http.MemoryNode;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.message.BundledAnswer;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.admin.RestoreOutcome;
+import io.quarkus.test.junit.QuarkusTest;
+import io.restassured.response.Response;
+import jakarta.inject.Inject;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+@QuarkusTest
+class BackupResourceTest {
+    private static final int KEYS = 60;
+
+    @Inject
+    MemoryNode node;
+
+    @BeforeEach
+    void reset() {
+        node.reset();
+    }
+
+    @Test
+    void the_overview_shows_what_the_node_holds() {
+        given().contentType("application/json").body("{\"w\":3}").put("/v1/buckets/b");
+        given().get("/v1/backup")
+                .then()
+                .statusCode(200)
+                .body("cluster", equalTo("test"))
+                .body("node", equalTo("n1"))
+                .body("partitions", equalTo(16))
+                .body("replicas", equalTo(3))
+                .body("hints", equalTo(0))
+                .body("stamps.'" + owned() + "'", equalTo((int) MemoryNode.FENCE))
+                .body("owns", hasItem(owned()))
+                .body("buckets[0].bucket", equalTo("b"))
+                .body("buckets[0].w", equalTo(3));
+    }
+
+    @Test
+    void the_overview_has_the_roots_of_all_partitions_on_request() {
+        String root = given().get("/v1/backup/" + owned() + "?part=root").header("Gramme-Root");
+        given().get("/v1/backup?roots=true")
+                .then()
+                .statusCode(200)
+                .body(
+                        "partitionRoots.partition",
+                        equalTo(given().get("/v1/backup").path("owns")))
+                .body("partitionRoots[0].root", equalTo(root))
+                .body("partitionRoots[0].stamp", equalTo((int) MemoryNode.FENCE))
+                .body("partitionRoots[0].epoch", equalTo((int) MemoryNode.PURGED_FENCE))
+                .body("partitionRoots[0].dated", equalTo((int) MemoryNode.CLUSTER_FENCE));
+    }
+
+    @Test
+    void all_pages_together_restore_every_key() {
+        write();
+        List<byte[]> pages = pages("states");
+        assertThat(pages.size()).isGreaterThan(1);
+        Key key = BackupPage.decode(pages.getFirst()).records().getFirst().key();
+        VersionSet state = node.stored(key);
+        List<Message.KeyState> digests =
+                BackupPage.decode(pages("digests").getFirst()).records();
+        assertThat(digests.getFirst().digest()).isEqualTo(StateDigest.of(state));
+        node.reset();
+        for (byte[] page : pages) {
+            restore(page).then().statusCode(200);
+        }
+        assertThat(node.stored(key)).isEqualTo(state);
+    }
+
+    @Test
+    void several_pages_come_in_one_answer_each_as_it_would_come_alone() {
+        write();
+        int own = 0;
+        while (given().get("/v1/backup/" + own).header("Gramme-Next") == null) {
+            own++;
+        }
+        Response first = given().get("/v1/backup/" + own);
+        String next = first.header("Gramme-Next");
+        List<BundledAnswer> answers = BundledAnswer.decode(given().urlEncodingEnabled(false)
+                .get("/v1/backup/pages?page=" + own + "/states&page=" + own + "/states//" + next + "&page=" + foreign()
+                        + "/root&page=" + own + "/root//")
+                .then()
+                .statusCode(200)
+                .extract()
+                .asByteArray());
+        assertThat(answers.stream().map(BundledAnswer::status)).containsExactly(200, 200, 409, 200);
+        assertThat(answers.getFirst().body().array()).isEqualTo(first.asByteArray());
+        assertThat(answers.getFirst().headers())
+                .containsEntry("Gramme-Next", next)
+                .containsEntry("Gramme-Stamp", Long.toString(MemoryNode.FENCE));
+        assertThat(BackupPage.decode(answers.get(1).body().array()).records()).isNotEmpty();
+        assertThat(answers.get(2).body().text()).contains("does not own partition " + foreign());
+        assertThat(answers.get(3).headers()).containsEntry("Gramme-Root", Long.toHexString(MemoryNode.ROOT));
+    }
+
+    @Test
+    void a_page_older_than_a_purge_is_refused_unless_the_client_accepts_any_age() {
+        write();
+        Response page = given().get("/v1/backup/" + owned());
+        assertThat(page.header("Gramme-Stamp")).isEqualTo(Long.toString(MemoryNode.FENCE));
+        assertThat(page.header("Gramme-Epoch")).isEqualTo(Long.toString(MemoryNode.PURGED_FENCE));
+        assertThat(page.header("Gramme-Dated")).isEqualTo(Long.toString(MemoryNode.CLUSTER_FENCE));
+        byte[] body = page.asByteArray();
+        Key key = BackupPage.decode(body).records().getFirst().key();
+        node.reset();
+        for (String old : List.of("", "?stamp=0", "?stamp=" + (MemoryNode.FENCE - 1))) {
+            restore(body, old)
+                    .then()
+                    .statusCode(409)
+                    .contentType("application/problem+json")
+                    .body("type", equalTo("urn:gramme:problem:deletes-forgotten"))
+                    .body("detail", containsString("were purged"))
+                    .body("hint", containsString("--return-deleted"));
+        }
+        assertThat(node.stored(key).isEmpty()).isTrue();
+        restore(body, "?stamp=any").then().statusCode(200);
+        assertThat(node.stored(key).isEmpty()).isFalse();
+    }
+
+    @Test
+    void an_invalid_stamp_is_a_400() {
+        byte[] page = new BackupPage(true, List.of(), true).encode();
+        for (String wrong : List.of("?stamp=", "?stamp=-1", "?stamp=old", "?stamp=1234567890123456789", "?age=1")) {
+            restore(page, wrong)
+                    .then()
+                    .statusCode(400)
+                    .contentType("application/problem+json")
+                    .body("outcome", equalTo("failed"))
+                    .body("detail", containsString("stamp"));
+        }
+    }
+
+    @Test
+    void the_answer_to_an_invalid_request_says_what_is_wrong() {
+        get("/v1/backup/16", 400, "from 0 to 15");
+        get("/v1/backup/x", 400, "from 0 to 15");
+        get("/v1/backup/9999999999", 400, "from 0 to 15");
+        get("/v1/backup/" + owned() + "?part=all", 400, "states, digests, root or hints");
+        get("/v1/backup/" + owned() + "?after=!", 400, "Gramme-Next");
+        get("/v1/backup/" + owned() + "?befor=x", 400, "befor");
+        get("/v1/backup/pages", 400, "page must be given 1 to 64 times, not 0");
+        get("/v1/backup/pages?" + "&page=1/root".repeat(65).substring(1), 400, "not 65");
+        get("/v1/backup/pages?page=" + owned() + "/states/1/2/3", 400, "PARTITION/PART/LEAVES/AFTER");
+        get("/v1/backup/pages?page=16/root", 400, "from 0 to 15");
+        get("/v1/backup/pages?part=root", 400, "unknown parameter 'part'");
+        get("/v1/backup/" + foreign(), 409, "does not own partition " + foreign());
+    }
+
+    @Test
+    void a_damaged_or_invalid_page_is_refused_as_a_whole() {
+        write();
+        byte[] page = pages("states").getFirst();
+        byte[] damaged = page.clone();
+        damaged[page.length / 2] ^= 1;
+        refused(damaged, "checksum");
+        refused(new byte[0], "cut short");
+        refused(pages("digests").getFirst(), "digests only");
+        List<Message.KeyState> records = new ArrayList<>(BackupPage.decode(page).records());
+        Message.KeyState good = records.getFirst();
+        Key none = new Key("no bucket", good.key().name());
+        refused(
+                new BackupPage(true, List.of(new Message.KeyState(none, 1, good.state())), true).encode(),
+                "record 1 of 1: 'no bucket'");
+        Key long2000 = Key.of("b", "x".repeat(2_000));
+        refused(
+                new BackupPage(true, List.of(new Message.KeyState(long2000, 1, good.state())), true).encode(),
+                "record 1 of 1: the key has 2000 bytes");
+        restore(new byte[RestoreResource.MAX_PAGE_BYTES + 1]).then().statusCode(413);
+    }
+
+    @Test
+    void a_node_with_too_many_hints_asks_the_client_to_retry() {
+        node.nextRestoreEndsAs(new RestoreOutcome(Failure.OVERLOADED, "50001 hints wait"));
+        restore(new BackupPage(true, List.of(), true).encode())
+                .then()
+                .statusCode(503)
+                .header("Retry-After", "1")
+                .body("outcome", equalTo("failed"))
+                .body("detail", containsString("50001 hints wait"));
+    }
+
+    private void write() {
+        for (int i = 0; i < KEYS; i++) {
+            given().body("v" + i).put("/v1/kv/b/k" + i).then().statusCode(204);
+        }
+    }
+
+    /** All pages of a partition that has more keys than fit on one. */
+    private List<byte[]> pages(String part) {
+        List<byte[]> pages = new ArrayList<>();
+        for (int partition = 0; partition < 16 && pages.size() < 2; partition++) {
+            pages.clear();
+            if (owns(partition)) {
+                String path = "/v1/backup/" + partition + "?part=" + part;
+                String next = "";
+                while (next != null) {
+                    Response answer = given().get(next.isEmpty() ? path : path + "&after=" + next);
+                    assertThat(answer.statusCode()).isEqualTo(200);
+                    pages.add(answer.asByteArray());
+                    next = answer.header("Gramme-Next");
+                }
+            }
+        }
+        return pages;
+    }
+
+    private boolean owns(int partition) {
+        return node.view().topology().settled().owns(node.id(), partition);
+    }
+
+    private int owned() {
+        int partition = 0;
+        while (!owns(partition)) {
+            partition++;
+        }
+        return partition;
+    }
+
+    private int foreign() {
+        int partition = 0;
+        while (owns(partition)) {
+            partition++;
+        }
+        return partition;
+    }
+
+    private static Response restore(byte[] page) {
+        return restore(page, "?stamp=" + MemoryNode.FENCE);
+    }
+
+    private static Response restore(byte[] page, String query) {
+        return given().contentType("application/octet-stream").body(page).post("/v1/restore" + query);
+    }
+
+    private static void refused(byte[] page, String why) {
+        restore(page)
+                .then()
+                .statusCode(400)
+                .contentType("application/problem+json")
+                .body("outcome", equalTo("failed"))
+                .body("detail", containsString(why));
+    }
+
+    private static void get(String path, int status, String why) {
+        given().urlEncodingEnabled(false)
+                .get(path)
+                .then()
+                .statusCode(status)
+                .contentType("application/problem+json")
+                .body("detail", containsString(why));
+    }
+}

@@ -1,0 +1,28 @@
+package dev.gramme.http.rest.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.protocol.node.admin.ClusterSnapshot;
+import dev.gramme.protocol.node.transition.RingStatus;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class StatusSentenceTest {
+    @Test
+    void a_node_that_has_left_must_not_be_stopped_while_it_keeps_hints() {
+        NodeId self = new NodeId("n1");
+        NodeId other = new NodeId("n2");
+        Topology without = Topology.settled(Claim.first(16, 3, List.of(new RingMember(other, "z", 100))));
+        RingStatus ring = new RingStatus(without, new TreeMap<>(), List.of(), List.of());
+        ClusterSnapshot cluster = new ClusterSnapshot(true, List.of(), List.of(), ring);
+        TreeMap<NodeId, Long> hints = new TreeMap<>();
+        assertTrue(StatusSentence.of(self, cluster, without, hints).contains("can be stopped"));
+        hints.put(other, 3L);
+        assertTrue(StatusSentence.of(self, cluster, without, hints).contains("do not stop it"));
+    }
+}

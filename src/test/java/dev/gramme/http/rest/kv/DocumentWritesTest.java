@@ -1,0 +1,161 @@
+package dev.gramme.http.rest.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import dev.gramme.http.IdempotencyKeys;
+import dev.gramme.http.MemoryNode;
+import dev.gramme.http.ProblemException;
+import dev.gramme.http.Reply;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.node.MiniCluster;
+import io.smallrye.mutiny.Uni;
+import io.vertx.core.MultiMap;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Changes of documents by requests to several nodes, each with the replicas of production. */
+class DocumentWritesTest {
+    private static final Key KEY = Key.of("carts", "ann");
+    private static final String ONE_MORE = "{\"increment\":{\"/visits\":1}}";
+
+    private final MemoryNode properties = new MemoryNode();
+    private final MiniCluster five = new MiniCluster(5, 3);
+    private final NodeId first = five.owners(KEY).getFirst();
+    private final NodeId last = five.owners(KEY).getLast();
+    private final NodeId outsider = five.nonOwner(KEY);
+
+    @BeforeEach
+    void merge() {
+        properties.set(new BucketProperties("carts", ConflictPolicy.MERGE, 2, 2, 1));
+        five.bucket("carts", ConflictPolicy.MERGE);
+    }
+
+    private static KvRequest request(@Nullable String query, String... headers) {
+        MultiMap all = MultiMap.caseInsensitiveMultiMap().add("Content-Type", "application/json");
+        for (int i = 0; i < headers.length; i += 2) {
+            all.add(headers[i], headers[i + 1]);
+        }
+        return new KvRequest(KEY, all, query, null, "/v1/kv/carts/ann", true, 0);
+    }
+
+    private Reply patch(NodeId node, String change, String... headers) {
+        DocumentWrites documents = new DocumentWrites(
+                new MiniClusterCoordinator(five, node),
+                properties,
+                properties,
+                properties.limits(),
+                new IdempotencyKeys());
+        return await(
+                documents.patch(request(null, headers), () -> Uni.createFrom().item(Bytes.utf8(change))));
+    }
+
+    private Reply delete(NodeId node, String... headers) {
+        return await(RestWrites.of(new MiniClusterCoordinator(five, node), properties, properties)
+                .delete(request(null, headers)));
+    }
+
+    private Reply get(NodeId node) {
+        return await(new KvReads(new MiniClusterCoordinator(five, node), properties, properties).get(request("r=3")));
+    }
+
+    private String document(NodeId node) {
+        return new String(Objects.requireNonNull(get(node).body()), StandardCharsets.UTF_8);
+    }
+
+    private static <T> T await(Uni<T> reply) {
+        return reply.await().atMost(Duration.ofSeconds(5));
+    }
+
+    private static @Nullable String header(Reply reply, String name) {
+        String[] found = new String[1];
+        reply.forEachHeader((each, value) -> found[0] = each.equals(name) ? value : found[0]);
+        return found[0];
+    }
+
+    /** Changes both sides of a split, and heals it. */
+    private void changeOnBothSides(Runnable here, Runnable there) {
+        five.lost = flight -> flight.from().equals(last) != flight.to().equals(last);
+        here.run();
+        five.lost = flight -> !flight.from().equals(last) && !flight.to().equals(last);
+        there.run();
+        five.heal();
+    }
+
+    @Test
+    void a_conditional_patch_that_is_retried_at_another_node_counts_once() {
+        patch(first, ONE_MORE);
+        String tag = Objects.requireNonNull(header(get(first), "ETag"));
+        for (NodeId node : new NodeId[] {first, outsider, last}) {
+            assertEquals(
+                    204,
+                    patch(node, ONE_MORE, "If-Match", tag, "Idempotency-Key", "once")
+                            .status());
+        }
+        assertEquals("{\"visits\":2}", document(last));
+    }
+
+    @Test
+    void a_failed_condition_changes_nothing() {
+        patch(first, ONE_MORE);
+        String refused = "";
+        try {
+            patch(outsider, ONE_MORE, "If-None-Match", "*");
+        } catch (ProblemException e) {
+            refused = e.problem().detail();
+        }
+        assertEquals("If-None-Match: * does not hold", refused.split(";")[0]);
+        assertEquals("{\"visits\":1}", document(last));
+    }
+
+    @Test
+    void a_patch_shows_the_document_with_the_changes_of_others() {
+        patch(first, ONE_MORE);
+        Reply reply = patch(outsider, ONE_MORE, "Prefer", "return=representation");
+        assertEquals(200, reply.status());
+        assertEquals("{\"visits\":2}", new String(Objects.requireNonNull(reply.body()), StandardCharsets.UTF_8));
+        assertEquals(header(get(last), "ETag"), header(reply, "ETag"));
+    }
+
+    @Test
+    void a_delete_spares_what_its_client_has_not_read() {
+        patch(first, "{\"set\":{\"/name\":\"Ann\"},\"add\":{\"/items\":\"tea\"}}");
+        String context = Objects.requireNonNull(header(get(first), "Gramme-Context"));
+        patch(last, "{\"add\":{\"/items\":\"milk\"}}");
+        assertEquals(204, delete(outsider, "Gramme-Context", context).status());
+        assertEquals("{\"items\":[\"milk\"]}", document(first));
+        assertEquals(204, delete(last).status());
+        assertEquals(404, get(outsider).status());
+    }
+
+    @Test
+    void a_delete_that_is_retried_without_a_context_spares_what_was_written_since() {
+        patch(first, ONE_MORE);
+        delete(first, "Idempotency-Key", "once");
+        patch(last, ONE_MORE);
+        delete(outsider, "Idempotency-Key", "once");
+        assertEquals("{\"visits\":1}", document(first));
+    }
+
+    @Test
+    void changes_on_both_sides_of_a_split_give_one_document_with_a_new_etag() {
+        patch(first, ONE_MORE);
+        String before = header(get(first), "ETag");
+        changeOnBothSides(() -> patch(first, ONE_MORE), () -> patch(last, ONE_MORE));
+        Reply merged = get(outsider);
+        assertEquals(200, merged.status());
+        assertNull(header(merged, "Gramme-Siblings"));
+        assertEquals("{\"visits\":3}", document(outsider));
+        assertEquals(false, Objects.equals(before, header(merged, "ETag")));
+        String tag = Objects.requireNonNull(header(get(outsider), "ETag"));
+        assertEquals(204, patch(first, ONE_MORE, "If-Match", tag).status());
+    }
+}

@@ -1,0 +1,31 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.runtime.beans.Buckets;
+import io.smallrye.mutiny.Uni;
+import java.util.Collections;
+import java.util.SortedMap;
+
+/** Buckets with the default properties, for parsers that ask for nothing else. */
+record FixedBuckets(int replicas, int partitions) implements Buckets {
+    @Override
+    public BucketProperties properties(String bucket) {
+        return BucketProperties.defaults(bucket, replicas);
+    }
+
+    @Override
+    public SortedMap<String, BucketProperties> all() {
+        return Collections.emptySortedMap();
+    }
+
+    @Override
+    public Uni<BucketProperties> set(BucketProperties properties) {
+        return Uni.createFrom().failure(new IllegalArgumentException("these buckets do not change"));
+    }
+
+    @Override
+    public void built(String bucket, Index index) {
+        throw new UnsupportedOperationException("these buckets have no indexes");
+    }
+}

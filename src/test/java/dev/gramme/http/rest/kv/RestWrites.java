@@ -1,0 +1,73 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.http.IdempotencyKeys;
+import dev.gramme.http.ProblemException;
+import dev.gramme.http.ProblemReply;
+import dev.gramme.http.Reply;
+import dev.gramme.http.rest.RequestOptionsParser;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.runtime.beans.Buckets;
+import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.RequestCoordinator;
+import io.smallrye.mutiny.Uni;
+import io.vertx.core.MultiMap;
+import org.jspecify.annotations.Nullable;
+
+/** The production code behind {@code PUT} and {@code DELETE}, for clients without a server, as in the simulator. */
+public final class RestWrites {
+    private static final String URI = "/v1/kv";
+
+    private final RequestCoordinator coordinator;
+    private final Buckets buckets;
+    private final CausalContexts contexts;
+
+    public RestWrites(RequestCoordinator coordinator, Buckets buckets, CausalContexts contexts) {
+        this.coordinator = coordinator;
+        this.buckets = buckets;
+        this.contexts = contexts;
+    }
+
+    /** Deletes a key without a context. */
+    public Uni<Reply> delete(Key key, String idempotencyKey, String query) {
+        MultiMap headers = MultiMap.caseInsensitiveMultiMap().add(IdempotencyKeys.HEADER, idempotencyKey);
+        return of(coordinator, buckets, contexts).delete(new KvRequest(key, headers, query, null, URI, true, 0));
+    }
+
+    static KvWrites of(RequestCoordinator coordinator, Buckets buckets, CausalContexts contexts) {
+        IdempotencyKeys keys = new IdempotencyKeys();
+        return new KvWrites(
+                coordinator,
+                buckets,
+                contexts,
+                null,
+                keys,
+                new DocumentWrites(coordinator, buckets, contexts, null, keys));
+    }
+
+    /**
+     * Writes a value without a context.
+     *
+     * @param ttlSeconds 0 for the bucket's default
+     * @param conditions {@code If-Match} or {@code If-None-Match}, or none
+     */
+    public Uni<Reply> put(Key key, Content content, int ttlSeconds, MultiMap conditions, String query) {
+        RequestOptions options =
+                RequestOptionsParser.parse(query, buckets.replicas(), null).withTtlSeconds(ttlSeconds);
+        PutCommand command = new PutCommand(key, CausalContext.EMPTY, 0, content, options);
+        ConditionalWrite write = new ConditionalWrite(
+                coordinator, buckets, contexts, Conditions.of(conditions), URI, KvWrites.noContent());
+        return (conditions.isEmpty() ? write.put(command) : write.check(command, write::put))
+                .onFailure(ProblemException.class)
+                .recoverWithItem(refused -> ProblemReply.of(((ProblemException) refused).problem(), URI));
+    }
+
+    /** Returns the ETag of a key with these versions; null if it has no value. */
+    public static @Nullable String entityTag(VersionSet visible) {
+        return visible.values().isEmpty() ? null : EntityTag.of(visible.values(), EntityTag.Form.JSON);
+    }
+}

@@ -1,0 +1,82 @@
+package dev.gramme.http.rest.kv;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.gramme.http.MemoryNode;
+import dev.gramme.http.ProblemException;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.VersionSet;
+import io.smallrye.mutiny.Uni;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** A write that the client retries although its first attempt took effect. */
+class RetriedWriteTest {
+    private static final Key KEY = Key.of("b", "k");
+
+    private final MemoryNode node = new MemoryNode();
+    private final PutCommand mine = command("once", "mine", CausalContext.EMPTY, RequestOptions.DEFAULT);
+
+    @Test
+    void a_retry_gets_the_first_answer_and_makes_no_new_version() {
+        PutOutcome.Written first = written(mine);
+        VersionSet stored = node.stored(KEY);
+        assertSame(first, again(mine));
+        assertEquals(stored, node.stored(KEY));
+    }
+
+    @Test
+    void the_retry_of_a_replaced_write_gets_the_first_answer_too() {
+        PutOutcome.Written first = written(mine);
+        written(command("theirs", "theirs", first.context(), RequestOptions.DEFAULT));
+        VersionSet stored = node.stored(KEY);
+        assertSame(first, again(mine));
+        assertEquals(stored, node.stored(KEY));
+    }
+
+    @Test
+    void another_value_under_the_same_idempotency_key_is_refused() {
+        written(mine);
+        PutCommand other = command("once", "other", CausalContext.EMPTY, RequestOptions.DEFAULT);
+        assertThrows(ProblemException.class, () -> RetriedWrite.find(other, node.stored(KEY)));
+        PutCommand fresh = command("new", "mine", CausalContext.EMPTY, RequestOptions.DEFAULT);
+        assertNull(RetriedWrite.find(fresh, node.stored(KEY)));
+    }
+
+    private static void assertSame(PutOutcome.Written first, PutOutcome.Written again) {
+        assertEquals(first.dot(), again.dot());
+        assertEquals(first.context(), again.context());
+        assertEquals(first.expiresMillis(), again.expiresMillis());
+    }
+
+    private PutOutcome.Written again(PutCommand command) {
+        GetOutcome.Read read = (GetOutcome.Read) await(node.get(new GetCommand(KEY, command.options())));
+        RetriedWrite found = RetriedWrite.find(command, read.versions());
+        assertNotNull(found);
+        return (PutOutcome.Written) await(found.keep(node, node, read));
+    }
+
+    private PutOutcome.Written written(PutCommand command) {
+        return (PutOutcome.Written) await(node.put(command));
+    }
+
+    private static PutCommand command(String key, String value, CausalContext seen, RequestOptions options) {
+        Content content = Content.value(Bytes.utf8(value), "text/plain").withIdempotencyKey(Bytes.utf8(key));
+        return new PutCommand(KEY, seen, 0, content, options);
+    }
+
+    private static <T> T await(Uni<T> uni) {
+        return uni.await().atMost(Duration.ofSeconds(5));
+    }
+}

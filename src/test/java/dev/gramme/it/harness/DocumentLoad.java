@@ -1,0 +1,178 @@
+package dev.gramme.it.harness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.UncheckedIOException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import org.awaitility.Awaitility;
+
+/**
+ * Clients that increment one counter and fill one cart at all nodes of a cluster. A client without an answer repeats
+ * its change at the next node, so several nodes may carry out the same change.
+ */
+public final class DocumentLoad implements AutoCloseable {
+    private static final int CHANGES_PER_ELEMENT = 10;
+
+    /** Short, so that clients soon repeat elsewhere what they have sent to a paused node. */
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final Duration MAX_RETRY_TIME = Duration.ofSeconds(55);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    public static final String COUNTER = "shop/visits";
+    private static final String CART = "shop/cart";
+
+    private final List<TestNode> nodes;
+    private final Duration gap;
+    private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
+    private final AtomicInteger increments = new AtomicInteger();
+    private final Queue<String> elements = new ConcurrentLinkedQueue<>();
+    private final Queue<String> wrong = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isOver = new AtomicBoolean();
+    private final Map<String, Integer> acknowledged = new ConcurrentHashMap<>();
+    private final Map<String, Integer> unanswered = new ConcurrentHashMap<>();
+
+    private DocumentLoad(List<TestNode> nodes, Duration gap) {
+        this.nodes = nodes;
+        this.gap = gap;
+    }
+
+    /** @param gap the pause of each client after a change */
+    public static DocumentLoad start(TestCluster cluster, int clients, Duration gap) {
+        mergeDocuments(cluster);
+        DocumentLoad load = new DocumentLoad(cluster.nodes(), gap);
+        for (int i = 0; i < clients; i++) {
+            int client = i;
+            load.clients.execute(() -> load.runClient(client));
+        }
+        return load;
+    }
+
+    private static void mergeDocuments(TestCluster cluster) {
+        HttpResponse<String> set = cluster.node(1)
+                .put("/v1/buckets/shop", "{\"conflictPolicy\":\"merge\"}", "Content-Type", "application/json");
+        assertThat(set.statusCode()).as(set.body()).isEqualTo(200);
+        Awaitility.await("all nodes merge documents").atMost(TIMEOUT).untilAsserted(() -> {
+            for (TestNode node : cluster.nodes()) {
+                assertThat(node.get("/v1/buckets/shop").body()).contains("\"merge\"");
+            }
+        });
+    }
+
+    /** Waits until each of the nodes has acknowledged some more changes. */
+    public void awaitAcknowledged(List<TestNode> some, int more) {
+        await("more acknowledged changes", some, acknowledged, more);
+    }
+
+    /** Waits until clients have given up on some changes that the paused node will find when it wakes up. */
+    public void awaitUnanswered(TestNode paused, int more) {
+        await("requests without an answer", List.of(paused), unanswered, more);
+    }
+
+    private void await(String what, List<TestNode> some, Map<String, Integer> byNode, int more) {
+        Map<String, Integer> before = Map.copyOf(byNode);
+        Awaitility.await(what)
+                .atMost(TIMEOUT)
+                .pollInterval(Duration.ofMillis(20))
+                .until(() -> !wrong.isEmpty()
+                        || some.stream()
+                                .map(TestNode::id)
+                                .allMatch(id -> byNode.getOrDefault(id, 0) >= before.getOrDefault(id, 0) + more));
+    }
+
+    /** Returns the changes that no retry cleared. The load stops at the first of them. */
+    public Queue<String> wrong() {
+        return wrong;
+    }
+
+    /** Ends the load, and waits for its last changes. */
+    @Override
+    public void close() {
+        isOver.set(true);
+        clients.close();
+    }
+
+    private void runClient(int client) {
+        try {
+            change(client);
+        } catch (RuntimeException e) {
+            wrong.add("client " + client + ": " + e);
+        }
+    }
+
+    /** Changes the documents as one client, until the load ends. */
+    private void change(int client) {
+        for (int i = 0; !isOver.get() && wrong.isEmpty(); i++) {
+            String name = client + "-" + i;
+            if (isAcknowledged(client + i, COUNTER, "{\"increment\":{\"/visits\":1}}", name)) {
+                increments.incrementAndGet();
+            }
+            if (i % CHANGES_PER_ELEMENT == 0
+                    && isAcknowledged(client + i, CART, "{\"add\":{\"/items\":[\"" + name + "\"]}}", name)) {
+                elements.add(name);
+            }
+            LockSupport.parkNanos(gap.toNanos());
+        }
+    }
+
+    /** Sends a change to one node after the other until one acknowledges it. */
+    private boolean isAcknowledged(int turn, String path, String change, String idempotencyKey) {
+        long deadline = System.nanoTime() + MAX_RETRY_TIME.toNanos();
+        String last = "";
+        for (int attempt = 1; System.nanoTime() < deadline; attempt++) {
+            TestNode node = nodes.get((turn + attempt) % nodes.size());
+            try {
+                HttpResponse<String> response = node.send(
+                        "/v1/kv/" + path,
+                        request -> request.timeout(ANSWER_TIMEOUT)
+                                .header("Content-Type", "application/json")
+                                .header("Idempotency-Key", idempotencyKey)
+                                .method("PATCH", HttpRequest.BodyPublishers.ofString(change)));
+                if (response.statusCode() == 204) {
+                    acknowledged.merge(node.id(), 1, Integer::sum);
+                    return true;
+                }
+                last = response + " " + response.body();
+                if (Retries.reason(response).isEmpty()) {
+                    break;
+                }
+            } catch (UncheckedIOException e) {
+                last = e.toString();
+                unanswered.merge(node.id(), 1, Integer::sum);
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Retries.pauseMillis(attempt)));
+        }
+        wrong.add("gave up on " + idempotencyKey + ": " + last);
+        return false;
+    }
+
+    /** Checks that the node shows each acknowledged change once. To be called after the load has ended. */
+    public void assertEachChangeOnce(TestNode node) {
+        assertThat(read(node, COUNTER).path("visits").asInt())
+                .as("visits at %s", node.id())
+                .isEqualTo(increments.get());
+        assertThat(read(node, CART).path("items").valueStream().map(JsonNode::asText))
+                .as("items at %s", node.id())
+                .containsExactlyInAnyOrderElementsOf(elements);
+    }
+
+    private static JsonNode read(TestNode node, String path) {
+        HttpResponse<String> read = Retries.untilAnswered(() -> node.get("/v1/kv/" + path + "?quorum=strict"));
+        assertThat(read.statusCode()).as("at %s: %s", node.id(), read.body()).isEqualTo(200);
+        return Values.json(read.body());
+    }
+}

@@ -1,0 +1,33 @@
+package dev.gramme.it.harness;
+
+import java.util.List;
+
+/**
+ * Where a node runs and how it is reached.
+ *
+ * @param prefix words to put before its command, to run it in another network; empty for this machine's own
+ * @param http the address on which its REST API listens, host:port
+ * @param bridge the address of its bridge, host:port
+ * @param url the URL at which the test reaches its REST API
+ */
+public record Place(List<String> prefix, String http, String bridge, String url) {
+    public Place {
+        prefix = List.copyOf(prefix);
+    }
+
+    /** Chooses a place for each node. */
+    public interface Chooser {
+        Place placeOf(String id);
+    }
+
+    /** Returns a place on free ports of this machine. */
+    public static Place onLoopback() {
+        List<Integer> ports = TestCluster.freePorts(2);
+        return onLoopback(ports.get(0), "127.0.0.1:" + ports.get(1));
+    }
+
+    public static Place onLoopback(int httpPort, String bridge) {
+        String http = "127.0.0.1:" + httpPort;
+        return new Place(List.of(), http, bridge, "http://" + http);
+    }
+}

@@ -1,0 +1,141 @@
+package dev.gramme.it.harness;
+
+import dev.gramme.cli.JvmFlags;
+import dev.gramme.cli.StartCache;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/** The packaged program of this build: the native binary if there is one, else the jar. */
+public final class Program {
+    private static final Duration COMMAND_TIMEOUT = Duration.ofMinutes(10);
+
+    /**
+     * The JVM flags of the nodes, separated by spaces. They keep each node small and let it warm up fast, because many
+     * nodes share a small machine.
+     *
+     * <ul>
+     *   <li>The code cache has the size that both compilers would get. With C1 alone it would be so small that new
+     *       code, as in a change of the ring, causes a full collection of 0.4 s, in which the node does not answer.
+     *   <li>The serial collector needs the least processor time. The launcher uses another one.
+     *   <li>Without {@code UsePerfData} the JVM maps no statistics file, whose disk could delay collections.
+     *   <li>With a larger initial metaspace the JVM avoids two full collections at its start.
+     *   <li>Objects that survive two collections are not copied again.
+     * </ul>
+     */
+    private static final String JAVA_FLAGS = System.getProperty(
+            "gramme.it.java",
+            "-Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m"
+                    + " -XX:MetaspaceSize=64m -XX:MaxTenuringThreshold=1 -XX:-UsePerfData");
+
+    private static final Build OWN = new Build(Path.of("target/quarkus-app/quarkus-run.jar"), JAVA_FLAGS);
+
+    private static final Path BINARY = Path.of(System.getProperty("native.image.path", "target/gramme-runner"));
+
+    private Program() {}
+
+    /** Whether this build is a single executable, without a jar and libraries. */
+    public static boolean isNative() {
+        return isOfThisBuild(BINARY, OWN.jar());
+    }
+
+    /** An executable that is older than the jar is of an earlier build. */
+    static boolean isOfThisBuild(Path binary, Path jar) {
+        return Files.isExecutable(binary)
+                && binary.toFile().lastModified() >= jar.toFile().lastModified();
+    }
+
+    /**
+     * A build of the program.
+     *
+     * @param javaFlags the flags of its JVM, separated by spaces
+     */
+    public record Build(Path jar, String javaFlags) {}
+
+    /** The flags with which {@code build} uses the start cache beside its jar. */
+    private static List<String> startCache(Build build) {
+        try {
+            Path program = Objects.requireNonNull(build.jar().getParent());
+            List<String> flags = new ArrayList<>(
+                    StartCache.flags(program, Path.of(System.getProperty("java.home")), build.javaFlags()));
+            if (Runtime.version().feature() >= 22) {
+                flags.add("--enable-native-access=ALL-UNNAMED");
+            }
+            return flags;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns this build. */
+    public static Build own() {
+        return OWN;
+    }
+
+    /**
+     * Returns this build with the flags that the launcher gives a node, to measure it. Several nodes share the machine,
+     * so the heap is small, and the JVM's second compiler is off: on two cores it would dominate what is measured.
+     *
+     * @param more flags, separated by spaces
+     */
+    public static Build deployed(String more) {
+        String own = "-Xmx384m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m " + more;
+        return new Build(
+                OWN.jar(), String.join(" ", JvmFlags.ofNode(Runtime.version().feature(), own)));
+    }
+
+    public static List<String> command(String... arguments) {
+        return command(OWN, arguments);
+    }
+
+    public static List<String> command(Build build, String... arguments) {
+        List<String> command = new ArrayList<>();
+        if (build.jar().equals(OWN.jar()) && isNative()) {
+            command.add(BINARY.toAbsolutePath().toString());
+        } else {
+            command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+            command.addAll(List.of(build.javaFlags().split(" ")));
+            if (build.jar().equals(OWN.jar())) {
+                command.addAll(startCache(build));
+            }
+            command.add("-jar");
+            command.add(build.jar().toAbsolutePath().toString());
+        }
+        command.addAll(List.of(arguments));
+        return command;
+    }
+
+    /** The exit status and the output of a command. */
+    public record Run(int status, String out, String err) {}
+
+    public static Run run(Path directory, String... arguments) throws IOException, InterruptedException {
+        return run(directory, COMMAND_TIMEOUT, arguments);
+    }
+
+    /** @param limit the time after which the command is killed and the test fails */
+    public static Run run(Path directory, Duration limit, String... arguments)
+            throws IOException, InterruptedException {
+        Path out = Files.createTempFile(directory, "out", ".txt");
+        Path err = Files.createTempFile(directory, "err", ".txt");
+        Process process = new ProcessBuilder(command(arguments))
+                .redirectOutput(out.toFile())
+                .redirectError(err.toFile())
+                .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
+                .start();
+        try {
+            if (!process.waitFor(limit.toSeconds(), TimeUnit.SECONDS)) {
+                throw new AssertionError(
+                        "still running after " + limit + ": " + List.of(arguments) + "\n" + Files.readString(err));
+            }
+            return new Run(process.exitValue(), Files.readString(out), Files.readString(err));
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+}

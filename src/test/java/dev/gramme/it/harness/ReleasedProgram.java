@@ -1,0 +1,56 @@
+package dev.gramme.it.harness;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.gramme.project.released.Release;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * The released programs. Their own classes, and those that Quarkus generated for them, are kept as fixtures; the
+ * libraries come from this build.
+ *
+ * <p>A library with a newer version replaces the older one. If a released program ever fails with a newer library,
+ * add the old one to the fixture.
+ */
+public final class ReleasedProgram {
+    private static final Path LIBRARIES = Path.of("target/quarkus-app/lib");
+
+    private ReleasedProgram() {}
+
+    /** Unpacks the program below {@code directory}. */
+    public static Program.Build unpack(Release release, Path directory) throws IOException {
+        assumeTrue(!Program.isNative(), "a native build has no libraries for a released program");
+        release.unpack("program", directory);
+        for (String library : Files.readAllLines(directory.resolve("libraries.txt"))) {
+            Path wanted = directory.resolve(library);
+            Files.createDirectories(Objects.requireNonNull(wanted.getParent()));
+            Files.copy(ofThisBuild(Path.of(library)), wanted);
+        }
+        return new Program.Build(
+                directory.resolve("quarkus-run.jar"), Program.own().javaFlags());
+    }
+
+    /** Returns the library of the same name in this build, whatever its version. */
+    private static Path ofThisBuild(Path library) throws IOException {
+        Path folder = LIBRARIES.resolve(Path.of("lib").relativize(library)).getParent();
+        String name = artifact(library);
+        try (Stream<Path> all = Files.list(Objects.requireNonNull(folder))) {
+            List<Path> found =
+                    all.filter(file -> artifact(file).equals(name)).sorted().toList();
+            if (found.isEmpty()) {
+                throw new AssertionError("the released program needs " + library
+                        + ", which this build does not have: put it into program.zip of the fixtures");
+            }
+            return found.getFirst();
+        }
+    }
+
+    private static String artifact(Path jar) {
+        return String.valueOf(jar.getFileName()).replaceFirst("-[0-9].*", "");
+    }
+}

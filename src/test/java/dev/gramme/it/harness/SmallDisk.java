@@ -1,0 +1,59 @@
+package dev.gramme.it.harness;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Assumptions;
+
+/** A file system in memory with a chosen size, to test a full disk with a real process. Needs Linux and root. */
+public final class SmallDisk {
+    private final Path directory;
+
+    private SmallDisk(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Mounts the file system. Skips the test if the machine or the user does not allow it. */
+    public static SmallDisk mount(Path directory, int mebibytes) throws IOException, InterruptedException {
+        Assumptions.assumeTrue(Files.exists(Path.of("/proc/mounts")), "needs Linux, for tmpfs");
+        Files.createDirectories(directory);
+        int status = run("mount", "-t", "tmpfs", "-o", "size=" + mebibytes + "m", "tmpfs", directory.toString());
+        Assumptions.assumeTrue(status == 0, "needs root, to mount a file system");
+        return new SmallDisk(directory);
+    }
+
+    /** Mounts the file system in an image through a loop device. */
+    public static SmallDisk mountImage(String image, Path directory) throws IOException, InterruptedException {
+        Shell.run("mount", "-o", "loop", image, directory.toString());
+        return new SmallDisk(directory);
+    }
+
+    public Path directory() {
+        return directory;
+    }
+
+    /** Adds space, like an operator who deletes files or grows the volume. */
+    public void growTo(int mebibytes) throws IOException, InterruptedException {
+        if (run("mount", "-o", "remount,size=" + mebibytes + "m", directory.toString()) != 0) {
+            throw new AssertionError("the small disk at " + directory + " could not be grown");
+        }
+    }
+
+    /** Unmounts the file system. The kernel frees it once no process or loop device uses it any more. */
+    public void unmount() {
+        Awaitility.await("unmounting " + directory)
+                .atMost(Duration.ofSeconds(20))
+                .until(() -> run("umount", "--lazy", directory.toString()) == 0);
+    }
+
+    private static int run(String... command) throws IOException, InterruptedException {
+        return new ProcessBuilder(List.of(command))
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start()
+                .waitFor();
+    }
+}

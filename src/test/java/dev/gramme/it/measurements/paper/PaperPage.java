@@ -1,0 +1,57 @@
+package dev.gramme.it.measurements.paper;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Writes {@code docs/paper.md} and its plots. {@code ./gramme paper} runs it. */
+class PaperPage {
+    private static final Path DOCS = Path.of("docs");
+
+    private static final String INTRODUCTION = """
+            # The paper's evaluation, repeated
+
+            Gramme follows Amazon's Dynamo (DeCandia et al., 2007). `./gramme paper` repeats the paper's sections 4.4 and 6 with
+            this program, and writes this page. As in the paper, each key has three copies, and a request waits for two. The
+            first figures come from real nodes, all on one machine together with their clients, so compare their ratios
+            and not their milliseconds. The others are simulated, with the program's own ring and versions.
+            """;
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void write_the_page() throws Exception {
+        List<Callable<Figure>> figures = new ArrayList<>(List.of(
+                () -> new DayFigure(Files.createDirectory(directory.resolve("day"))).draw(),
+                () -> new CoordinationFigure(Files.createDirectory(directory.resolve("coordination"))).draw(),
+                () -> new VersionsFigure(Files.createDirectory(directory.resolve("versions"))).draw()));
+        figures.addAll(Simulated.figures());
+        StringBuilder page = new StringBuilder(INTRODUCTION);
+        for (Callable<Figure> next : figures) {
+            Figure figure = next.call();
+            System.out.println("done: " + figure.heading());
+            add(figure, page);
+        }
+        Files.writeString(DOCS.resolve("paper.md"), page);
+    }
+
+    private static void add(Figure figure, StringBuilder page) throws IOException {
+        page.append("\n## ").append(figure.heading()).append("\n\n");
+        page.append(figure.text()).append('\n');
+        for (Map.Entry<String, String> plot : figure.plots().entrySet()) {
+            Files.writeString(DOCS.resolve("figures").resolve(plot.getKey()), plot.getValue());
+            page.append("\n![")
+                    .append(figure.heading())
+                    .append("](figures/")
+                    .append(plot.getKey())
+                    .append(")\n");
+        }
+    }
+}

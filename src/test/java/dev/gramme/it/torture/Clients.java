@@ -1,0 +1,172 @@
+package dev.gramme.it.torture;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.it.harness.Retries;
+import dev.gramme.it.harness.TestCluster;
+import dev.gramme.it.harness.TestNode;
+import dev.gramme.it.torture.history.Circumstances;
+import dev.gramme.it.torture.history.Journal;
+import dev.gramme.model.ring.NodeId;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.awaitility.Awaitility;
+
+/**
+ * Sends the requests of a campaign's workloads, and counts them. A client asks any node, also one that is down, and
+ * repeats a request that was not served at the next node.
+ */
+final class Clients implements AutoCloseable {
+    static final String STRICT = "quorum=strict";
+
+    /** Short, so that clients repeat elsewhere what a paused node will still carry out. */
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final int MAX_ATTEMPTS = 5;
+    private static final Duration PAUSE = Duration.ofMillis(50);
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    private final HttpClient http =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private final TestCluster cluster;
+    private final Circumstances circumstances;
+    private final Service service;
+    private final Journal journal = new Journal();
+
+    Clients(TestCluster cluster, Circumstances circumstances, Service service) {
+        this.cluster = cluster;
+        this.circumstances = circumstances;
+        this.service = service;
+    }
+
+    Journal journal() {
+        return journal;
+    }
+
+    long nowNanos() {
+        return circumstances.nowNanos();
+    }
+
+    /** Sets a bucket's conflict policy, and waits until all nodes know it. */
+    void setPolicy(String bucket, String policy) {
+        String path = "/v1/buckets/" + bucket;
+        insist(path, request -> withJson(request, "PUT", "{\"conflictPolicy\":\"" + policy + "\"}"));
+        awaitEverywhere(path, "\"conflictPolicy\":\"" + policy + "\"");
+    }
+
+    /** Waits until the answers of all nodes contain the text. */
+    void awaitEverywhere(String path, String text) {
+        Awaitility.await("all nodes show " + text + " at " + path)
+                .atMost(PATIENCE)
+                .untilAsserted(() -> assertThat(cluster.nodes())
+                        .allMatch(node -> node.get(path).body().contains(text)));
+    }
+
+    static HttpRequest.Builder withJson(HttpRequest.Builder request, String method, String json) {
+        return request.header("Content-Type", "application/json")
+                .method(method, HttpRequest.BodyPublishers.ofString(json));
+    }
+
+    /**
+     * Sends a request until it is served, or the client gives up.
+     *
+     * @return the answers to all attempts
+     * @throws AssertionError for an answer that no fault explains
+     */
+    List<Answer> send(String path, UnaryOperator<HttpRequest.Builder> details) {
+        return send(path, details, List::of);
+    }
+
+    /** @param parts splits an answer into those that must all be served */
+    List<Answer> send(String path, UnaryOperator<HttpRequest.Builder> details, Function<Answer, List<Answer>> parts) {
+        List<Answer> answers = new ArrayList<>();
+        int turn = ThreadLocalRandom.current().nextInt(1 << 16);
+        boolean isServed = false;
+        while (!isServed && answers.size() < MAX_ATTEMPTS) {
+            LockSupport.parkNanos(answers.size() * PAUSE.toNanos());
+            Answer answer = attempt(nodeOf(turn++), path, details);
+            answers.add(answer);
+            List<Answer> failed = parts.apply(answer).stream()
+                    .filter(part -> !part.isServed())
+                    .toList();
+            failed.forEach(part -> assertExcused(path, part));
+            failed.stream().limit(1).forEach(part -> service.recordFailure(part.failure()));
+            isServed = failed.isEmpty();
+        }
+        // The cursor of a listing stands for its query, which is strict.
+        service.recordRequest(
+                path.contains(STRICT) || path.contains("cursor="),
+                isServed,
+                answers.getFirst().beganNanos(),
+                nowNanos());
+        return answers;
+    }
+
+    /** Sends a request until it is served, and does not count it. */
+    Answer insist(String path, UnaryOperator<HttpRequest.Builder> details) {
+        int first = ThreadLocalRandom.current().nextInt(1 << 16);
+        return insist(attempt -> nodeOf(first + attempt), path, details);
+    }
+
+    /** Reads at a node that need not be one of the cluster, until it answers. */
+    Answer insist(TestNode node, String path) {
+        return insist(attempt -> node, path, HttpRequest.Builder::GET);
+    }
+
+    private Answer insist(Function<Integer, TestNode> nodes, String path, UnaryOperator<HttpRequest.Builder> details) {
+        long deadlineNanos = nowNanos() + PATIENCE.toNanos();
+        for (int attempt = 1; ; attempt++) {
+            Answer answer = attempt(nodes.apply(attempt), path, details);
+            if (answer.isServed()) {
+                return answer;
+            }
+            assertExcused(path, answer);
+            assertThat(nowNanos()).as("gave up on %s: %s", path, answer).isLessThan(deadlineNanos);
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(Retries.pauseMillis(attempt + 4)));
+        }
+    }
+
+    private static void assertExcused(String path, Answer answer) {
+        if (!answer.isExcused()) {
+            throw new AssertionError("no fault explains the answer to " + path + ": " + answer);
+        }
+    }
+
+    private TestNode nodeOf(int turn) {
+        List<TestNode> nodes = List.copyOf(cluster.nodes());
+        return nodes.get(turn % nodes.size());
+    }
+
+    private Answer attempt(TestNode node, String path, UnaryOperator<HttpRequest.Builder> details) {
+        HttpRequest request = details.apply(
+                        HttpRequest.newBuilder(URI.create(node.url() + path)).timeout(ANSWER_TIMEOUT))
+                .build();
+        NodeId asked = new NodeId(node.id());
+        long beganNanos = nowNanos();
+        try {
+            HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+            return Answer.of(asked, beganNanos, nowNanos(), response);
+        } catch (IOException e) {
+            return new Answer(asked, beganNanos, nowNanos(), 0, Retries.reason(e), "", "");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Override
+    public void close() {
+        http.shutdownNow();
+    }
+}

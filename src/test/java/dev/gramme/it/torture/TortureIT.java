@@ -1,0 +1,188 @@
+package dev.gramme.it.torture;
+
+import static org.assertj.core.api.Assertions.fail;
+
+import dev.gramme.it.harness.Figures;
+import dev.gramme.it.harness.Namespaces;
+import dev.gramme.it.harness.Program;
+import dev.gramme.it.harness.ReleasedProgram;
+import dev.gramme.it.harness.TestCluster;
+import dev.gramme.it.harness.TestNode;
+import dev.gramme.it.torture.history.Circumstances;
+import dev.gramme.it.torture.history.Violation;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.project.released.Release;
+import dev.gramme.protocol.codec.ContextToken;
+import dev.gramme.sim.history.Bucket;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tries to lose data. Clients record what they do at five nodes while nodes, disks, clocks and the network fail at
+ * random, and the simulator's checkers judge that history: see {@code docs/torture.md}.
+ *
+ * <p>{@code ./gramme torture --minutes M --seed N} runs it for longer. From five minutes on, the nodes begin as the
+ * last release and are upgraded one by one. The same seed draws the same faults, but processes differ in their timing.
+ */
+class TortureIT {
+    private static final double MINUTES = Double.parseDouble(System.getProperty("gramme.torture.minutes", "1.5"));
+    private static final boolean IS_UPGRADED = MINUTES >= 5;
+    private static final long SEED = Long.getLong("gramme.torture.seed", 1);
+
+    /** Only even seeds purge deletes, because a cluster that has done so refuses most restores. */
+    private static final String COLLECT_AFTER = SEED % 2 == 0 ? "90s" : "1d";
+
+    private static final int NODES = 5;
+    private static final String CLUSTER_KEY = "the cluster key of the campaign";
+    private static final List<String> BUCKETS = List.of(Bucket.SIBLINGS, Bucket.LAST_WRITE_WINS);
+    private static final int MAX_SHOWN = 5;
+
+    @TempDir
+    private Path directory;
+
+    private final Circumstances circumstances = new Circumstances();
+    private final Service service = new Service();
+
+    @Test
+    void clients_lose_nothing_while_nodes_disks_clocks_and_the_network_fail() throws Exception {
+        try (Namespaces network = Namespaces.make(directory, NODES);
+                Disks disks = new Disks(directory);
+                TestCluster cluster = start(network, disks);
+                Probes probes = new Probes();
+                Clients clients = new Clients(cluster, circumstances, service)) {
+            Stage stage = new Stage(directory, cluster, network, disks, probes, circumstances, new Random(SEED));
+            RandomFaults faults = new RandomFaults(stage, clients, service);
+            List<String> violations = new ArrayList<>();
+            try {
+                run(stage, clients, faults, violations);
+            } catch (Exception | AssertionError e) {
+                fail(failure(cluster, faults, violations), e);
+            } finally {
+                show(clients, faults, probes, violations);
+            }
+            if (!violations.isEmpty()) {
+                fail(failure(cluster, faults, violations));
+            }
+        }
+    }
+
+    private TestCluster start(Namespaces network, Disks disks) throws IOException, InterruptedException {
+        for (int i = 1; i <= NODES; i++) {
+            disks.mount("n" + i);
+        }
+        Files.writeString(keyFile(), CLUSTER_KEY);
+        Program.Build first = IS_UPGRADED
+                ? ReleasedProgram.unpack(List.of(Release.values()).getLast(), directory.resolve("released"))
+                : Program.own();
+        String[] flags = {
+            "--partitions", Integer.toString(Stage.PARTITIONS),
+            "--cluster-key-file", keyFile().toString(),
+            "--collect-after", COLLECT_AFTER
+        };
+        return TestCluster.start(first, directory, network, NODES, flags);
+    }
+
+    private Path keyFile() {
+        return directory.resolve("cluster.key");
+    }
+
+    private void run(Stage stage, Clients clients, RandomFaults faults, List<String> violations) throws Exception {
+        KeyRequests requests = new KeyRequests(clients, new ContextToken(Bytes.utf8(CLUSTER_KEY)));
+        stage.awaitWhole();
+        stage.probes().watch(stage.cluster());
+        Workloads workloads = new Workloads(SEED);
+        try {
+            try (workloads) {
+                long endNanos = circumstances.nowNanos() + (long) (MINUTES * 60e9);
+                startWorkloads(workloads, stage, clients, requests, faults);
+                while (circumstances.nowNanos() < endNanos && !workloads.hasFailed()) {
+                    faults.happen(faults.draw());
+                }
+            }
+            converge(stage);
+            workloads.finish();
+        } finally {
+            violations.addAll(workloads.violations());
+        }
+        try (TestNode copy = new Backups(stage)
+                .restoreElsewhere("--cluster-key-file", keyFile().toString())) {
+            for (String bucket : List.of(Bucket.SIBLINGS, Bucket.LAST_WRITE_WINS, Bucket.DOCUMENTS)) {
+                clients.journal().keys(bucket).forEach(key -> requests.getFinally(key, copy));
+            }
+        }
+        // After an answer that no fault explains, the journal lacks an operation.
+        if (!workloads.hasFailed()) {
+            clients.journal().violations(circumstances).stream()
+                    .map(Violation::toString)
+                    .forEach(violations::add);
+        }
+    }
+
+    /** Starts the workloads that the last release knows, upgrades it, and starts the others. */
+    private void startWorkloads(
+            Workloads workloads, Stage stage, Clients clients, KeyRequests requests, RandomFaults faults)
+            throws Exception {
+        workloads.start(new ValueWorkload(clients, requests, Bucket.SIBLINGS, "siblings"));
+        workloads.start(new ValueWorkload(clients, requests, Bucket.LAST_WRITE_WINS, "last-write-wins"));
+        faults.happen(new Fault("none, new nodes", stage::last));
+        if (IS_UPGRADED) {
+            faults.happen(new Fault("rolling upgrade", () -> {
+                stage.cluster().startNewNodesAs(Program.own());
+                new ProcessFaults(stage, clients).restartAll(Program.own());
+            }));
+            circumstances.recordUpgraded();
+        }
+        Probes.assertMetricsExist(stage.cluster().node(1));
+        workloads.start(new DocumentWorkload(clients, requests));
+        workloads.start(new StrongWorkload(clients));
+        workloads.start(new RecordWorkload(clients));
+        workloads.start(new BatchWorkload(clients, requests, BUCKETS));
+        workloads.start(new ListingWorkload(clients, requests, BUCKETS));
+        workloads.start(new BackgroundDeleteWorkload(clients, requests, BUCKETS));
+    }
+
+    /** Waits until all values have expired that ever will, and lets the owners compare what they hold. */
+    private void converge(Stage stage) {
+        long expiredNanos = circumstances.nowNanos()
+                + Duration.ofSeconds(ValueWorkload.MAX_TTL_SECONDS + 1L).toNanos();
+        stage.awaitWhole();
+        stage.cluster().nodes().forEach(node -> node.post("/v1/cluster/repair", ""));
+        long untilNanos = expiredNanos + circumstances.clockErrorNanos();
+        while (circumstances.nowNanos() < untilNanos) {
+            LockSupport.parkNanos(untilNanos - circumstances.nowNanos());
+        }
+    }
+
+    private void show(Clients clients, RandomFaults faults, Probes probes, List<String> violations) {
+        Figures.show(
+                "torture-" + SEED,
+                service.report() + "\nchecked: " + clients.journal().operations() + " operations on "
+                        + clients.journal().keys() + " keys\nviolations: " + violations.size()
+                        + "\nfaults that did not happen: " + listed(faults.missing())
+                        + "\nfaults that this machine can't have: " + listed(probes.impossible())
+                        + "\nrare paths that were not reached: " + listed(probes.missing()) + "\n");
+    }
+
+    private static String listed(List<String> items) {
+        return items.isEmpty() ? "none" : String.join("; ", items);
+    }
+
+    /** Keeps the nodes' logs, and returns the report of a failure. */
+    private String failure(TestCluster cluster, RandomFaults faults, List<String> violations) throws IOException {
+        for (TestNode node : cluster.everStarted()) {
+            Figures.keep(directory.resolve(node.id() + ".log"), "torture-" + SEED + "-" + node.id() + ".log");
+        }
+        return "The campaign has failed. To draw the same faults: ./gramme torture --minutes " + MINUTES + " --seed "
+                + SEED + "\nThe nodes' logs are in target/figures. The faults, in seconds since "
+                + circumstances.beginning() + ":\n  " + String.join("\n  ", faults.log()) + "\n\n"
+                + String.join("\n\n", violations.subList(0, Math.min(MAX_SHOWN, violations.size())));
+    }
+}

@@ -1,0 +1,77 @@
+package dev.gramme.it.torture.history;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.sim.history.History;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+
+/** The clock of a test, and those of its faults that change what the store promises. Thread-safe. */
+public final class Circumstances {
+    private record WrongClock(long fromNanos, long untilNanos, long errorMillis) {}
+
+    private record LostDisk(NodeId node, long atNanos) {}
+
+    private final long originNanos = System.nanoTime();
+    private final long originMillis = System.currentTimeMillis();
+    private final List<WrongClock> wrongClocks = new CopyOnWriteArrayList<>();
+    private final List<LostDisk> lostDisks = new CopyOnWriteArrayList<>();
+    private volatile long upgradedNanos;
+
+    /** Returns the time since the beginning of the test. */
+    public long nowNanos() {
+        return System.nanoTime() - originNanos;
+    }
+
+    public Instant beginning() {
+        return Instant.ofEpochMilli(originMillis);
+    }
+
+    /** Returns by how much the times that nodes have set lately may be wrong. */
+    public long clockErrorNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(clockErrorMillis(nowNanos(), nowNanos()));
+    }
+
+    /** Records that a node's clock was wrong until now. */
+    public void recordWrongClock(long fromNanos, Duration error) {
+        // The hybrid clocks of all nodes follow one that is ahead, until the true time has caught up.
+        wrongClocks.add(new WrongClock(
+                fromNanos, nowNanos() + error.abs().toNanos(), error.abs().toMillis()));
+    }
+
+    /** Records that a node loses some or all of its data now, and will know it. */
+    public void recordLostDisk(String node) {
+        lostDisks.add(new LostDisk(new NodeId(node), nowNanos()));
+    }
+
+    /** Records that some nodes ran a released program until now. */
+    public void recordUpgraded() {
+        upgradedNanos = nowNanos();
+    }
+
+    /** Returns by how much the clocks of two nodes may have differed between these times. */
+    long clockErrorMillis(long fromNanos, long untilNanos) {
+        return wrongClocks.stream()
+                .filter(clock -> clock.fromNanos <= untilNanos && clock.untilNanos >= fromNanos)
+                .mapToLong(WrongClock::errorMillis)
+                .sum();
+    }
+
+    /** Returns the hybrid logical time of a correct clock. */
+    long hybridTime(long nanos) {
+        return HybridLogicalClock.firstOf(originMillis + TimeUnit.NANOSECONDS.toMillis(nanos));
+    }
+
+    /** Tells a history what happened between these times. */
+    void addTo(History history, long fromNanos, long untilNanos) {
+        if (fromNanos < upgradedNanos) {
+            history.recordMixedPrograms();
+        }
+        lostDisks.stream()
+                .filter(lost -> lost.atNanos >= fromNanos && lost.atNanos <= untilNanos)
+                .forEach(lost -> history.recordLoss(lost.node, History.Loss.WIPED_DISK, lost.atNanos));
+    }
+}

@@ -1,0 +1,281 @@
+package dev.gramme.it.torture.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.DocumentChange;
+import dev.gramme.sim.history.Write;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Each operation here takes a second, and begins when the one before has ended. */
+class ViolationTest {
+    private static final NodeId NODE = new NodeId("n1");
+    private static final long SECOND = 1_000_000_000;
+
+    private final Circumstances circumstances = new Circumstances();
+    private final List<Operation> operations = new ArrayList<>();
+    private Key key = Key.of(Bucket.SIBLINGS, "k");
+
+    @Test
+    void siblings_that_are_merged_and_deleted_are_no_violation() {
+        Operation.Get both = get(put("a", null), put("b", null));
+        delete(get(put("c", both)));
+        listing(0);
+        finalGet();
+
+        assertThat(violation()).isEmpty();
+    }
+
+    @Test
+    void a_lost_write_is_shown_without_the_operations_before_it() {
+        Operation.Put last = put("a", null);
+        for (int i = 0; i < 10; i++) {
+            last = put("v" + i, get(last));
+        }
+        put("lost", null);
+        finalGet(last);
+
+        Violation found = violation().orElseThrow();
+        assertThat(found.finding()).contains("w11", "is lost");
+        assertThat(found.operations()).isEqualTo(23);
+        assertThat(found.shortestHistory())
+                .satisfiesExactly(
+                        line -> assertThat(line).contains("get at n1", "v8"),
+                        line -> assertThat(line).contains("w10, put v9"),
+                        line -> assertThat(line).contains("w11, put lost"),
+                        line -> assertThat(line).contains("final strict get", "v9"));
+    }
+
+    @Test
+    void a_delete_does_not_excuse_the_loss_of_a_write_that_it_had_not_seen() {
+        Operation.Get first = get(put("a", null));
+        put("b", null);
+        delete(first);
+        finalGet();
+
+        assertThat(finding()).contains("w1", "is lost");
+    }
+
+    @Test
+    void a_strict_read_that_misses_a_write_is_found() {
+        Operation.Put put = put("a", null);
+        get();
+        finalGet(put);
+
+        assertThat(finding()).contains("does not show the acknowledged w0");
+    }
+
+    @Test
+    void a_deleted_value_that_returns_is_found() {
+        Operation.Put put = put("a", null);
+        delete(get(put));
+        get(put);
+
+        assertThat(finding()).contains("a deleted value returned");
+    }
+
+    @Test
+    void a_replaced_value_among_the_siblings_is_found() {
+        Operation.Put old = put("a", null);
+        get(old, put("b", old));
+
+        assertThat(finding()).contains("not concurrent");
+    }
+
+    @Test
+    void a_failed_write_that_appears_is_found() {
+        PutOutcome failed = new PutOutcome.Failed(Failure.UNAVAILABLE, "503");
+        add(new Operation.Put("a", false, 0, null, attempt(failed)));
+        read(false, List.of(new Operation.Value("a", new Dot(1, 1), 1)));
+
+        assertThat(finding()).contains("was reported as failed");
+    }
+
+    @Test
+    void a_value_that_nobody_wrote_is_found() {
+        put("a", null);
+        read(false, List.of(new Operation.Value("á", new Dot(1, 1), 1)));
+
+        assertThat(finding()).contains("nobody wrote");
+    }
+
+    @Test
+    void an_earlier_write_that_wins_is_found() {
+        key = Key.of(Bucket.LAST_WRITE_WINS, "k");
+        Operation.Put first = put("a", null);
+        get(first);
+        put("b", null);
+        finalGet(first);
+
+        assertThat(finding()).contains("w1", "is lost");
+    }
+
+    @Test
+    void a_value_that_vanishes_before_its_expiry_is_found() {
+        add(new Operation.Put("a", false, 10, null, attempt(written())));
+        listing(1);
+        get();
+
+        assertThat(finding()).contains("does not show the acknowledged w0");
+    }
+
+    @Test
+    void a_value_may_outlive_its_expiry_only_by_the_error_of_a_clock() {
+        Operation.Put put = add(new Operation.Put("a", false, 1, null, attempt(written())));
+        get(put);
+        listing(1);
+        get(put);
+        assertThat(finding()).contains("was returned after it had expired");
+
+        circumstances.recordWrongClock(0, Duration.ofSeconds(5));
+        assertThat(violation()).isEmpty();
+    }
+
+    @Test
+    void a_listing_that_misses_a_key_is_found() {
+        put("a", null);
+        listing(0);
+
+        assertThat(finding()).contains("misses");
+    }
+
+    @Test
+    void a_listing_that_shows_a_deleted_key_is_found() {
+        delete(get(put("a", null)));
+        listing(1);
+
+        assertThat(finding()).contains("all of whose values were deleted");
+    }
+
+    @Test
+    void a_background_delete_that_leaves_an_earlier_value_is_found() {
+        Operation.Put put = put("a", null);
+        add(new Operation.BackgroundDelete(NODE, now(), end()));
+        finalGet(put);
+
+        assertThat(finding()).contains("is done, and has left");
+    }
+
+    @Test
+    void a_background_delete_that_removes_a_later_value_is_found() {
+        put("a", null);
+        add(new Operation.BackgroundDelete(NODE, now(), end()));
+        put("b", null);
+        finalGet();
+
+        assertThat(finding()).contains("w2", "is lost");
+    }
+
+    @Test
+    void an_owner_that_ends_with_another_state_is_found() {
+        Operation.Put put = put("a", null);
+        add(new Operation.Holdings(now(), new TreeMap<>(Map.of(NODE, List.of()))));
+        finalGet(put);
+
+        assertThat(finding()).contains("owner n1 still holds []");
+    }
+
+    @Test
+    void an_increment_that_counts_twice_is_found() {
+        patch(0, DocumentChange.Kind.ADD);
+        document("{\"count\":2,\"items\":[\"w0\",\"tea\"]}");
+
+        assertThat(finding()).contains("has the count 2");
+    }
+
+    @Test
+    void a_discarded_element_that_returns_is_found() {
+        patch(0, DocumentChange.Kind.ADD);
+        patch(1, DocumentChange.Kind.DISCARD);
+        document("{\"count\":3,\"items\":[\"w0\",\"w1\"]}");
+        assertThat(violation()).isEmpty();
+
+        document("{\"count\":3,\"items\":[\"w0\",\"w1\",\"tea\"]}");
+        assertThat(finding()).contains("shows 'tea' again");
+    }
+
+    private Operation.Put put(String name, @Nullable Operation basis) {
+        return add(new Operation.Put(name, false, 0, basis, attempt(written())));
+    }
+
+    private void delete(Operation basis) {
+        add(new Operation.Put("delete", true, 0, basis, attempt(written())));
+    }
+
+    private void patch(int number, DocumentChange.Kind kind) {
+        key = Key.of(Bucket.DOCUMENTS, "k");
+        add(new Operation.Patch(number, kind, "tea", attempt(written())));
+    }
+
+    private void document(String json) {
+        read(false, List.of(new Operation.Value(json, Operation.UNKNOWN_DOT, 0)));
+    }
+
+    private PutOutcome written() {
+        Dot dot = new Dot(1, operations.size() + 1L);
+        return new PutOutcome.Written(dot, circumstances.hybridTime(now()), CausalContext.of(dot), NODE, 2, 0, 1);
+    }
+
+    private List<Write.Attempt> attempt(PutOutcome outcome) {
+        return List.of(new Write.Attempt(NODE, 2, true, now(), end(), false, 0, outcome));
+    }
+
+    private Operation.Get get(Operation.Put... shown) {
+        return read(false, valuesOf(shown));
+    }
+
+    private void finalGet(Operation.Put... shown) {
+        read(true, valuesOf(shown));
+    }
+
+    private Operation.Get read(boolean isFinal, List<Operation.Value> values) {
+        return add(new Operation.Get(NODE, 2, true, isFinal, now(), end(), values));
+    }
+
+    private static List<Operation.Value> valuesOf(Operation.Put... puts) {
+        return Stream.of(puts)
+                .map(put -> put.attempts().getFirst().outcome() instanceof PutOutcome.Written written
+                        ? new Operation.Value(put.name(), written.dot(), written.time())
+                        : new Operation.Value(put.name(), Operation.UNKNOWN_DOT, 0))
+                .toList();
+    }
+
+    private void listing(int times) {
+        add(new Operation.Listing(NODE, false, now(), end(), times));
+    }
+
+    private <T extends Operation> T add(T operation) {
+        operations.add(operation);
+        return operation;
+    }
+
+    private long now() {
+        return operations.size() * SECOND;
+    }
+
+    private long end() {
+        return now() + SECOND - 1;
+    }
+
+    private Optional<Violation> violation() {
+        return Violation.find(key, operations, circumstances);
+    }
+
+    private String finding() {
+        return violation().orElseThrow().finding();
+    }
+}

@@ -1,0 +1,78 @@
+package dev.gramme.model.access;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.model.version.Bytes;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class GrantTest {
+    @Test
+    void a_right_holds_in_the_buckets_that_are_named_or_begin_as_stated() {
+        Grant grant = new Grant("app", List.of(Right.READ), List.of("carts", "team-*"));
+        assertTrue(grant.allows(Right.READ, "carts"));
+        assertTrue(grant.allows(Right.READ, "team-"));
+        assertTrue(grant.allows(Right.READ, "team-a"));
+        assertFalse(grant.allows(Right.READ, "carts2"));
+        assertFalse(grant.allows(Right.READ, "cart"));
+        assertFalse(grant.allows(Right.READ, "tea"));
+        assertFalse(grant.allows(Right.WRITE, "carts"));
+        assertFalse(grant.allows(Right.READ, null), "not in all buckets");
+    }
+
+    @Test
+    void metrics_belong_to_no_bucket_and_administrators_of_everything_see_them() {
+        assertTrue(new Grant("m", List.of(Right.METRICS), List.of("carts")).allows(Right.METRICS, null));
+        assertTrue(new Grant("a", List.of(Right.ADMIN), List.of(Grant.ALL)).allows(Right.METRICS, null));
+        assertFalse(new Grant("a", List.of(Right.ADMIN), List.of("carts")).allows(Right.METRICS, null));
+        assertFalse(new Grant("a", List.of(Right.ADMIN), List.of(Grant.ALL)).allows(Right.READ, "carts"));
+    }
+
+    @Test
+    void a_right_may_be_limited_to_the_keys_that_begin_with_some_bytes() {
+        Grant grant = new Grant("app", List.of(Right.READ), List.of("carts/a%2A%ff/*", "team-*/b*"));
+        Bytes beginning = Bytes.of(new byte[] {'a', '*', (byte) 0xff, '/'});
+        assertTrue(grant.allows(Right.READ, "carts", beginning));
+        assertTrue(grant.allows(Right.READ, "team-a", Bytes.utf8("bob")));
+        assertFalse(grant.allows(Right.READ, "carts", Bytes.of(new byte[] {'a', '*', (byte) 0xff})), "too short");
+        assertFalse(grant.allows(Right.READ, "carts", Bytes.utf8("bob")));
+        assertFalse(grant.allows(Right.WRITE, "carts", beginning));
+        assertFalse(grant.allows(Right.READ, "carts"), "not the whole bucket");
+        Grant inAll = new Grant("app", List.of(Right.READ), List.of("*/b*"));
+        assertFalse(inAll.allows(Right.READ, null), "not all buckets");
+        assertEquals(List.of("b"), inAll.prefixes(Right.READ, "any"));
+    }
+
+    @Test
+    void a_prefix_that_could_be_misread_is_refused() {
+        List<Right> read = List.of(Right.READ);
+        for (String typed : List.of("carts/alice-", "carts/*", "carts/a*b*", "carts/100%*", "/alice-*", "a b/c*")) {
+            assertObjection("such as carts/alice-*", new Grant("a", read, List.of(Scope.escaped(typed))));
+        }
+        assertObjection("such as carts/alice-*", new Grant("a", read, List.of("b/" + "x".repeat(9_000) + "*")));
+        assertObjection("admin is for whole buckets", new Grant("a", List.of(Right.ADMIN), List.of("carts/a*")));
+        for (String typed : List.of("carts/alice-*", "carts/a/b c+Zoë%00*", "*/x*", "team-*/x*", "carts", "*")) {
+            assertEquals("", new Grant("a", read, List.of(Scope.escaped(typed))).objection());
+        }
+        assertEquals("carts/a/b%20c%2BZo%C3%AB%00*", Scope.escaped("carts/a/b c+Zoë%00*"));
+    }
+
+    @Test
+    void an_impossible_grant_is_refused_with_the_reason() {
+        List<Right> read = List.of(Right.READ);
+        assertEquals("", Grant.everything("first").objection());
+        assertObjection("a key's name", new Grant("a b", read, List.of("b")));
+        assertObjection("at least one right: read, write, admin, metrics", new Grant("a", List.of(), List.of("b")));
+        assertObjection("1 to 8 buckets", new Grant("a", read, List.of()));
+        assertObjection("1 to 8 buckets", new Grant("a", read, Collections.nCopies(9, "b")));
+        assertObjection("'a*b' is neither", new Grant("a", read, List.of("a*b")));
+        assertObjection("'' is neither", new Grant("a", read, List.of("")));
+    }
+
+    private static void assertObjection(String part, Grant grant) {
+        assertTrue(grant.objection().contains(part), grant.objection());
+    }
+}

@@ -1,0 +1,91 @@
+package dev.gramme.model.document;
+
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import java.util.List;
+
+/** One replica of one key. It coordinates changes as a node does, and merges the states of others. */
+final class TestReplica {
+    private final long actor;
+    private long counter;
+    VersionSet state = VersionSet.EMPTY;
+
+    /** The time of all replicas, in milliseconds. Each change takes one. */
+    static final class Time {
+        long wallMillis = 1_000_000;
+    }
+
+    private final Time time;
+
+    TestReplica(long actor, Time time) {
+        this.actor = actor;
+        this.time = time;
+    }
+
+    /** Reads the document as JSON; "absent" if there is none. */
+    String read() {
+        VersionSet shown = DocumentState.resolve(state, ConflictPolicy.MERGE).unexpired(time.wallMillis);
+        return shown.values().isEmpty()
+                ? "absent"
+                : shown.values().getFirst().content().value().text();
+    }
+
+    /** Returns the context of a client that reads here. */
+    CausalContext context() {
+        return state.context();
+    }
+
+    boolean knows(String idempotencyKey) {
+        return DocumentState.of(state).find(change(Change.RENEWAL, idempotencyKey)) != null;
+    }
+
+    void patch(String json) {
+        patch(json, "");
+    }
+
+    void patch(String json, String idempotencyKey) {
+        change(change(Change.patch(Bytes.utf8(json)), idempotencyKey), CausalContext.EMPTY);
+    }
+
+    void put(String json, CausalContext seen) {
+        put(json, seen, "");
+    }
+
+    void put(String json, CausalContext seen, String idempotencyKey) {
+        change(change(Change.put(Bytes.utf8(json)), idempotencyKey), seen);
+    }
+
+    void delete(CausalContext seen) {
+        change(Content.delete(), seen);
+    }
+
+    static Content change(Change change, String idempotencyKey) {
+        return change.in(Content.value(Bytes.EMPTY, "").withIdempotencyKey(Bytes.utf8(idempotencyKey)));
+    }
+
+    void change(Content asked, CausalContext seen) {
+        DocumentState before = DocumentState.of(state);
+        if (before.find(asked) != null) {
+            return;
+        }
+        counter++;
+        time.wallMillis++;
+        Dot dot = new Dot(actor, counter);
+        long now = HybridLogicalClock.firstOf(time.wallMillis);
+        Content content = before.with(List.of(new Version(dot, now, asked)), seen, now, time.wallMillis)
+                .content();
+        CausalContext replaced = CausalContext.EMPTY.withDots(
+                state.siblings().stream().map(Version::dot).toList());
+        state = state.put(replaced, new Version(dot, now, content));
+    }
+
+    void receive(TestReplica other) {
+        state = state.mergeAndRemember(other.state).applyPolicy(ConflictPolicy.MERGE);
+    }
+}

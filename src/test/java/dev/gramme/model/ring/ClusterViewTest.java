@@ -1,0 +1,38 @@
+package dev.gramme.model.ring;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.model.ring.claim.Claim;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class ClusterViewTest {
+    private static final NodeId A = new NodeId("a");
+    private static final NodeId B = new NodeId("b");
+    private static final Topology TWO = Topology.settled(Claim.claim(
+            8,
+            2,
+            List.of(
+                    new RingMember(A, "z", RingMember.DEFAULT_WEIGHT),
+                    new RingMember(B, "z", RingMember.DEFAULT_WEIGHT))));
+
+    @Test
+    void a_format_is_understood_by_all_if_all_members_are_known_and_none_is_older() {
+        assertFalse(view(List.of(A), new TreeMap<>()).isUnderstoodByAll(7), "nothing is known of b yet");
+        assertFalse(view(List.of(A, B), new TreeMap<>(Collections.singletonMap(B, 6)))
+                .isUnderstoodByAll(7));
+        assertTrue(view(List.of(A, B), new TreeMap<>(Collections.singletonMap(B, 6)))
+                .isUnderstoodByAll(6));
+        assertTrue(view(List.of(A, B), new TreeMap<>()).isUnderstoodByAll(7));
+    }
+
+    private static ClusterView view(List<NodeId> heardOf, SortedMap<NodeId, Integer> formers) {
+        SortedMap<NodeId, Long> runIds = new TreeMap<>();
+        heardOf.forEach(node -> runIds.put(node, 1L));
+        return new ClusterView(TWO, new TreeMap<>(), Collections.emptySortedSet(), formers, runIds);
+    }
+}

@@ -1,0 +1,174 @@
+package dev.gramme.model.version;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class VersionSetTest {
+    private static final long A = 0xa;
+    private static final long B = 0xb;
+    private static final long C = 0xc;
+
+    private final VersionSet first = VersionSet.EMPTY.put(CausalContext.EMPTY, version(A, 1));
+
+    @Test
+    void two_writers_with_the_same_context_create_two_siblings_on_every_replica() {
+        VersionSet here = first.put(first.context(), version(A, 2));
+        VersionSet there = first.put(first.context(), version(B, 1));
+        assertEquals(List.of(new Dot(A, 2), new Dot(B, 1)), dots(here.merge(there)));
+        assertEquals(here.merge(there), there.merge(here));
+    }
+
+    @Test
+    void a_write_with_both_contexts_leaves_one_version() {
+        VersionSet here = first.put(first.context(), version(A, 2));
+        VersionSet there = first.put(first.context(), version(B, 1));
+        VersionSet joined = here.put(here.context().join(there.context()), version(A, 3));
+        assertEquals(List.of(new Dot(A, 3)), dots(joined));
+        assertEquals(List.of(new Dot(A, 3)), dots(joined.merge(there)));
+    }
+
+    @Test
+    void a_write_with_a_stale_context_replaces_only_the_versions_that_it_covers() {
+        VersionSet second = first.put(first.context(), version(A, 2));
+        assertEquals(List.of(new Dot(A, 2), new Dot(B, 1)), dots(second.put(first.context(), version(B, 1))));
+    }
+
+    @Test
+    void a_write_without_context_replaces_nothing() {
+        assertEquals(List.of(new Dot(A, 1), new Dot(A, 2)), dots(first.put(CausalContext.EMPTY, version(A, 2))));
+    }
+
+    @Test
+    void a_delete_is_a_version_but_not_a_value() {
+        VersionSet deleted = first.put(first.context(), new Version(new Dot(A, 2), 2, Content.delete()));
+        assertTrue(deleted.values().isEmpty());
+        assertEquals(1, deleted.siblings().size());
+        assertFalse(deleted.isEmpty());
+        assertEquals(deleted, first.merge(deleted));
+    }
+
+    @Test
+    void a_restricted_state_does_not_claim_that_the_removed_siblings_were_replaced() {
+        VersionSet old = first.put(first.context(), version(A, 3))
+                .merge(VersionSet.EMPTY.put(CausalContext.EMPTY, version(C, 1)));
+        VersionSet state = old.put(CausalContext.EMPTY, version(B, 1));
+
+        VersionSet restricted = state.restrictedTo(dot -> dot.actor() == B);
+
+        assertEquals(List.of(new Dot(B, 1)), dots(restricted));
+        assertEquals(List.of(new Dot(B, 1)), dots(restricted.merge(first)), "replaced versions stay replaced");
+        assertEquals(
+                dots(state), dots(restricted.merge(old)), "removed siblings come back from a replica that holds them");
+        assertTrue(old.restrictedTo(dot -> dot.actor() == B).isEmpty());
+        assertEquals(state, state.restrictedTo(dot -> true));
+    }
+
+    @Test
+    void later_siblings_of_the_actor_of_a_removed_one_are_removed_too() {
+        VersionSet state = first.put(CausalContext.EMPTY, version(A, 4));
+
+        assertTrue(state.restrictedTo(dot -> dot.counter() >= 4).isEmpty());
+        assertEquals(
+                first.siblings(), state.restrictedTo(dot -> dot.counter() < 4).siblings());
+    }
+
+    @Test
+    void replaced_writes_of_actors_that_are_no_longer_covered_are_forgotten() {
+        Content content = Content.value(Bytes.utf8("v"), "").withIdempotencyKey(Bytes.utf8("key"));
+        VersionSet both = first.put(CausalContext.EMPTY, new Version(new Dot(A, 2), 2, content));
+        VersionSet replaced = both.put(CausalContext.EMPTY.withDot(new Dot(A, 2)), version(B, 1));
+        assertEquals(1, replaced.replaced().size());
+        assertTrue(replaced.restrictedTo(dot -> dot.actor() == B).replaced().isEmpty());
+    }
+
+    @Test
+    void a_replaced_write_behind_a_removed_sibling_of_its_actor_is_forgotten() {
+        Content content = Content.value(Bytes.utf8("v"), "").withIdempotencyKey(Bytes.utf8("key"));
+        VersionSet state = first.put(first.context(), version(A, 5))
+                .put(CausalContext.EMPTY, new Version(new Dot(A, 7), 7, content))
+                .put(CausalContext.EMPTY.withDot(new Dot(A, 7)), version(B, 1));
+        assertEquals(1, state.replaced().size());
+        assertTrue(state.restrictedTo(dot -> dot.actor() == B).replaced().isEmpty());
+    }
+
+    @Test
+    void a_known_dot_is_refused() {
+        assertThrows(IllegalStateException.class, () -> first.put(CausalContext.EMPTY, version(A, 1)));
+        assertThrows(IllegalStateException.class, () -> first.put(CausalContext.of(new Dot(B, 7)), version(B, 7)));
+    }
+
+    @Test
+    void merging_a_covered_state_returns_the_same_object() {
+        VersionSet second = first.put(first.context(), version(B, 1));
+        assertSame(second, second.merge(first));
+        assertSame(second, first.merge(second));
+    }
+
+    @Test
+    void a_writer_that_has_seen_all_writes_of_the_actor_gets_a_context_with_its_own_write() {
+        assertTrue(contextAfterPut(first.context(), new Dot(A, 2)).covers(new Dot(A, 2)));
+        assertTrue(contextAfterPut(CausalContext.EMPTY, new Dot(B, 1)).covers(new Dot(B, 1)));
+    }
+
+    @Test
+    void the_context_of_a_blind_write_covers_no_earlier_write_of_the_same_actor() {
+        CausalContext answer = contextAfterPut(CausalContext.EMPTY, new Dot(A, 2));
+        VersionSet second = first.put(CausalContext.EMPTY, version(A, 2));
+        assertTrue(answer.covers(new Dot(A, 2)));
+        assertFalse(answer.covers(new Dot(A, 1)));
+        assertEquals(List.of(new Dot(A, 1), new Dot(A, 3)), dots(second.put(answer, version(A, 3))));
+    }
+
+    @Test
+    void a_replaced_version_that_arrives_late_is_dropped_and_an_earlier_one_is_kept() {
+        CausalContext answer = contextAfterPut(CausalContext.EMPTY, new Dot(A, 2));
+        VersionSet unaware = VersionSet.EMPTY.put(answer, version(B, 1));
+        VersionSet second = first.put(CausalContext.EMPTY, version(A, 2));
+        assertEquals(List.of(new Dot(A, 1), new Dot(B, 1)), dots(unaware.merge(second)));
+        assertEquals(unaware.merge(second), second.merge(unaware));
+    }
+
+    @Test
+    void the_context_of_a_writer_that_never_reads_stays_short_and_covers_all_its_versions_but_no_sibling() {
+        CausalContext answer = CausalContext.EMPTY;
+        CausalContext others = CausalContext.EMPTY;
+        VersionSet state = first;
+        for (int counter = 3; counter < 400; counter += 4) {
+            Version next = version(A, counter).withContiguity(answer, state.context());
+            state = state.put(answer, next);
+            answer = next.writerContext(answer, state);
+            assertTrue(dots(state).containsAll(List.of(new Dot(A, 1), next.dot())));
+            // Another such client writes in between, so the dots of both alternate.
+            Version theirs = version(A, counter + 2).withContiguity(others, state.context());
+            state = state.put(others, theirs);
+            others = theirs.writerContext(others, state);
+            assertEquals(List.of(new Dot(A, 1), next.dot(), theirs.dot()), dots(state));
+            assertFalse(answer.covers(theirs.dot()));
+            assertFalse(others.covers(next.dot()));
+        }
+        assertTrue(answer.ranges().size() <= 17, answer.toString());
+        for (int counter = 3; counter < 400; counter += 4) {
+            assertTrue(answer.covers(new Dot(A, counter)), answer.toString());
+        }
+        assertFalse(answer.covers(new Dot(A, 1)));
+    }
+
+    private CausalContext contextAfterPut(CausalContext seen, Dot dot) {
+        Version version = version(dot.actor(), dot.counter()).withContiguity(seen, first.context());
+        return version.writerContext(seen, first.put(seen, version));
+    }
+
+    private static List<Dot> dots(VersionSet set) {
+        return set.siblings().stream().map(Version::dot).toList();
+    }
+
+    private static Version version(long actor, long counter) {
+        return new Version(new Dot(actor, counter), counter, Content.value(Bytes.utf8("v" + counter), "text/plain"));
+    }
+}

@@ -1,0 +1,112 @@
+package dev.gramme.project;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.PathMatcher;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The manual names only classes, members and pages that exist. */
+class DocumentationTest {
+    /** A class in backticks, perhaps with its package before and a member behind it. */
+    private static final Pattern NAME =
+            Pattern.compile("`(?:[a-z]+\\.)*([A-Z][a-z0-9]+(?:[A-Z][A-Za-z0-9]*)+)(?:[.#](\\w+))?(?:\\(\\))?`");
+
+    private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(?:#[^)]*)?\\)");
+
+    private final Map<String, String> sources = new HashMap<>();
+
+    DocumentationTest() throws IOException {
+        try (Stream<Path> files = Files.walk(Path.of("src"))) {
+            files.filter(file -> file.toString().endsWith(".java"))
+                    .forEach(file -> sources.put(file.getFileName().toString().replace(".java", ""), read(file)));
+        }
+    }
+
+    private static String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static List<Path> pages() throws IOException {
+        try (Stream<Path> files = Files.walk(Path.of("docs"))) {
+            return Stream.concat(Stream.of(Path.of("README.md"), Path.of("deploy/README.md")), files)
+                    .filter(file -> file.toString().endsWith(".md"))
+                    .toList();
+        }
+    }
+
+    @Test
+    void classes_and_members_that_the_manual_names_exist() throws IOException {
+        List<String> missing = new ArrayList<>();
+        for (Path page : pages()) {
+            if (page.startsWith("deploy") || page.endsWith("dynamodb.md")) {
+                continue; // These name the features of Kubernetes and DynamoDB.
+            }
+            Matcher name = NAME.matcher(read(page));
+            while (name.find()) {
+                String source = sources.get(name.group(1));
+                if (source == null
+                        ? !isNested(name.group(1))
+                        : name.group(2) != null && !source.contains(name.group(2))) {
+                    missing.add(page + ": " + name.group());
+                }
+            }
+        }
+        assertEquals(List.of(), missing);
+    }
+
+    private boolean isNested(String name) {
+        Pattern declaration = Pattern.compile("\\b(?:class|interface|record|enum) " + name + "\\b");
+        return sources.values().stream()
+                .anyMatch(source -> declaration.matcher(source).find());
+    }
+
+    @Test
+    void links_within_the_repository_lead_somewhere() throws IOException {
+        List<String> broken = new ArrayList<>();
+        for (Path page : pages()) {
+            Matcher link = LINK.matcher(read(page));
+            while (link.find()) {
+                if (!Files.exists(page.resolveSibling(link.group(1)))) {
+                    broken.add(page + ": " + link.group(1));
+                }
+            }
+        }
+        assertEquals(List.of(), broken);
+    }
+
+    @Test
+    void the_archive_holds_all_that_its_pages_link_to() throws IOException {
+        List<PathMatcher> held = Pattern.compile("<include>([^<]+)</include>")
+                .matcher(read(Path.of("src/main/packages/archive.xml")))
+                .results()
+                .map(include -> FileSystems.getDefault().getPathMatcher("glob:" + include.group(1)))
+                .toList();
+        List<String> missing = new ArrayList<>();
+        for (Path page : pages()) {
+            Matcher link = LINK.matcher(read(page));
+            while (link.find()) {
+                Path file = page.resolveSibling(link.group(1)).normalize();
+                if (held.stream().noneMatch(each -> each.matches(file))) {
+                    missing.add(page + ": " + link.group(1));
+                }
+            }
+        }
+        assertEquals(List.of(), missing);
+    }
+}

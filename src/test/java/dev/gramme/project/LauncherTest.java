@@ -1,0 +1,459 @@
+package dev.gramme.project;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.cli.JvmFlags;
+import dev.gramme.cli.server.HeapLimit;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the launcher in a temporary checkout. The JDK and Maven there only record how they are called. */
+@DisabledOnOs(OS.WINDOWS)
+class LauncherTest {
+
+    private static final String JAR = "target/quarkus-app/quarkus-run.jar";
+
+    @TempDir
+    Path temporary;
+
+    private Path checkout;
+    private Path jdk;
+    private String javaOptions = "-Xmx64m -Dx=y";
+    private String locale = "";
+    private final Map<String, String> variables = new TreeMap<>();
+    private Path tools;
+
+    @BeforeEach
+    void a_checkout_with_spaces_in_its_path() throws IOException {
+        checkout = temporary.resolve("a check out");
+        Files.createDirectories(checkout.resolve("src/main/java"));
+        write("src/main/java/One.java", "class One {}");
+        write("src/main/java/Two.java", "class Two {}");
+        write("pom.xml", "<project/>");
+        Files.copy(Path.of("gramme"), checkout.resolve("gramme"));
+        jdk = fakeJdk("jdk 25", "25.0.1");
+        tools = temporary.resolve("tools");
+        script(tools.resolve("mvn"), """
+            echo "$JAVA_HOME: mvn $*" >> "%s/maven-calls"
+            [ ! -e broken ] || exit 1
+            mkdir -p target/quarkus-app && touch target/quarkus-app/quarkus-run.jar
+            """.formatted(temporary));
+    }
+
+    @Test
+    void arguments_arrive_as_they_were_given() throws Exception {
+        Run run = gramme("put", "a bucket", "k*", "");
+
+        assertEquals(0, run.status, run.errors);
+        assertEquals(
+                List.of("-jar", checkout.toRealPath() + "/" + JAR, "put", "a bucket", "k*", ""), run.fromLastFlag());
+    }
+
+    @Test
+    void other_users_can_not_read_what_the_program_writes() throws Exception {
+        script(jdk.resolve("bin/java"), "touch written; ls -l written");
+
+        assertTrue(gramme("backup").output.matches("(?s)-rw-...---.*"));
+    }
+
+    @Test
+    void it_runs_from_another_directory_through_a_symbolic_link() throws Exception {
+        Path link = Files.createSymbolicLink(
+                Files.createDirectories(temporary.resolve("bin")).resolve("g"), Path.of("../a check out/gramme"));
+
+        Run run = run(temporary, link.toString(), "status");
+
+        assertEquals(List.of("-jar", checkout.toRealPath() + "/" + JAR, "status"), run.fromLastFlag());
+        assertTrue(run.lines().contains("-Dlauncher.path=" + checkout.toRealPath() + "/gramme"), run.output);
+    }
+
+    @Test
+    void it_builds_once_and_again_only_after_a_source_was_changed_or_deleted() throws Exception {
+        gramme("status");
+        gramme("status");
+        assertEquals(1, builds());
+
+        age();
+        write("src/main/java/One.java", "class One { int changed; }");
+        gramme("status");
+        assertEquals(2, builds());
+
+        age();
+        Files.delete(checkout.resolve("src/main/java/Two.java"));
+        gramme("status");
+        gramme("status");
+        assertEquals(3, builds());
+    }
+
+    @Test
+    void two_launchers_at_once_build_once() throws Exception {
+        List<Process> launchers = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            launchers.add(start(checkout, checkout.resolve("gramme").toString(), "status"));
+        }
+        for (Process launcher : launchers) {
+            assertEquals(0, launcher.waitFor());
+        }
+        assertEquals(1, builds());
+    }
+
+    @Test
+    void a_build_that_fails_runs_nothing_and_is_tried_again() throws Exception {
+        write("broken", "");
+
+        Run failed = gramme("status");
+
+        assertNotEquals(0, failed.status);
+        assertEquals("", failed.output);
+        assertTrue(failed.errors.contains("the build failed"), failed.errors);
+        Files.delete(checkout.resolve("broken"));
+        assertEquals(0, gramme("status").status);
+    }
+
+    @Test
+    void without_sources_it_runs_the_build_beside_it() throws Exception {
+        Path deployed = temporary.resolve("opt");
+        Files.createDirectories(deployed.resolve("quarkus-app"));
+        Files.createFile(deployed.resolve("quarkus-app/quarkus-run.jar"));
+        Files.copy(Path.of("gramme"), deployed.resolve("gramme"));
+
+        Run run = run(temporary, deployed.resolve("gramme").toString(), "server");
+
+        assertEquals(
+                List.of("-jar", deployed.toRealPath() + "/quarkus-app/quarkus-run.jar", "server"), run.fromLastFlag());
+    }
+
+    @Test
+    void without_sources_and_build_it_says_what_is_missing() throws Exception {
+        Path empty = Files.createDirectories(temporary.resolve("empty"));
+        Files.copy(Path.of("gramme"), empty.resolve("gramme"));
+
+        Run run = run(temporary, empty.resolve("gramme").toString(), "server");
+
+        assertNotEquals(0, run.status);
+        assertTrue(run.errors.contains("neither a build nor sources"), run.errors);
+    }
+
+    @Test
+    void a_native_binary_is_run_while_it_is_newer_than_the_sources() throws Exception {
+        script(checkout.resolve("target/gramme-runner"), "echo native \"$*\"");
+        assertTrue(gramme("status").output.startsWith("native "));
+
+        Files.setLastModifiedTime(
+                checkout.resolve("target/gramme-runner"),
+                FileTime.from(Instant.now().minusSeconds(60)));
+        assertEquals("status", gramme("status").fromLastFlag().getLast());
+    }
+
+    @Test
+    void a_native_binary_gets_the_arguments_and_the_memory_limit_but_no_jvm_flags() throws Exception {
+        script(checkout.resolve("target/gramme-runner"), "printf '%s\\n' \"$@\"");
+        javaOptions = "-Xmx64m -XX:+UseParallelGC -Dx=y -XX:MaxRAMPercentage=12.5";
+
+        assertEquals(
+                List.of(
+                        "-Dlauncher.path=" + checkout.toRealPath() + "/gramme",
+                        "-Xmx64m",
+                        "-Dx=y",
+                        "-XX:MaximumHeapSizePercent=12",
+                        "put",
+                        "a bucket"),
+                gramme("put", "a bucket").lines());
+    }
+
+    @Test
+    void a_native_node_gets_the_heap_that_follows_from_its_memory() throws Exception {
+        script(checkout.resolve("target/gramme-runner"), "printf '%s\\n' \"$@\"");
+        javaOptions = "";
+
+        assertTrue(gramme("server", "--memory", "2g").lines().contains("-Xmx" + HeapLimit.heapBytes(2L << 30)));
+        assertFalse(gramme("status").output.contains("-Xmx"));
+    }
+
+    @Test
+    void a_native_binary_knows_windows_code_pages() throws IOException {
+        assertTrue(Files.readString(Path.of("pom.xml"))
+                .contains("<quarkus.native.add-all-charsets>true</quarkus.native.add-all-charsets>"));
+    }
+
+    @Test
+    void a_node_uses_a_quarter_of_the_memory_and_exits_when_it_runs_out() throws Exception {
+        List<String> jvm = gramme("server").lines();
+        String nativeArguments = Files.readString(Path.of("pom.xml"))
+                .lines()
+                .filter(line -> line.contains("<native.build-args>"))
+                .findFirst()
+                .orElseThrow();
+
+        assertTrue(jvm.containsAll(List.of("-XX:MaxRAMPercentage=25", "-XX:+ExitOnOutOfMemoryError")), jvm.toString());
+        assertTrue(nativeArguments.contains("-R:MaximumHeapSizePercent=25,"), nativeArguments);
+        assertTrue(nativeArguments.contains("-R:+ExitOnOutOfMemoryError,"), nativeArguments);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2g, 2048", "768m, 768", "524288k, 512", "34359738368, 32768"})
+    void the_heap_follows_from_the_memory_of_the_process(String memory, long mebibytes) throws Exception {
+        javaOptions = "";
+        long heap = HeapLimit.heapBytes(mebibytes << 20);
+
+        assertTrue(gramme("server", "--memory", memory).lines().contains("-Xmx" + heap));
+    }
+
+    @Test
+    void the_launcher_finds_the_memory_where_the_program_does() throws Exception {
+        javaOptions = "";
+        write("application.properties", "node-id=n1\r\ngramme.memory = 1g\r\n");
+        write("other", "memory=2g\n");
+
+        assertTrue(gramme("server").lines().contains("-Xmx" + (768 << 20)));
+        assertTrue(gramme("server", "--config=other").lines().contains("-Xmx" + (1792 << 20)));
+        javaOptions = "-Dgramme.memory=512m";
+        assertTrue(gramme("server").lines().contains("-Xmx" + (256 << 20)));
+        assertTrue(gramme("server", "--memory=1g").lines().contains("-Xmx" + (768 << 20)));
+        assertFalse(gramme("server", "--memory=much").output.contains("-Xmx"), "the program reports it");
+    }
+
+    @Test
+    void it_runs_in_a_utf_8_locale() throws Exception {
+        script(jdk.resolve("bin/java"), "echo \"$LC_ALL\"");
+
+        locale = "C";
+        assertEquals(List.of("C.UTF-8"), gramme("status").lines());
+        locale = "C.utf8";
+        assertEquals(List.of("C.utf8"), gramme("status").lines());
+        locale = "xx_XX.UTF-8";
+        assertEquals(List.of("C.UTF-8"), gramme("status").lines(), "a locale that is not installed");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void it_runs_with_english_messages(boolean isNative) throws Exception {
+        Path program = isNative ? checkout.resolve("target/gramme-runner") : jdk.resolve("bin/java");
+        script(program, "echo \"$LC_ALL\"");
+        script(tools.resolve("locale"), "echo UTF-8");
+        locale = "de_DE.UTF-8";
+        assertEquals(List.of("C.UTF-8"), gramme("status").lines());
+    }
+
+    @Test
+    void the_java_on_the_path_replaces_a_java_home_that_is_too_old() throws Exception {
+        Path newer = jdk;
+        jdk = fakeJdk("jdk 17", "17.0.9");
+        Files.createSymbolicLink(tools.resolve("java"), newer.resolve("bin/java"));
+
+        gramme("status");
+
+        assertTrue(Files.readString(temporary.resolve("maven-calls")).startsWith(newer.toRealPath() + ": mvn"));
+    }
+
+    @Test
+    void further_flags_come_after_the_launchers_own() throws Exception {
+        List<String> lines = gramme("server").lines();
+
+        assertEquals(lines.indexOf("-jar") - 2, lines.indexOf("-Xmx64m"), lines.toString());
+        assertEquals(lines.indexOf("-jar") - 1, lines.indexOf("-Dx=y"), lines.toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"25, -Dx=y", "25, -XX:+UseParallelGC -Xmx1g", "21, ''"})
+    void nodes_that_capacity_starts_get_the_same_flags_but_for_the_heap(int version, String given) throws Exception {
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+        javaOptions = given;
+        List<String> flags = new ArrayList<>(flagsOf("server"));
+        flags.replaceAll(flag -> flag.equals("-XX:MaxRAMPercentage=25") ? "-Xmx512m" : flag);
+
+        assertEquals(flags, JvmFlags.ofNode(version, given));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"backup", "restore", "bench"})
+    void commands_that_capacity_starts_get_the_same_flags(String command) throws Exception {
+        javaOptions = "";
+
+        assertEquals(flagsOf(command), JvmFlags.ofClient(command, 25));
+    }
+
+    @Test
+    void a_native_node_gets_the_flags_that_it_knows() {
+        assertEquals(
+                List.of("-Xmx512m", "-Xmx2g", "-Da=b"), JvmFlags.ofNativeNode(" -Xmx2g  -XX:+UseParallelGC -Da=b"));
+        assertEquals(List.of("-Xmx512m"), JvmFlags.ofNativeNode(""));
+    }
+
+    /** The flags for the JVM, without the launcher's path. */
+    private List<String> flagsOf(String command) throws Exception {
+        List<String> lines = gramme(command).lines();
+        return lines.subList(1, lines.indexOf("-jar"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"server, G1", "get, Serial", "import, Serial", "backup, Serial"})
+    void a_collector_in_the_options_replaces_the_default_one(String command, String usual) throws Exception {
+        assertTrue(gramme(command).lines().contains("-XX:+Use" + usual + "GC"));
+
+        javaOptions = "-Xmx64m -XX:+UseParallelGC";
+
+        assertEquals(
+                List.of("-XX:+UseParallelGC"),
+                gramme(command).lines().stream()
+                        .filter(flag -> flag.matches("-XX:\\+Use.*GC"))
+                        .toList());
+    }
+
+    @Test
+    void a_collector_in_a_variable_of_java_replaces_the_default_one_too() throws Exception {
+        for (String variable : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
+            variables.clear();
+            variables.put(variable, "-XX:+UseG1GC");
+            assertFalse(gramme("get").output.contains("GC"), variable);
+        }
+    }
+
+    @Test
+    void a_java_that_cannot_start_is_a_failure_and_not_a_missing_key() throws Exception {
+        gramme("get");
+        script(jdk.resolve("bin/java"), "echo Unrecognized option: $1; exit 1");
+
+        Run run = gramme("get");
+
+        assertEquals(4, run.status);
+        assertTrue(run.errors.contains("Java can't start") && run.errors.contains("Unrecognized option"), run.errors);
+    }
+
+    @Test
+    void a_search_path_for_directories_does_not_matter() throws Exception {
+        variables.put("CDPATH", ".:" + temporary);
+
+        assertEquals(0, run(temporary, "a check out/gramme", "get").status);
+    }
+
+    @Test
+    void compact_headers_are_used_from_java_25_on() throws Exception {
+        assertTrue(gramme("server").lines().contains("-XX:+UseCompactObjectHeaders"));
+
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"24.0.2\"\n");
+        assertFalse(gramme("server").lines().contains("-XX:+UseCompactObjectHeaders"));
+    }
+
+    @Test
+    void a_node_uses_a_start_cache_of_the_same_jvm() throws Exception {
+        gramme("status");
+        Path program = checkout.toRealPath().resolve(JAR).getParent();
+        Files.copy(jdk.resolve("release"), program.resolve("gramme.jvm"));
+        Files.createFile(program.resolve("gramme.aot"));
+        String cache = "-XX:AOTCache=" + program.resolve("gramme.aot");
+        assertTrue(gramme("server").lines().contains(cache));
+        assertFalse(gramme("get").lines().contains(cache));
+
+        javaOptions = "-Xshare:off";
+        assertFalse(gramme("server").lines().contains(cache));
+
+        javaOptions = "";
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.2\"\n");
+        assertFalse(gramme("server").lines().contains(cache));
+    }
+
+    @Test
+    void test_runs_what_ci_runs() throws Exception {
+        Run run = gramme("test", "-Dtest=One");
+
+        assertEquals(0, run.status, run.errors);
+        assertEquals(List.of(jdk + ": mvn -B verify -Dtest=One"), Files.readAllLines(temporary.resolve("maven-calls")));
+    }
+
+    @Test
+    void it_prints_which_jdk_it_uses() throws Exception {
+        assertEquals(List.of(jdk.toString()), gramme("jdk").lines());
+    }
+
+    private Run gramme(String... arguments) throws Exception {
+        return run(
+                checkout,
+                Stream.concat(Stream.of("./gramme"), Stream.of(arguments)).toArray(String[]::new));
+    }
+
+    private Run run(Path directory, String... command) throws Exception {
+        Process process = start(directory, command);
+        String output = new String(process.getInputStream().readAllBytes());
+        String errors = new String(process.getErrorStream().readAllBytes());
+        return new Run(process.waitFor(), output, errors);
+    }
+
+    private Process start(Path directory, String... command) throws IOException {
+        List<String> line = new ArrayList<>(List.of("bash"));
+        line.addAll(List.of(command));
+        ProcessBuilder builder = new ProcessBuilder(line).directory(directory.toFile());
+        builder.environment().put("JAVA_HOME", jdk.toString());
+        builder.environment().put("PATH", tools + ":/usr/bin:/bin");
+        builder.environment().put("GRAMME_JAVA_OPTS", javaOptions);
+        builder.environment().put("LC_ALL", locale);
+        builder.environment().putAll(variables);
+        return builder.start();
+    }
+
+    private long builds() throws IOException {
+        return Files.readAllLines(temporary.resolve("maven-calls")).stream()
+                .filter(call -> call.contains("package"))
+                .count();
+    }
+
+    /**
+     * Sets the time of all files back by a minute, because file times are too coarse to order changes within one test.
+     */
+    private void age() throws IOException {
+        FileTime past = FileTime.from(Instant.now().minusSeconds(60));
+        try (Stream<Path> files = Files.walk(checkout)) {
+            for (Path file : files.toList()) {
+                Files.setLastModifiedTime(file, past);
+            }
+        }
+    }
+
+    private Path fakeJdk(String name, String version) throws IOException {
+        Path home = temporary.resolve(name);
+        script(home.resolve("bin/java"), "printf '%s\\n' \"$@\"");
+        script(home.resolve("bin/javac"), "");
+        Files.writeString(home.resolve("release"), "JAVA_VERSION=\"" + version + "\"\n");
+        return home;
+    }
+
+    private void write(String file, String text) throws IOException {
+        Files.writeString(checkout.resolve(file), text);
+    }
+
+    private static void script(Path file, String text) throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, "#!/bin/sh\n" + text + "\n");
+        assertTrue(file.toFile().setExecutable(true));
+    }
+
+    private record Run(int status, String output, String errors) {
+
+        List<String> lines() {
+            return output.lines().toList();
+        }
+
+        List<String> fromLastFlag() {
+            return lines().subList(lines().indexOf("-jar"), lines().size());
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package dev.gramme.project.deploy;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.project.deploy.Deployment.Node;
+import dev.gramme.runtime.settings.Settings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.yaml.snakeyaml.Yaml;
+
+/** Checks that the Kubernetes manifests agree with each other. */
+class KubernetesFilesTest {
+
+    private final int http = Settings.HTTP.defaultValue().port();
+    private final int bridge = Settings.BRIDGE.defaultValue().port();
+
+    @Test
+    void the_services_and_the_network_policy_name_the_ports_of_the_pods() throws IOException {
+        Node container = Deployment.container(Deployment.manifest("statefulset.yaml"));
+        assertEquals(
+                http,
+                number(container
+                        .at("ports")
+                        .with("name", "http")
+                        .at("containerPort")
+                        .text()));
+        assertEquals(
+                bridge,
+                number(container
+                        .at("ports")
+                        .with("name", "bridge")
+                        .at("containerPort")
+                        .text()));
+        assertService("service.yaml", "http", http);
+        assertService("service-nodes.yaml", "bridge", bridge);
+
+        List<Node> rules =
+                Deployment.manifest("networkpolicy.yaml").at("spec", "ingress").items();
+        assertEquals(
+                http,
+                number(rules.get(0).at("ports").items().getFirst().at("port").text()));
+        assertFalse(rules.get(0).has("from"));
+        assertEquals(
+                bridge,
+                number(rules.get(1).at("ports").items().getFirst().at("port").text()));
+        assertTrue(rules.get(1).has("from"), "the bridge is for nodes alone");
+    }
+
+    @Test
+    void pods_find_each_other_before_they_are_ready() throws IOException {
+        Node service = Deployment.manifest("service-nodes.yaml");
+        Node set = Deployment.manifest("statefulset.yaml");
+        assertEquals("None", service.at("spec", "clusterIP").text());
+        assertEquals("true", service.at("spec", "publishNotReadyAddresses").text());
+        assertEquals(service.at("metadata", "name"), set.at("spec", "serviceName"));
+        Deployment.pods()
+                .forEach((pod, environment) -> assertEquals(
+                        pod + "." + service.at("metadata", "name").text() + ":" + bridge,
+                        environment.get("GRAMME_ADVERTISE")));
+    }
+
+    @Test
+    void every_selector_matches_the_pods() throws IOException {
+        Node labels = Deployment.manifest("statefulset.yaml").at("spec", "template", "metadata", "labels");
+        assertEquals(labels, Deployment.manifest("statefulset.yaml").at("spec", "selector", "matchLabels"));
+        assertEquals(labels, Deployment.manifest("service.yaml").at("spec", "selector"));
+        assertEquals(labels, Deployment.manifest("service-nodes.yaml").at("spec", "selector"));
+        assertEquals(labels, Deployment.manifest("networkpolicy.yaml").at("spec", "podSelector", "matchLabels"));
+        assertEquals(labels, Deployment.manifest("poddisruptionbudget.yaml").at("spec", "selector", "matchLabels"));
+    }
+
+    @Test
+    void kustomize_applies_every_manifest() throws IOException {
+        Set<String> listed = new TreeSet<>(
+                Deployment.manifest("kustomization.yaml").at("resources").texts());
+        Set<String> present = new TreeSet<>();
+        try (var files = Files.list(Deployment.KUBERNETES)) {
+            files.map(file -> file.getFileName().toString()).forEach(present::add);
+        }
+        present.remove("kustomization.yaml");
+        assertEquals(present, listed);
+    }
+
+    @Test
+    void nodes_prefer_separate_hosts_and_an_overlay_requires_them() throws IOException {
+        Node pod = Deployment.manifest("statefulset.yaml").at("spec", "template");
+        Node preferred = pod.at(
+                        "spec", "affinity", "podAntiAffinity", "preferredDuringSchedulingIgnoredDuringExecution")
+                .items()
+                .getFirst()
+                .at("podAffinityTerm");
+        assertEquals("kubernetes.io/hostname", preferred.at("topologyKey").text());
+        assertEquals(pod.at("metadata", "labels"), preferred.at("labelSelector", "matchLabels"));
+
+        Node overlay = Deployment.yaml(Path.of("deploy/kubernetes-distinct-hosts/kustomization.yaml"));
+        assertEquals(List.of("../kubernetes"), overlay.at("resources").texts());
+        Node patch = overlay.at("patches").items().getFirst();
+        assertEquals(Deployment.manifest("statefulset.yaml").at("metadata", "name"), patch.at("target", "name"));
+        Node change =
+                new Node(new Yaml().load(patch.at("patch").text())).items().getFirst();
+        assertEquals(
+                "/spec/template/spec/affinity/podAntiAffinity",
+                change.at("path").text());
+        assertEquals(
+                List.of(preferred),
+                change.at("value", "requiredDuringSchedulingIgnoredDuringExecution")
+                        .items());
+    }
+
+    @Test
+    void pods_that_wait_to_join_may_be_evicted() throws IOException {
+        assertEquals(
+                "AlwaysAllow",
+                Deployment.manifest("poddisruptionbudget.yaml")
+                        .at("spec", "unhealthyPodEvictionPolicy")
+                        .text());
+    }
+
+    @Test
+    void each_node_gets_its_zone_from_its_host_and_not_from_the_members_list() throws IOException {
+        Deployment.pods().forEach((pod, environment) -> {
+            assertEquals("zone-of-" + pod, environment.get("GRAMME_ZONE"));
+            assertFalse(environment.get("GRAMME_MEMBERS").contains("/"));
+        });
+    }
+
+    private static void assertService(String file, String name, int port) throws IOException {
+        Node ports = Deployment.manifest(file).at("spec", "ports");
+        assertEquals(1, ports.items().size());
+        assertEquals(port, number(ports.with("name", name).at("port").text()));
+        assertEquals(name, ports.with("name", name).at("targetPort").text());
+    }
+
+    private static int number(String text) {
+        return Integer.parseInt(text);
+    }
+}

@@ -1,0 +1,191 @@
+package dev.gramme.project.released;
+
+import dev.gramme.model.access.AccessKey;
+import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.model.access.Grant;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.ReplacedWrite;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.AccessKeyCodec;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.transition.PersistedTopology;
+import dev.gramme.protocol.node.transition.PersistedTopologyCodec;
+import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.storage.NodeStorage;
+import dev.gramme.storage.StorageSettings;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lists everything in a data directory, one line for each thing. Each released program made the lists of its fixtures
+ * with a version of this class ({@code make.sh} beside the fixtures).
+ */
+public final class Listing {
+    private static final int PAGE_BYTES = 4_096;
+    private static final int SHOWN_BYTES = 80;
+
+    private Listing() {}
+
+    /** Lists the directory {@code arguments[0]} of the node {@code arguments[1]}. */
+    public static void main(String[] arguments) {
+        try (NodeStorage storage = open(Path.of(arguments[0]), arguments[1])) {
+            of(storage).forEach(System.out::println);
+        }
+    }
+
+    static NodeStorage open(Path directory, String node) {
+        return NodeStorage.open(StorageSettings.defaults(
+                directory, new NodeId(node), Release.CLUSTER, Release.PARTITIONS, Release.REPLICAS, 1));
+    }
+
+    static List<String> of(NodeStorage storage) {
+        List<String> lines = new ArrayList<>();
+        ring(lines, Objects.requireNonNull(storage.loadTopology()));
+        buckets(lines, Objects.requireNonNull(storage.loadBuckets()));
+        accessKeys(lines, storage.loadAccessKeys(() -> {}));
+        for (int partition = 0; partition < Release.PARTITIONS; partition++) {
+            lines.add("partition " + partition + " collected=" + storage.store().purgedFence(partition) + " promised="
+                    + storage.store().promisedFence(partition));
+            records(lines, storage.store(), partition);
+        }
+        hints(lines, storage.hints());
+        return lines;
+    }
+
+    private static void records(List<String> lines, ReplicaStore store, int partition) {
+        Key after = null;
+        ReplicaStore.Page page;
+        do {
+            page = store.scan(partition, after, PAGE_BYTES);
+            for (ReplicaStore.Entry entry : page.entries()) {
+                lines.add(record(entry.key(), entry.state()));
+                after = entry.key();
+            }
+        } while (!page.complete());
+    }
+
+    private static void hints(List<String> lines, Hints hints) {
+        hints.counts().forEach((owner, count) -> {
+            lines.add("hints for " + owner.name() + ": " + count);
+            TreeSet<String> sorted = new TreeSet<>();
+            for (Hints.Hint hint : hints.next(owner, 0, 1, Integer.MAX_VALUE, Long.MAX_VALUE)) {
+                sorted.add("for " + owner.name() + " " + record(hint.key(), hint.state()));
+            }
+            lines.addAll(sorted);
+        });
+    }
+
+    private static void ring(List<String> lines, byte[] blob) {
+        PersistedTopology kept = PersistedTopologyCodec.decode(blob);
+        Ring ring = kept.table().settled();
+        lines.add("ring " + ring.version() + " lineage=" + Long.toHexString(kept.lineage()) + " replicas="
+                + ring.replicas());
+        ring.members()
+                .values()
+                .forEach(member -> lines.add("member " + member.id().name() + " zone=" + member.zone() + " weight="
+                        + member.weight() + " bridge=" + kept.bridges().get(member.id())));
+        for (int partition = 0; partition < ring.partitions(); partition++) {
+            lines.add("owners of " + partition + ": "
+                    + String.join(
+                            " ",
+                            ring.owners(partition).stream().map(NodeId::name).toList()));
+        }
+    }
+
+    private static void buckets(List<String> lines, byte[] blob) {
+        if (!(MessageCodec.decode(Bytes.of(blob)) instanceof Message.BucketTable table)) {
+            throw new MalformedException("no bucket properties");
+        }
+        for (BucketProperties each : table.buckets()) {
+            lines.add("bucket " + each.bucket() + " " + each.policy() + " r=" + each.r() + " w=" + each.w() + " ttl="
+                    + each.ttlSeconds() + " time=" + each.time() + (each.resolvesToLatest() ? " resolve=latest" : ""));
+        }
+    }
+
+    private static void accessKeys(List<String> lines, byte @Nullable [] blob) {
+        if (blob != null) {
+            AccessKeyTable table = AccessKeyCodec.decode(Bytes.of(blob));
+            lines.add("access keys " + context(table.seen()));
+            table.keys().values().forEach(key -> lines.add(accessKey(key)));
+        }
+    }
+
+    private static String accessKey(AccessKey key) {
+        Grant grant = key.grant();
+        StringBuilder line = new StringBuilder("access key ")
+                .append(dot(key.id()) + " " + grant.name() + " " + grant.rights() + " in " + grant.buckets())
+                .append(" created=" + key.createdMillis() + " ends=" + grant.endsMillis())
+                .append(" limits=" + grant.requestsPerSecond() + "," + grant.bytesPerSecond());
+        key.secrets()
+                .forEach((dot, secret) -> line.append(" | ")
+                        .append(dot(dot) + " hash=" + text(secret.hash()) + " ends=" + secret.endsMillis()));
+        return line.toString();
+    }
+
+    /** A key and its state: the context, each sibling, and each write that is known to be replaced. */
+    public static String record(Key key, VersionSet state) {
+        StringBuilder line = new StringBuilder(key.bucket())
+                .append('/')
+                .append(text(key.name()))
+                .append(' ')
+                .append(context(state.context()));
+        state.siblings().forEach(sibling -> line.append(" | ").append(version(sibling)));
+        for (int i = 0; i < state.replaced().size(); i++) {
+            ReplacedWrite gone = state.replaced().get(i);
+            line.append(" | replaced ")
+                    .append(dot(gone.dot()))
+                    .append('@')
+                    .append(gone.time())
+                    .append(" key=")
+                    .append(Long.toHexString(gone.keyHash()));
+        }
+        return line.toString();
+    }
+
+    private static String context(CausalContext context) {
+        StringBuilder text = new StringBuilder();
+        for (int i = 0; i < context.size(); i++) {
+            text.append(i == 0 ? "" : ",").append(dot(new Dot(context.actor(i), context.counter(i))));
+        }
+        return text.toString();
+    }
+
+    private static String dot(Dot dot) {
+        return Long.toHexString(dot.actor()) + ":" + dot.counter();
+    }
+
+    private static String version(Version version) {
+        Content content = version.content();
+        return dot(version.dot()) + "@" + version.time() + (version.contiguous() ? " contiguous" : "")
+                + (content.tombstone()
+                        ? " deleted"
+                        : " value=" + text(content.value()) + " type=" + content.contentType() + " meta="
+                                + content.metadata())
+                + " key=" + text(content.idempotencyKey())
+                + (content.expiresMillis() == 0 ? "" : " expires=" + content.expiresMillis());
+    }
+
+    /** Escapes the bytes, so that different ones look different. A long text is shown as its size and hash. */
+    private static String text(Bytes bytes) {
+        return bytes.size() <= SHOWN_BYTES
+                ? URLEncoder.encode(new String(bytes.array(), StandardCharsets.ISO_8859_1), StandardCharsets.ISO_8859_1)
+                : bytes.size() + " bytes of hash " + Integer.toHexString(bytes.hashCode());
+    }
+}

@@ -1,0 +1,168 @@
+package dev.gramme.project.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Visibility;
+import dev.gramme.protocol.replica.IndexNotReadyException;
+import dev.gramme.storage.NodeStorage;
+import dev.gramme.storage.scrub.ScrubStatus;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Opens data directories of the released programs, and must read in them what those programs read. The fixtures are
+ * copies, and the storage notices that: it takes new actors, and after a clean shutdown, since other nodes may hold
+ * newer writes, it marks all partitions incomplete.
+ */
+class ReleasedDirectoryTest {
+    private static final int SEGMENT_HEADER_BYTES = 40;
+    private static final long NOW = 1_800_000_000_000L;
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @CsvSource({"FIRST, closed", "FIRST, killed", "SECOND, closed", "SECOND, killed"})
+    void every_entry_of_a_released_program_is_read_and_survives_the_next_start(Release release, String name) {
+        release.unpack(name, directory);
+        List<String> expected = release.lines(name);
+        try (NodeStorage storage = Listing.open(directory, "n1")) {
+            assertThat(Listing.of(storage)).isEqualTo(expected);
+            assertThat(storage.status().damage()).isEmpty();
+        }
+        try (NodeStorage again = Listing.open(directory, "n1")) {
+            assertThat(Listing.of(again)).isEqualTo(expected);
+            assertThat(again.status().keepsActors()).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"FIRST, closed", "FIRST, killed", "SECOND, closed", "SECOND, killed"})
+    void all_keys_are_listed_once_the_index_is_built(Release release, String name) {
+        release.unpack(name, directory);
+        Set<String> expected = new TreeSet<>();
+        try (NodeStorage storage = Listing.open(directory, "n1")) {
+            for (int partition = 0; partition < Release.PARTITIONS; partition++) {
+                int p = partition;
+                Set<Key> visible = new TreeSet<>();
+                storage.store().scan(p, null, Integer.MAX_VALUE).entries().stream()
+                        .filter(entry -> Visibility.of(entry.state(), NOW) != Visibility.HIDDEN)
+                        .forEach(entry -> visible.add(entry.key()));
+                visible.forEach(key -> expected.add(key.bucket()));
+                Set<Key> listed = Awaitility.await()
+                        .pollInterval(Duration.ofMillis(5))
+                        .ignoreException(IndexNotReadyException.class)
+                        .until(() -> listed(storage, p, expected), found -> true);
+                assertThat(listed).isEqualTo(visible);
+            }
+        }
+        assertThat(expected).isNotEmpty();
+    }
+
+    private static Set<Key> listed(NodeStorage storage, int partition, Set<String> buckets) {
+        Set<Key> listed = new TreeSet<>();
+        for (String bucket : buckets) {
+            KeyRange range = KeyRange.all(bucket);
+            KeyPage page = storage.store().list(partition, range, Integer.MAX_VALUE, false, NOW);
+            assertThat(page.last()).isNull();
+            page.keys().forEach(key -> listed.add(new Key(bucket, key.name().key())));
+        }
+        return listed;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_copy_after_a_clean_shutdown_is_incomplete_and_gets_new_actors(Release release) throws IOException {
+        release.unpack("closed", directory);
+        List<String> before = actors(directory);
+        try (NodeStorage storage = Listing.open(directory, "n1")) {
+            assertThat(storage.status().replayedMutations()).isZero();
+            assertThat(incomplete(storage)).hasSize(Release.PARTITIONS);
+            assertThat(actors(directory)).hasSize(2).doesNotContainAnyElementsOf(before);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_copy_after_a_kill_is_complete_with_its_log_and_gets_new_actors(Release release) throws IOException {
+        release.unpack("killed", directory);
+        List<String> before = actors(directory);
+        try (NodeStorage storage = Listing.open(directory, "n1")) {
+            assertThat(storage.status().replayedMutations()).isPositive();
+            assertThat(incomplete(storage)).isEmpty();
+            assertThat(actors(directory)).hasSize(2).doesNotContainAnyElementsOf(before);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void the_log_is_replayed_although_the_header_of_its_segment_is_damaged(Release release) throws IOException {
+        release.unpack("killed", directory);
+        flip(onlySegment(), SEGMENT_HEADER_BYTES - 1);
+        try (NodeStorage storage = Listing.open(directory, "n1")) {
+            assertThat(Listing.of(storage)).isEqualTo(release.lines("killed"));
+            assertThat(storage.status().damage()).singleElement().asString().contains("damaged header");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_scrub_finds_no_damage_and_a_flipped_bit_in_the_log(Release release) throws IOException {
+        release.unpack("killed", directory);
+        try (NodeStorage storage = Listing.open(directory, "n1")) {
+            assertThat(scrub(storage).lastFindings()).isEmpty();
+            flip(onlySegment(), SEGMENT_HEADER_BYTES + 50);
+            assertThat(scrub(storage).lastFindings())
+                    .singleElement()
+                    .satisfies(found -> assertThat(found.offset()).isEqualTo(SEGMENT_HEADER_BYTES));
+        }
+    }
+
+    private static ScrubStatus scrub(NodeStorage storage) {
+        storage.scrub().readAllNow();
+        Awaitility.await()
+                .pollInterval(Duration.ofMillis(5))
+                .until(() -> storage.scrub().status().partsLeft() == 0);
+        return storage.scrub().status();
+    }
+
+    private Path onlySegment() throws IOException {
+        try (Stream<Path> segments = Files.list(directory.resolve("log"))) {
+            return segments.findFirst().orElseThrow();
+        }
+    }
+
+    private static void flip(Path file, int at) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[at] ^= 1;
+        Files.write(file, bytes);
+    }
+
+    private static List<Integer> incomplete(NodeStorage storage) {
+        return IntStream.range(0, Release.PARTITIONS)
+                .filter(storage.incompletePartitions()::isIncomplete)
+                .boxed()
+                .toList();
+    }
+
+    private static List<String> actors(Path directory) throws IOException {
+        return Files.readAllLines(directory.resolve("identity")).stream()
+                .filter(line -> line.contains("-actor="))
+                .toList();
+    }
+}

@@ -1,0 +1,117 @@
+package dev.gramme.protocol.codec;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.model.access.AccessKey;
+import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.model.access.Grant;
+import dev.gramme.model.access.Right;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Dot;
+import dev.gramme.protocol.message.Gossip;
+import dev.gramme.protocol.message.Message;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** Fixes the bytes of formats 9 and 13, as far as they differ from the ones before. Any change needs a later format. */
+class FormatOfAccessKeysTest {
+    private static final String HASH = "ab".repeat(32);
+
+    private static final AccessKeyTable TABLE = AccessKeyTable.OPEN.with(new AccessKey(
+            new Dot(5, 1),
+            new Grant("app", new TreeSet<>(List.of(Right.READ, Right.ADMIN)), List.of("b*"), 9, 100, 200),
+            7,
+            Bytes.of(HexFormat.of().parseHex(HASH))));
+
+    private static final String TABLE_BYTES = "01 0000000000000005 01 00 01" // what was seen, and the number of keys
+            + "0000000000000005 01 03617070 05 01 02622a 0000000000000009 64 c801 0000000000000007"
+            + "01 0000000000000005 01" + HASH + "7fffffffffffffff";
+
+    private static byte[] bytes(String hex) {
+        return HexFormat.of().parseHex(hex.replace(" ", ""));
+    }
+
+    @Test
+    void access_keys_in_an_exchange() {
+        Gossip gossip = new Gossip(1, 2, 3, 4, List.of());
+        Message.Exchange exchange = new Message.Exchange("c", 8, 3, 0, 2, gossip, null, null, TABLE);
+        String hashes = "0000000000000001 0000000000000002 0000000000000003 0000000000000004 00";
+        byte[] encoded = bytes("09 12 0163 08 03 02" + hashes + "00 00 0000000000000000 01" + TABLE_BYTES);
+        assertArrayEquals(encoded, MessageCodec.encode(exchange).array());
+        assertEquals(exchange, MessageCodec.decode(Bytes.of(encoded)));
+    }
+
+    @Test
+    void access_keys_on_the_disk() {
+        byte[] encoded = bytes("09" + TABLE_BYTES);
+        assertArrayEquals(encoded, AccessKeyCodec.encode(TABLE).array());
+        assertEquals(TABLE, AccessKeyCodec.decode(Bytes.of(encoded)));
+        byte[] cut = Arrays.copyOf(encoded, encoded.length - 1);
+        assertThrows(MalformedException.class, () -> AccessKeyCodec.decode(Bytes.of(cut)));
+        encoded[0] = 77;
+        String complaint =
+                String.valueOf(assertThrows(MalformedException.class, () -> AccessKeyCodec.decode(Bytes.of(encoded)))
+                        .getMessage());
+        assertTrue(complaint.contains("unknown format 77"), complaint);
+    }
+
+    @Test
+    void rights_keep_their_ordinals() {
+        assertEquals(List.of(Right.READ, Right.WRITE, Right.ADMIN, Right.METRICS), List.of(Right.values()));
+    }
+
+    @Test
+    void members_with_an_older_program_get_the_exchange_without_the_keys() {
+        Gossip gossip = new Gossip(1, 2, 3, 4, List.of());
+        Message.Exchange exchange = new Message.Exchange("c", 8, 3, 0, 2, gossip, null, null, TABLE);
+        Message.Exchange older = new Message.Exchange("c", 8, 3, 0, 2, gossip, null, null, null);
+        assertEquals(older, FormatDowngrade.of(exchange, MessageCodec.FORMAT_OF_RESOLVING));
+    }
+
+    private static final AccessKey LIMITED = new AccessKey(
+            new Dot(5, 2),
+            new Grant("p", new TreeSet<>(List.of(Right.READ)), List.of("b/a*"), 9, 0, 0, "cn", false),
+            7,
+            new TreeMap<>());
+
+    @Test
+    void a_key_with_a_prefix_and_a_certificate() {
+        AccessKeyTable table = AccessKeyTable.OPEN.closed(new Dot(5, 1)).with(LIMITED);
+        byte[] encoded = bytes("0d 01 0000000000000005 02 00 01"
+                + "0000000000000005 02 0170 01 01 04622f612a 0000000000000009 00 00 02636e 00 0000000000000007 00");
+        assertArrayEquals(encoded, AccessKeyCodec.encode(table).array());
+        assertEquals(table, AccessKeyCodec.decode(Bytes.of(encoded)));
+    }
+
+    @Test
+    void a_key_that_signs() {
+        Dot id = new Dot(5, 1);
+        Grant grant = new Grant("p", new TreeSet<>(List.of(Right.READ)), List.of("b"), 9, 0, 0, "", true);
+        AccessKeyTable table =
+                AccessKeyTable.OPEN.with(new AccessKey(id, grant, 7, Bytes.of(bytes(HASH))).signingWith(id, "s"));
+        byte[] encoded = bytes("0d 01 0000000000000005 01 00 01"
+                + "0000000000000005 01 0170 01 01 0162 0000000000000009 00 00 00 01 0000000000000007"
+                + "01 0000000000000005 01" + HASH + "7fffffffffffffff 0173");
+        assertArrayEquals(encoded, AccessKeyCodec.encode(table).array());
+        assertEquals(table, AccessKeyCodec.decode(Bytes.of(encoded)));
+    }
+
+    /** Without the prefix, the key would allow more than it says. */
+    @Test
+    void members_that_do_not_know_prefixes_get_the_table_as_if_such_a_key_had_never_been() {
+        Gossip gossip = new Gossip(1, 2, 3, 4, List.of());
+        Message.Exchange exchange = new Message.Exchange("c", 8, 3, 0, 2, gossip, null, null, TABLE.with(LIMITED));
+        assertEquals(exchange, FormatDowngrade.of(exchange, MessageCodec.FORMAT_OF_KEY_PREFIXES));
+        Message.Exchange older = new Message.Exchange("c", 8, 3, 0, 2, gossip, null, null, TABLE);
+        assertEquals(older, FormatDowngrade.of(exchange, MessageCodec.FORMAT_OF_LEAF_STATES));
+        assertEquals(TABLE.with(LIMITED), TABLE.with(LIMITED).merge(TABLE), "its answer removes no key");
+    }
+}

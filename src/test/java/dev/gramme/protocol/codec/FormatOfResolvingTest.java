@@ -1,0 +1,32 @@
+package dev.gramme.protocol.codec;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.message.Message;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Fixes the bytes of format 8, as far as they differ from format 7. Any change needs a later format. */
+class FormatOfResolvingTest {
+    private static Message.BucketTable table(boolean latest) {
+        return new Message.BucketTable(
+                List.of(new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 2, 60, latest, 9)));
+    }
+
+    @Test
+    void a_bucket_that_resolves_to_the_latest_sibling() {
+        byte[] bytes = HexFormat.of().parseHex("08 08 01 0162 00 01 02 3c 01 0000000000000009".replace(" ", ""));
+        assertArrayEquals(bytes, MessageCodec.encode(table(true)).array());
+        assertEquals(table(true), MessageCodec.decode(Bytes.of(bytes)));
+    }
+
+    @Test
+    void other_buckets_keep_the_older_format() {
+        assertEquals(2, MessageCodec.formatOf(table(false)));
+    }
+}

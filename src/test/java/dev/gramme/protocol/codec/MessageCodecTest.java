@@ -1,0 +1,134 @@
+package dev.gramme.protocol.codec;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.message.Message;
+import java.util.Arrays;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+class MessageCodecTest {
+    private final SplittableRandom random = new SplittableRandom(20_261_121);
+    private final RandomMessages messages = new RandomMessages(random);
+
+    @Test
+    void a_decoded_message_equals_the_original() {
+        for (int i = 0; i < 20_000; i++) {
+            Message message = messages.next(i % RandomMessages.TYPES);
+            assertEquals(message, MessageCodec.decode(MessageCodec.encode(message)));
+        }
+    }
+
+    @Test
+    void encoding_into_a_writer_appends_the_same_bytes() {
+        ByteWriter out = new ByteWriter(0);
+        for (int i = 0; i < 200; i++) {
+            Message message = messages.next();
+            out.clear().u8(7);
+            MessageCodec.encode(message, out);
+            byte[] written = Arrays.copyOfRange(out.array(), 1, out.size());
+            assertEquals(MessageCodec.encode(message), Bytes.of(written));
+        }
+    }
+
+    @Test
+    void a_message_cut_short_anywhere_is_malformed() {
+        for (int i = 0; i < 400; i++) {
+            byte[] whole =
+                    MessageCodec.encode(messages.next(i % RandomMessages.TYPES)).array();
+            for (int length = 0; length < whole.length; length++) {
+                Bytes cut = Bytes.of(Arrays.copyOf(whole, length));
+                assertThrows(MalformedException.class, () -> MessageCodec.decode(cut));
+            }
+        }
+    }
+
+    @Test
+    void a_message_with_extra_bytes_is_malformed() {
+        byte[] whole = MessageCodec.encode(messages.next()).array();
+        Bytes longer = Bytes.of(Arrays.copyOf(whole, whole.length + 1));
+        assertTrue(complaint(longer).contains("1 bytes too many"));
+    }
+
+    @Test
+    void a_mutated_message_is_malformed_or_encodes_to_the_same_bytes() {
+        for (int i = 0; i < 60_000; i++) {
+            byte[] bytes = MessageCodec.encode(messages.next(i % RandomMessages.TYPES))
+                    .array()
+                    .clone();
+            for (int flips = 1 + random.nextInt(3); flips > 0; flips--) {
+                bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(256);
+            }
+            assertMalformedOrFaithful(Bytes.of(bytes));
+        }
+    }
+
+    @Test
+    void random_bytes_are_malformed_or_encode_to_the_same_bytes() {
+        for (int i = 0; i < 60_000; i++) {
+            byte[] bytes = new byte[2 + random.nextInt(60)];
+            random.nextBytes(bytes);
+            bytes[0] = MessageCodec.FORMAT;
+            bytes[1] = (byte) (1 + random.nextInt(RandomMessages.TYPES + 1));
+            assertMalformedOrFaithful(Bytes.of(bytes));
+        }
+    }
+
+    @Test
+    void a_hostile_length_is_refused_before_anything_is_allocated_for_it() {
+        ByteWriter out = new ByteWriter(64).u8(MessageCodec.FORMAT).u8(8).count(Integer.MAX_VALUE);
+        assertTrue(complaint(out.toBytes()).contains("2147483647 buckets cannot fit in the 0 bytes that are left"));
+        ByteWriter key =
+                new ByteWriter(64).u8(MessageCodec.FORMAT).u8(5).varint(1).varint(-1);
+        assertTrue(complaint(key.toBytes()).contains("18446744073709551615 bytes of bucket cannot fit"));
+    }
+
+    @Test
+    void a_message_of_a_newer_format_is_not_taken_for_damaged() {
+        assertEquals(
+                "a message of type 37 in format " + (MessageCodec.FORMAT + 1)
+                        + "; this program understands formats up to " + MessageCodec.FORMAT,
+                unsupported(Bytes.of(new byte[] {MessageCodec.FORMAT + 1, 37, 1})));
+        assertTrue(complaint(Bytes.of(new byte[] {0, 1, 1})).contains("format 0, which does not exist"));
+    }
+
+    @Test
+    void an_unknown_type_is_reported() {
+        assertEquals("a message of unknown type 77 in format 1", unsupported(Bytes.of(new byte[] {1, 77})));
+    }
+
+    @Test
+    void a_message_has_the_oldest_format_that_can_express_it() {
+        for (int i = 0; i < 200; i++) {
+            Message message = messages.next();
+            int format = MessageCodec.formatOf(message);
+            assertEquals(format, MessageCodec.encode(message).array()[0]);
+            assertTrue(1 <= format && format <= MessageCodec.FORMAT);
+        }
+    }
+
+    private static String unsupported(Bytes bytes) {
+        return String.valueOf(assertThrows(UnsupportedMessageException.class, () -> MessageCodec.decode(bytes))
+                .getMessage());
+    }
+
+    private static void assertMalformedOrFaithful(Bytes bytes) {
+        Message message;
+        try {
+            message = MessageCodec.decode(bytes);
+        } catch (MalformedException e) {
+            return;
+        }
+        assertEquals(bytes, MessageCodec.encode(message));
+    }
+
+    private static String complaint(Bytes bytes) {
+        return String.valueOf(assertThrows(MalformedException.class, () -> MessageCodec.decode(bytes))
+                .getMessage());
+    }
+}

@@ -1,0 +1,497 @@
+package dev.gramme.protocol.codec;
+
+import dev.gramme.model.access.AccessKey;
+import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.model.access.Grant;
+import dev.gramme.model.access.Right;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.bucket.Indexes;
+import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.request.BucketPage;
+import dev.gramme.model.request.ClientContext;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.DotRange;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.ReplacedWrite;
+import dev.gramme.model.version.ReplacedWrites;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.message.Gossip;
+import dev.gramme.protocol.message.IndexReply;
+import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.message.ListReply;
+import dev.gramme.protocol.message.ListRequest;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.NodeLoad;
+import dev.gramme.protocol.message.PurgeReply;
+import dev.gramme.protocol.message.PurgeRequest;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.RingSnapshot;
+import dev.gramme.protocol.message.Rumour;
+import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.message.Vote;
+import dev.gramme.protocol.message.VoteRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Creates random messages of every type, with small and extreme values, from a seed. */
+final class RandomMessages {
+    static final int TYPES = 43;
+
+    private final RandomGenerator random;
+
+    RandomMessages(RandomGenerator random) {
+        this.random = random;
+    }
+
+    Message next() {
+        return next(random.nextInt(TYPES));
+    }
+
+    private NodeLoad load() {
+        return new NodeLoad(
+                random.nextLong(),
+                List.of(new NodeLoad.RequestCount(100, number()), new NodeLoad.RequestCount(200, number())),
+                number(),
+                number(),
+                number(),
+                number(),
+                number(),
+                number(),
+                number(),
+                number(),
+                number(),
+                number());
+    }
+
+    Message next(int type) {
+        return switch (type) {
+            case 0 -> new Message.CoordinatePut(number(), command(), fence(), fence());
+            case 1 -> new Message.CoordinatePutReply(number(), outcome());
+            case 2 -> new Message.ReplicaPut(number(), key(), state(), nodeOrNone(), fence(), fence());
+            case 3 -> new Message.ReplicaPutReply(number(), status());
+            case 4 -> new Message.ReplicaGet(number(), key(), number(), fence());
+            case 5 ->
+                new Message.ReplicaGetReply(
+                        number(), status(), random.nextBoolean(), random.nextBoolean(), state(), fence(), fence());
+            case 6 ->
+                new Message.PullPartition(
+                        number(), count() % 64, proposal(), keyOrNone(), random.nextBoolean(), count(), fence());
+            case 7 -> buckets();
+            case 8 -> new Message.Refusal(node(), number(), random.nextBoolean(), text());
+            case 9 -> new Message.PullKeys(number(), count() % 64, proposal(), List.of(key(), key()));
+            case 10 ->
+                new Message.StatesPage(
+                        number(),
+                        status(),
+                        List.of(new Message.KeyState(key(), number(), state())),
+                        random.nextBoolean(),
+                        fence(),
+                        fence());
+            case 11 -> new Message.Ping(number(), gossip());
+            case 12 -> new Message.Ack(number(), gossip());
+            case 13 -> new Message.PingRequest(number(), node(), gossip());
+            case 14 -> new Message.Nack(number(), gossip());
+            case 15 -> new Message.Rumours(gossip());
+            case 16 ->
+                new Message.TreeNodes(
+                        number(), count() % 64, number(), random.nextInt(4), List.of(0, 4_095), number(), fence());
+            case 17 ->
+                new Message.TreeHashes(number(), status(), random.nextBoolean(), List.of(number(), number()), fence());
+            case 18 -> new Message.LeafKeys(number(), count() % 64, number(), List.of(7), keyOrNone(), count());
+            case 19 -> new Message.LeafDigests(number(), status(), List.of(leaf(), leaf()));
+            case 20 -> new Message.RepairStates(number(), count() % 64, number(), List.of(key(), key()));
+            case 21 -> new Message.Outdated(number(), count() % 64, number(), number());
+            case 22 -> new PurgeRequest.Ask(number(), count() % 64, number(), leaf().entries());
+            case 23 -> new PurgeReply.Keys(number(), status(), number(), number(), number(), List.of(0, 7));
+            case 24 -> new PurgeRequest.Raise(number(), count() % 64, number(), number(), number(), number());
+            case 25 -> new PurgeRequest.Commit(number(), count() % 64, number(), number(), leaf().entries());
+            case 26 -> new PurgeReply.Done(number(), status(), number(), random.nextBoolean());
+            case 27 -> {
+                KeyRange range = range();
+                yield new ListRequest.Keys(
+                        number(), count() % 64, fence(), range, count(), range.hasRecords() && random.nextBoolean());
+            }
+            case 28 -> new ListReply.Keys(number(), status(), keyPage(), fence());
+            case 29 -> new ListRequest.Buckets(number(), count() % 64, text());
+            case 30 ->
+                new ListReply.Buckets(
+                        number(),
+                        status(),
+                        new BucketPage(
+                                List.of(new BucketPage.BucketSize(text(), number(), number())), random.nextBoolean()));
+            case 31 -> new ListRequest.Dots(number(), count() % 64);
+            case 32 -> new ListReply.Dots(number(), status(), state().context().vector());
+            case 33 ->
+                new Message.LeafStates(
+                        number(),
+                        count() % 64,
+                        number(),
+                        List.of(new Message.LeafRange(0, 7), new Message.LeafRange(9, 4_095)),
+                        keyOrNone());
+            case 34 -> new Message.LoadRequest(number());
+            case 35 -> new Message.LoadReport(number(), load());
+            case 36 ->
+                switch (random.nextInt(3)) {
+                    case 0 -> new VoteRequest.Look(number(), key(), number(), number());
+                    case 1 -> new VoteRequest.Prepare(number(), key(), number(), ballot(), number());
+                    default -> new VoteRequest.Accept(number(), key(), number(), strongState());
+                };
+            case 38 -> {
+                Key first = recordKey();
+                Key second = Key.of(
+                        first.bucket(), new FullName(first.name(), first.sort().next()), 8);
+                yield new Message.Requests(List.of(
+                        new Message.ReplicaPut(number(), first, state(), nodeOrNone(), fence()),
+                        new Message.ReplicaPut(number(), second, state(), null, 0)));
+            }
+            case 42 ->
+                new IndexRequest(
+                        number(),
+                        number(),
+                        List.of(new IndexRequest.Item(count(), random.nextInt(256), key(), state(), number())));
+            case 41 ->
+                new IndexReply(
+                        number(), List.of(new IndexReply.Answer(count(), random.nextBoolean(), number(), number())));
+            case 39 ->
+                new Message.Replies(List.of(
+                        new Message.ReplicaPutReply(number(), status()),
+                        new Message.ReplicaPutReply(number(), status())));
+            case 37 ->
+                new Vote(
+                        number(),
+                        status(),
+                        random.nextBoolean(),
+                        ballot(),
+                        random.nextBoolean(),
+                        random.nextBoolean() ? state() : strongState());
+            default ->
+                new Message.Exchange(
+                        text(),
+                        count(),
+                        count(),
+                        random.nextBoolean() ? 0 : random.nextLong(),
+                        random.nextInt(256),
+                        gossip(),
+                        random.nextBoolean() ? ringSnapshot() : null,
+                        random.nextBoolean() ? buckets() : null,
+                        random.nextInt(3) == 0 ? accessKeys() : null);
+        };
+    }
+
+    private Ballot ballot() {
+        return new Ballot(number(), number(), number());
+    }
+
+    private VersionSet strongState() {
+        Version version = new Version(new Dot(number(), 1 + count()), number(), content());
+        return Register.promising(Register.proposed(ballot(), version, bytes(48)), ballot());
+    }
+
+    private KeyRange range() {
+        return switch (random.nextInt(4)) {
+            case 0 -> new KeyRange(text(), bytes(5), name(), null, true, false);
+            case 1 ->
+                KeyRange.ofRecords(
+                        text(), bytes(5), bytes(3), random.nextBoolean() ? null : bytes(3), random.nextBoolean());
+            default -> new KeyRange(text(), bytes(5), bytes(9));
+        };
+    }
+
+    private FullName name() {
+        return new FullName(bytes(9), random.nextInt(4) == 0 ? bytes(3) : Bytes.EMPTY);
+    }
+
+    private KeyPage keyPage() {
+        TreeSet<FullName> names = new TreeSet<>();
+        for (int i = random.nextInt(4); i > 0; i--) {
+            names.add(name());
+        }
+        List<KeyPage.ListedKey> keys = names.stream()
+                .map(name -> name.isRecord()
+                        ? new KeyPage.ListedKey(
+                                name, random.nextBoolean(), number(), random.nextBoolean() ? null : state())
+                        : new KeyPage.ListedKey(name, random.nextBoolean()))
+                .toList();
+        return new KeyPage(keys, random.nextBoolean() ? null : name());
+    }
+
+    private long fence() {
+        return random.nextBoolean() ? 0 : number();
+    }
+
+    private Message.Leaf leaf() {
+        TreeSet<Key> keys = new TreeSet<>();
+        for (int i = random.nextInt(3); i > 0; i--) {
+            keys.add(key());
+        }
+        List<KeyDigest> entries =
+                keys.stream().map(key -> new KeyDigest(key, number())).toList();
+        return new Message.Leaf(entries, random.nextBoolean());
+    }
+
+    ClientContext context() {
+        return new ClientContext(causalContext(), number(), nodeOrNone());
+    }
+
+    Key key() {
+        return random.nextInt(16) == 0 ? recordKey() : new Key("bucket-" + random.nextInt(10), bytes(20));
+    }
+
+    private Key recordKey() {
+        return Key.of("bucket-" + random.nextInt(10), new FullName(bytes(9), bytes(9).next()), 1 + random.nextInt(999));
+    }
+
+    VersionSet state() {
+        CausalContext context = causalContext();
+        TreeSet<Dot> dots = new TreeSet<>();
+        for (int i = 0; i < context.size(); i++) {
+            for (int j = random.nextInt(3); j > 0; j--) {
+                dots.add(new Dot(context.actor(i), 1 + Math.floorMod(random.nextLong(), context.counter(i))));
+            }
+        }
+        List<Version> siblings = new ArrayList<>();
+        dots.forEach(dot -> siblings.add(new Version(dot, number(), content(), random.nextBoolean())));
+        return new VersionSet(context, siblings, replaced(context));
+    }
+
+    private ReplacedWrites replaced(CausalContext context) {
+        ReplacedWrites replaced = ReplacedWrites.NONE;
+        for (int i = context.size() == 0 ? 0 : random.nextInt(4); i > 0; i--) {
+            Dot dot = new Dot(context.actor(0), 1 + Math.floorMod(random.nextLong(), context.counter(0)));
+            ReplacedWrite entry = new ReplacedWrite(number(), number(), dot, random.nextInt(3) - 1);
+            replaced = replaced.with(entry);
+        }
+        return replaced;
+    }
+
+    private CausalContext causalContext() {
+        CausalContext context = CausalContext.EMPTY;
+        for (int i = random.nextInt(5); i > 0; i--) {
+            context = context.withUpTo(new Dot(random.nextLong(), 1 + Math.floorMod(number(), Long.MAX_VALUE)));
+        }
+        for (int i = random.nextBoolean() ? 0 : random.nextInt(3); i > 0; i--) {
+            long first = 1 + Math.floorMod(number(), Long.MAX_VALUE / 2);
+            context = context.withRanges(
+                    List.of(new DotRange(random.nextLong(), first, first + (random.nextBoolean() ? 0 : count()))));
+        }
+        return context;
+    }
+
+    private PutCommand command() {
+        int ttl = random.nextBoolean() ? TimeToLive.BUCKET_DEFAULT : 1 + random.nextInt(TimeToLive.MAX_SECONDS);
+        RequestOptions options =
+                new RequestOptions(count(), count(), random.nextBoolean(), random.nextInt(60_000), ttl, nodeOrNone());
+        return new PutCommand(
+                key(), causalContext(), number(), content(), options, random.nextBoolean() ? 0 : number());
+    }
+
+    private PutOutcome outcome() {
+        return switch (random.nextInt(3)) {
+            case 0 ->
+                new PutOutcome.Written(
+                        new Dot(random.nextLong(), 1 + count()),
+                        number(),
+                        causalContext(),
+                        node(),
+                        count(),
+                        count(),
+                        count(),
+                        expiresMillis());
+            case 1 -> new PutOutcome.Failed(Failure.values()[random.nextInt(Failure.values().length)], text());
+            default -> new PutOutcome.Indeterminate(count(), count(), text());
+        };
+    }
+
+    private Content content() {
+        SortedMap<String, String> metadata = new TreeMap<>();
+        for (int i = random.nextInt(3); i > 0; i--) {
+            metadata.put(text(), text());
+        }
+        boolean tombstone = random.nextInt(4) == 0;
+        return new Content(
+                tombstone,
+                tombstone ? Bytes.EMPTY : bytes(300),
+                text(),
+                metadata,
+                bytes(30),
+                tombstone ? 0 : expiresMillis());
+    }
+
+    private long expiresMillis() {
+        return random.nextInt(3) > 0 ? 0 : number() & Long.MAX_VALUE;
+    }
+
+    private Proposal.Id proposal() {
+        return new Proposal.Id(random.nextInt(1_000), node(), number());
+    }
+
+    private @Nullable Key keyOrNone() {
+        return random.nextBoolean() ? key() : null;
+    }
+
+    private Gossip gossip() {
+        List<Rumour> rumours = new ArrayList<>();
+        for (int i = random.nextInt(4); i > 0; i--) {
+            rumours.add(
+                    random.nextBoolean()
+                            ? new Rumour.Alive(record())
+                            : new Rumour.Accused(node(), incarnation(), random.nextBoolean(), node()));
+        }
+        return new Gossip(number(), number(), number(), number(), rumours);
+    }
+
+    private long incarnation() {
+        return Math.floorMod(random.nextLong(), MemberRecord.MAX_INCARNATION + 1);
+    }
+
+    private MemberRecord record() {
+        MemberRecord.Standing[] standings = MemberRecord.Standing.values();
+        int gained = random.nextInt(100);
+        boolean underWay = random.nextBoolean();
+        TransitionProgress progress = new TransitionProgress(
+                random.nextInt(1_000),
+                underWay ? proposal() : null,
+                underWay ? Phase.values()[random.nextInt(Phase.values().length)] : null,
+                gained,
+                random.nextInt(gained + 1),
+                number(),
+                number());
+        return new MemberRecord(
+                node(),
+                number(),
+                incarnation(),
+                standings[random.nextInt(standings.length)],
+                text(),
+                text(),
+                text(),
+                count(),
+                random.nextBoolean(),
+                count(),
+                text(),
+                number(),
+                progress);
+    }
+
+    private RingSnapshot ringSnapshot() {
+        List<RingMember> members =
+                List.of(new RingMember(new NodeId("a"), "z", 100), new RingMember(new NodeId("b"), "", 7));
+        Ring ring = Claim.first(1 + random.nextInt(8), 1 + random.nextInt(3), members);
+        return new RingSnapshot(ring, null, List.of());
+    }
+
+    private Message.BucketTable buckets() {
+        List<BucketProperties> buckets = new ArrayList<>();
+        for (int i = random.nextInt(4); i > 0; i--) {
+            ConflictPolicy policy = ConflictPolicy.values()[random.nextInt(ConflictPolicy.values().length)];
+            buckets.add(new BucketProperties(
+                    text(),
+                    policy,
+                    count(),
+                    count(),
+                    random.nextBoolean() ? 0 : count(),
+                    random.nextInt(4) == 0,
+                    random.nextInt(8) == 0,
+                    random.nextInt(8) == 0
+                            ? Indexes.of(
+                                    List.of(new Index(text(), List.of(text(), text()), number(), random.nextBoolean())))
+                            : Indexes.NONE,
+                    random.nextInt(8) == 0 ? new TableDefinition(text(), random.nextBoolean()) : null,
+                    number()));
+        }
+        return new Message.BucketTable(buckets);
+    }
+
+    private AccessKeyTable accessKeys() {
+        AccessKeyTable table = AccessKeyTable.OPEN;
+        for (int i = random.nextInt(4); i > 0; i--) {
+            byte[] hash = new byte[32];
+            random.nextBytes(hash);
+            List<String> buckets =
+                    List.of("carts", "team-*", Grant.ALL, "carts/a%FF*").subList(0, 1 + random.nextInt(4));
+            // The right to administer is for whole buckets.
+            Right right = Right.values()[random.nextInt(buckets.size() < 4 ? 4 : 2)];
+            Grant grant = new Grant(
+                    "key" + i,
+                    new TreeSet<>(List.of(right, Right.READ)),
+                    buckets,
+                    number(),
+                    count(),
+                    count(),
+                    random.nextInt(4) == 0 ? "shop" : "",
+                    false);
+            AccessKey key = new AccessKey(new Dot(number(), 1 + random.nextInt(3)), grant, number(), Bytes.of(hash));
+            table = table.with(key).rotate(key, new Dot(number(), 7), Bytes.of(hash), number(), 0);
+        }
+        return random.nextBoolean() ? table : table.without(key -> random.nextBoolean());
+    }
+
+    private ReplicaStatus status() {
+        return ReplicaStatus.values()[random.nextInt(ReplicaStatus.values().length)];
+    }
+
+    private NodeId node() {
+        return new NodeId("node-" + random.nextInt(100));
+    }
+
+    private @Nullable NodeId nodeOrNone() {
+        return random.nextBoolean() ? node() : null;
+    }
+
+    private int count() {
+        return random.nextBoolean() ? random.nextInt(10) : random.nextInt(Integer.MAX_VALUE);
+    }
+
+    /** Returns a number of any size, 0 and the extremes included. */
+    private long number() {
+        return switch (random.nextInt(8)) {
+            case 0 -> 0;
+            case 1 -> Long.MIN_VALUE;
+            case 2 -> Long.MAX_VALUE;
+            default -> random.nextLong() >> random.nextInt(64);
+        };
+    }
+
+    private Bytes bytes(int most) {
+        byte[] bytes = new byte[random.nextInt(most + 1)];
+        random.nextBytes(bytes);
+        return Bytes.of(bytes);
+    }
+
+    private String text() {
+        String letters = "abcé€\uFFFD😀 /";
+        StringBuilder text = new StringBuilder();
+        for (int i = random.nextInt(12); i > 0; i--) {
+            text.appendCodePoint(letters.codePointAt(letters.offsetByCodePoints(0, random.nextInt(9))));
+        }
+        return text.toString();
+    }
+}

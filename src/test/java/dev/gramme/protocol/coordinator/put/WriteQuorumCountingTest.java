@@ -1,0 +1,129 @@
+package dev.gramme.protocol.coordinator.put;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.node.DataPlane;
+import dev.gramme.protocol.node.DataPlaneSettings;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.MemoryDisk;
+import dev.gramme.protocol.node.NoDebts;
+import dev.gramme.protocol.node.background.BackgroundController;
+import dev.gramme.protocol.node.background.BackgroundPace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/**
+ * W counts owners: a hint and the copy of its owner count once, because they become one copy when the hint is
+ * delivered.
+ */
+class WriteQuorumCountingTest {
+    private static final Key KEY = Key.of("b", "k");
+    private static final Now NOW = new Now(1, 1_000);
+
+    private final Ring ring = Claim.claim(8, 3, members());
+    private final List<NodeId> owners = ring.owners(ring.partitionOf(KEY));
+    private final NodeId outsider = ring.memberIds().stream()
+            .filter(n -> !owners.contains(n))
+            .findFirst()
+            .orElseThrow();
+    private final NodeId requester = owners.get(1);
+    private final MemoryDisk disk = new MemoryDisk(9);
+    private final DataPlane plane = new DataPlane(
+            DataPlaneSettings.defaults(outsider, 1),
+            0,
+            allUp(),
+            disk,
+            disk.trees(8),
+            disk.hints(),
+            new NoDebts(),
+            disk,
+            disk.losses,
+            new BackgroundController(BackgroundPace.ADAPTIVE));
+
+    @Test
+    void a_hint_and_the_copy_of_its_owner_count_once_for_w() {
+        List<Effect> begun = handle(new Event.Received(requester, new Message.CoordinatePut(5, putAtAll(), 0, 0)));
+        long token = begun.stream()
+                .filter(Effect.Persist.class::isInstance)
+                .mapToLong(e -> ((Effect.Persist) e).token())
+                .findFirst()
+                .orElseThrow();
+        long id = begun.stream()
+                .filter(e -> e instanceof Effect.Send(NodeId to, Message.ReplicaPut put))
+                .mapToLong(e -> ((Message.ReplicaPut) ((Effect.Send) e).message()).id())
+                .findFirst()
+                .orElseThrow();
+        List<PutOutcome> answers = new ArrayList<>(answersOf(handle(new Event.Persisted(token))));
+        answers.addAll(answersOf(ok(owners.get(0), id)));
+        answers.addAll(answersOf(ok(owners.get(1), id)));
+        assertEquals(List.of(), answers, "three acknowledgements, but the hint and the copy of its owner count once");
+        answers.addAll(answersOf(ok(owners.get(2), id)));
+        assertEquals(1, answers.size());
+        assertEquals(
+                3, assertInstanceOf(PutOutcome.Written.class, answers.get(0)).acks());
+    }
+
+    private static PutCommand putAtAll() {
+        Content content = Content.value(Bytes.utf8("v"), "text/plain").withIdempotencyKey(Bytes.utf8("once"));
+        return new PutCommand(KEY, CausalContext.EMPTY, 0, content, new RequestOptions(0, 3, false, 1_000, null));
+    }
+
+    private List<Effect> ok(NodeId from, long id) {
+        return handle(new Event.Received(from, new Message.ReplicaPutReply(id, ReplicaStatus.OK)));
+    }
+
+    private List<Effect> handle(Event event) {
+        List<Effect> effects = plane.handle(event, NOW);
+        for (Effect effect : effects) {
+            if (effect instanceof Effect.Persist persist) {
+                persist.mutations().forEach(disk::apply);
+            }
+        }
+        return effects;
+    }
+
+    private static List<PutOutcome> answersOf(List<Effect> effects) {
+        List<PutOutcome> outcomes = new ArrayList<>();
+        for (Effect effect : effects) {
+            if (effect instanceof Effect.Send(NodeId to, Message.CoordinatePutReply reply)) {
+                outcomes.add(reply.outcome());
+            }
+        }
+        return outcomes;
+    }
+
+    private ClusterView allUp() {
+        SortedMap<NodeId, Liveness> liveness = new TreeMap<>();
+        ring.memberIds().forEach(id -> liveness.put(id, Liveness.UP));
+        return new ClusterView(ring, liveness);
+    }
+
+    private static List<RingMember> members() {
+        List<RingMember> members = new ArrayList<>();
+        for (int i = 1; i <= 4; i++) {
+            members.add(new RingMember(new NodeId("n" + i), "z" + i, RingMember.DEFAULT_WEIGHT));
+        }
+        return members;
+    }
+}

@@ -1,0 +1,90 @@
+package dev.gramme.protocol.core;
+
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.List;
+
+/**
+ * An outbox for the test of one state machine. The test overrides the effects that it expects; any other one fails it.
+ */
+public interface PartialOutbox extends Outbox {
+    private static UnsupportedOperationException unexpected(String effect) {
+        return new UnsupportedOperationException("this test expects no " + effect);
+    }
+
+    @Override
+    default void send(NodeId to, Message message) {
+        throw unexpected("message " + message);
+    }
+
+    @Override
+    default long persist(List<Mutation> mutations) {
+        throw unexpected("mutations " + mutations);
+    }
+
+    @Override
+    default void await(long token, WriteWaiter waiter) {
+        throw unexpected("waiter for write " + token);
+    }
+
+    @Override
+    default void count(MetricEvent metricEvent) {
+        throw unexpected("event " + metricEvent);
+    }
+
+    @Override
+    default void versionAltered(Key key) {
+        throw unexpected("altered version of " + key);
+    }
+
+    @Override
+    default long nextId(RequestOrigin origin) {
+        throw unexpected("request");
+    }
+
+    @Override
+    default void putDone(long request, PutOutcome outcome) {
+        throw unexpected("answer " + outcome);
+    }
+
+    @Override
+    default void getDone(long request, GetOutcome outcome) {
+        throw unexpected("answer " + outcome);
+    }
+
+    @Override
+    default void listDone(long request, ListOutcome outcome) {
+        throw unexpected("answer " + outcome);
+    }
+
+    @Override
+    default void transferProgressed(Proposal.Id proposal, int partition, long bytes) {
+        throw unexpected("transfer of partition " + partition);
+    }
+
+    @Override
+    default void transferRefused(Proposal.Id proposal, int partition, NodeId source, ReplicaStatus why) {
+        throw unexpected("refused transfer of partition " + partition);
+    }
+
+    @Override
+    default void partitionReceived(Proposal.Id proposal, int partition, long keys, long bytes) {
+        throw unexpected("finished transfer of partition " + partition);
+    }
+
+    @Override
+    default void exchangeEnded(ExchangeReport exchangeReport, int left) {
+        throw unexpected("exchange " + exchangeReport);
+    }
+
+    @Override
+    default void purgeRoundEnded(PurgeReport purgeReport) {
+        throw unexpected("purge round " + purgeReport);
+    }
+}

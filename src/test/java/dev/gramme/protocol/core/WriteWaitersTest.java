@@ -1,0 +1,75 @@
+package dev.gramme.protocol.core;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class WriteWaitersTest {
+    private static final EventContext EVENT = new EventContext(
+            new ClusterState(
+                    new ClusterView(
+                            Claim.first(1, 1, List.of(new RingMember(new NodeId("a"), "z", 100))), new TreeMap<>()),
+                    new TreeMap<>()),
+            new Now(0, 0),
+            new PartialOutbox() {});
+
+    private final WriteWaiters waiters = new WriteWaiters();
+    private final List<String> told = new ArrayList<>();
+
+    private WriteWaiter named(String name, boolean mayWait) {
+        return new WriteWaiter() {
+            @Override
+            public void writeEnded(long token, ReplicaStatus status, EventContext event) {
+                told.add(name + " " + token + " " + status);
+            }
+
+            @Override
+            public boolean mayWaitForDisk() {
+                return mayWait;
+            }
+        };
+    }
+
+    @Test
+    void all_who_wait_for_a_write_are_told_once_in_the_order_in_which_they_came() {
+        for (String name : List.of("a", "b", "c")) {
+            waiters.add(7, named(name, false));
+        }
+        waiters.add(8, named("d", false));
+        waiters.ended(7, ReplicaStatus.STORAGE_FULL, EVENT);
+        waiters.ended(7, ReplicaStatus.OK, EVENT);
+        assertEquals(List.of("a 7 STORAGE_FULL", "b 7 STORAGE_FULL", "c 7 STORAGE_FULL"), told);
+    }
+
+    @Test
+    void a_hundred_thousand_may_wait_for_one_write() {
+        for (int i = 0; i < 100_000; i++) {
+            waiters.add(7, named("a", false));
+        }
+        waiters.ended(7, ReplicaStatus.OK, EVENT);
+        assertEquals(100_000, told.size());
+    }
+
+    @Test
+    void the_end_of_a_write_may_wait_for_the_disk_if_one_of_its_waiters_may() {
+        waiters.add(7, named("a", false));
+        assertFalse(waiters.mayWaitForDisk(7));
+        waiters.add(7, named("b", true));
+        waiters.add(7, named("c", false));
+        assertTrue(waiters.mayWaitForDisk(7));
+        assertFalse(waiters.mayWaitForDisk(8));
+        waiters.ended(7, ReplicaStatus.OK, EVENT);
+        assertFalse(waiters.mayWaitForDisk(7));
+    }
+}

@@ -1,0 +1,120 @@
+package dev.gramme.protocol.hints;
+
+import static dev.gramme.protocol.node.MiniCluster.options;
+import static dev.gramme.protocol.node.MiniCluster.texts;
+import static dev.gramme.protocol.node.MiniCluster.with;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.node.DataPlane;
+import dev.gramme.protocol.node.DataPlaneSettings;
+import dev.gramme.protocol.node.MiniCluster;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Hints for an owner that stays down expire when they are too many or too old. */
+@Timeout(60)
+class HintExpiryTest {
+    private static final int AGE_MILLIS = 20_000;
+    private static final int UNTIL_EXCHANGED_MILLIS = 60_000;
+    private static final Key KEY = Key.of("b", "k");
+
+    private static MiniCluster four(HintLimits bounds) {
+        return new MiniCluster(
+                4, 4, 3, DataPlaneSettings.defaults(new NodeId("n"), 1).withHints(bounds));
+    }
+
+    @Test
+    void hints_for_an_owner_that_is_down_too_long_expire_and_it_gets_the_writes_by_exchanges() {
+        MiniCluster four = four(new HintLimits(1 << 20, AGE_MILLIS));
+        List<NodeId> owners = four.owners(KEY);
+        NodeId absent = owners.get(2);
+        four.down(absent);
+        four.put(owners.get(0), KEY, CausalContext.EMPTY, "v");
+        four.pass(AGE_MILLIS / 2);
+        assertTrue(four.hints() > 0);
+        four.pass(AGE_MILLIS);
+        assertEquals(0, four.hints());
+        assertTrue(four.metrics.getOrDefault(MetricEvent.HINT_RETIRED, 0L) > 0);
+        four.heal();
+        four.pass(UNTIL_EXCHANGED_MILLIS);
+        assertEquals(List.of("v"), texts(four.held(absent, KEY)));
+    }
+
+    @Test
+    void hints_beyond_the_size_limit_expire_at_once() {
+        MiniCluster four = four(new HintLimits(64, 1_000_000));
+        List<NodeId> owners = four.owners(KEY);
+        four.down(owners.get(2));
+        four.put(owners.get(0), KEY, CausalContext.EMPTY, "v".repeat(100));
+        four.pass(1_000);
+        assertEquals(0, four.hints());
+    }
+
+    @Test
+    void large_hints_expire_a_few_at_a_time() {
+        MiniCluster four = four(new HintLimits(1, AGE_MILLIS));
+        four.down(four.owners(KEY).get(2));
+        for (int i = 0; i < 40; i++) {
+            four.send(four.ids.get(0), four.command(Key.of("b", "k" + i), CausalContext.EMPTY, "v".repeat(100_000)));
+        }
+        while (four.count(MetricEvent.HINT_RETIRED) == 0) {
+            four.pass(DataPlane.TICK_MILLIS);
+        }
+        assertTrue(
+                four.count(MetricEvent.HINT_RETIRED) <= 3L * four.ids.size(),
+                four.count(MetricEvent.HINT_RETIRED) + " are in memory at once");
+        four.pass(5_000);
+        assertEquals(0, four.hints());
+    }
+
+    @Test
+    void a_hint_expires_only_when_the_other_owners_have_the_write() {
+        MiniCluster four = four(new HintLimits(1 << 20, AGE_MILLIS));
+        List<NodeId> owners = four.owners(KEY);
+        NodeId fallback = four.nonOwner(KEY);
+        four.down(owners.get(1));
+        four.down(owners.get(2));
+        // Only one owner and one fallback store the write.
+        four.put(owners.get(0), KEY, CausalContext.EMPTY, "v");
+        four.pass(2 * AGE_MILLIS);
+        assertTrue(four.disks.get(fallback).hints().counts().size() > 0, "another owner is down, too");
+        four.heal();
+        four.down(owners.get(2));
+        four.pass(3 * AGE_MILLIS);
+        assertEquals(List.of("v"), texts(four.held(owners.get(1), KEY)));
+        assertEquals(0, four.hints());
+    }
+
+    /** One event can do both: let older hints for the owner expire, and keep a new one for it. */
+    @Test
+    void a_hint_written_in_the_same_event_in_which_older_ones_expire_is_kept() {
+        for (int offset = 0; offset <= 150; offset += DataPlane.TICK_MILLIS) {
+            MiniCluster four = four(new HintLimits(1 << 20, 8_000));
+            List<NodeId> owners = four.owners(KEY);
+            NodeId fallback = four.nonOwner(KEY);
+            four.down(owners.get(2));
+            four.put(owners.get(0), KEY, CausalContext.EMPTY, "old");
+            assertEquals(List.of("old"), texts(four.disks.get(fallback).hint(KEY, owners.get(2))));
+            // The other owners are silent, so the fallback coordinates the write itself when both have timed out.
+            four.lost = flight -> flight.from().equals(fallback) || flight.to().equals(fallback);
+            four.pass(500 + offset);
+            long request = four.send(
+                    fallback, with(four.command(KEY, CausalContext.EMPTY, "new"), options(0, 1, false, 10_000)));
+            while (four.puts.get(request) == null) {
+                four.pass(DataPlane.TICK_MILLIS);
+            }
+            assertInstanceOf(PutOutcome.Written.class, four.puts.get(request));
+            VersionSet kept = four.disks.get(fallback).hints().read(four.ring.partitionOf(KEY), KEY);
+            assertTrue(texts(kept).contains("new"), "acknowledged and lost, at offset " + offset);
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package dev.gramme.protocol.index;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which values a query finds, and in which order. */
+class IndexQueryTest {
+    private static final Index INDEX = new Index("due", List.of("/a/b", "/due"), 7, true);
+
+    /** By the name of each entry, the JSON of its value's second field. */
+    private final SortedMap<FullName, String> entries = new TreeMap<>();
+
+    private static Map<Key, EntryState> entriesOf(String json) {
+        Content content = Content.value(Bytes.utf8(json), "text/plain");
+        return Entries.of(
+                Key.of("orders", json), Register.alone(new Version(new Dot(5, 1), 9, content)), List.of(INDEX), 8);
+    }
+
+    private void store(String first, String... seconds) {
+        for (String second : seconds) {
+            entriesOf("{\"x\":[{}],\"a\":{\"b\":" + first + "},\"due\":" + second + "}")
+                    .keySet()
+                    .forEach(entry -> entries.put(entry.fullName(), second));
+        }
+    }
+
+    private static @Nullable Bytes bytes(@Nullable String text) {
+        return text == null ? null : Bytes.utf8(text);
+    }
+
+    /** Asks for one entry at a time. */
+    private String find(
+            String equal, @Nullable String from, @Nullable String to, @Nullable String prefix, boolean backwards) {
+        IndexQuery query =
+                new IndexQuery("orders", INDEX, Bytes.utf8(equal), bytes(from), bytes(to), bytes(prefix), backwards);
+        StringJoiner found = new StringJoiner(" ");
+        for (Optional<FullName> next = first(query, null);
+                next.isPresent();
+                next = first(query, next.get().sort())) {
+            if (query.valueOf(next.get()) != null) {
+                found.add(entries.get(next.get()));
+            }
+        }
+        return found.toString().replace('"', '\'');
+    }
+
+    private Optional<FullName> first(IndexQuery query, @Nullable Bytes last) {
+        return query.ranges(last).stream()
+                .map(range -> entries.keySet().stream().filter(range::contains).min(range.order()))
+                .flatMap(Optional::stream)
+                .findFirst();
+    }
+
+    private String find(String equal) {
+        return find(equal, null, null, null, false);
+    }
+
+    @Test
+    void numbers_come_in_the_order_of_their_values_and_then_texts() {
+        store("true", "\"b\"", "10", "-0.123", "\"\"", "9", "0", "-1e9", "0.12", "\"10\"", "-0.12", "0.123", "false");
+
+        assertThat(find("true")).isEqualTo("-1e9 -0.123 -0.12 0 0.12 0.123 9 10 '' '10' 'b' false");
+    }
+
+    @Test
+    void random_numbers_keep_their_order() {
+        Random random = new Random(1);
+        SortedSet<BigDecimal> numbers = new TreeSet<>();
+        while (numbers.size() < 300) {
+            numbers.add(BigDecimal.valueOf(
+                    random.nextInt(2_001) - 1_000, random.nextInt(600) / 100 * random.nextInt(-70, 70)));
+        }
+        numbers.forEach(number -> store("1", number.toString()));
+
+        assertThat(find("1"))
+                .isEqualTo(numbers.stream().map(BigDecimal::toString).collect(Collectors.joining(" ")));
+    }
+
+    @Test
+    void a_bound_that_looks_like_a_number_limits_numbers_and_texts() {
+        store("1", "2025", "2026", "2026.5", "2027", "\"2025-12\"", "\"2026-01\"", "\"2026-02\"", "\"2027-01\"");
+
+        assertThat(find("1", "2026", "2027", null, false)).isEqualTo("2026 2026.5 '2026-01' '2026-02'");
+        assertThat(find("1", "2026", "2027", null, true)).isEqualTo("'2026-02' '2026-01' 2026.5 2026");
+        assertThat(find("1", "2026-02", null, null, false)).isEqualTo("'2026-02' '2027-01'");
+        assertThat(find("1", null, "2026-02", "2026", true)).isEqualTo("'2026-01'");
+        assertThat(find("1", "9", "10", null, false)).isEmpty();
+    }
+
+    @Test
+    void a_number_is_found_however_it_is_written_and_a_text_only_as_it_is() {
+        store("1.50", "1");
+        store("\"1.5\"", "2");
+        store("\"1.50\"", "3");
+
+        assertThat(List.of(find("1.5"), find("1.50"), find("15e-1"), find("01.5")))
+                .containsExactly("1 2", "1 3", "1", "");
+    }
+
+    @Test
+    void long_texts_are_told_apart_by_their_ends() {
+        String stem = "ä".repeat(3_000);
+        store('"' + stem + "a\"", "1");
+        store('"' + stem + "b\"", "2");
+
+        assertThat(find(stem + "b")).isEqualTo("2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "tea",
+                "[]",
+                "{\"a\":{\"b\":1}}",
+                "{\"a\":{\"b\":null},\"due\":1}",
+                "{\"a\":{\"b\":[1]},\"due\":1}",
+                "{\"a\":1,\"due\":1}",
+                "{\"a\":{\"b\":1},\"due\":1",
+                "{\"a\":{\"b\":1},\"due\":1} 2",
+                "{\"a\":{\"b\":1},\"due\":1,\"x\":[",
+                "\0\0\0{\uFFFF"
+            })
+    void a_value_that_is_no_json_or_lacks_a_field_has_no_entry(String value) {
+        assertThat(entriesOf(value)).isEmpty();
+    }
+
+    @Test
+    void an_entry_names_its_value_whatever_bytes_that_has() {
+        Key key = Key.of("orders", new FullName(Bytes.utf8("\0\1a\0"), Bytes.utf8("\0\1")), 8);
+        Content content = Content.value(Bytes.utf8("\uFEFF{\"a\":{\"b\":\"7\"},\"due\":\"\\u0000\\u0001\"}"), "");
+
+        Set<Key> found = Entries.of(key, Register.alone(new Version(new Dot(5, 1), 9, content)), List.of(INDEX), 8)
+                .keySet();
+
+        assertThat(found).map(entry -> Entries.valueOf(entry, 8)).containsExactly(key);
+    }
+}

@@ -1,0 +1,251 @@
+package dev.gramme.protocol.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.message.Gossip;
+import dev.gramme.protocol.message.MemberRecord;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.Rumour;
+import dev.gramme.protocol.message.TransitionProgress;
+import dev.gramme.protocol.node.ControlCluster.Process;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class BucketConvergenceTest {
+    private static final BucketProperties MERGING = new BucketProperties("carts", ConflictPolicy.MERGE, 2, 2, 0);
+
+    private final ControlCluster cluster = new ControlCluster(5, 5);
+
+    @Test
+    void properties_set_at_one_node_soon_reach_all_nodes() {
+        cluster.startAll();
+        cluster.run(1_000);
+        BucketProperties set = set(cluster.at(2), "users", 1, 3);
+        assertTrue(set.time() > 0);
+        cluster.run(30);
+        cluster.running().forEach(p -> assertEquals(set, p.published.get("users")));
+        BucketProperties later = set(cluster.at(4), "users", 3, 1);
+        cluster.run(30);
+        cluster.running().forEach(p -> assertEquals(later, p.published.get("users")));
+    }
+
+    @Test
+    void tables_that_diverged_in_a_network_split_become_equal_after_it() {
+        for (int seed = 0; seed < 10; seed++) {
+            ControlCluster fresh = new ControlCluster(5, seed);
+            SplittableRandom random = new SplittableRandom(seed);
+            fresh.startAll();
+            fresh.run(500);
+            for (int i = 0; i < 12; i++) {
+                fresh.cut(1 + random.nextInt(5), 1 + random.nextInt(5));
+                Process process = fresh.at(1 + random.nextInt(5));
+                set(process, "bucket" + random.nextInt(4), 1 + random.nextInt(3), 1 + random.nextInt(3));
+                fresh.run(random.nextInt(200));
+            }
+            fresh.healLinks();
+            fresh.run(3_000);
+            fresh.running().forEach(p -> assertEquals(fresh.at(1).published, p.published));
+        }
+    }
+
+    @Test
+    void a_node_that_was_down_gets_the_properties_when_it_is_back() {
+        cluster.startAll();
+        cluster.run(500);
+        BucketProperties set = set(cluster.at(2), "users", 1, 3);
+        cluster.kill(2);
+        cluster.run(500);
+        Process back = cluster.start(2);
+        cluster.run(700);
+        assertEquals(set, back.published.get("users"));
+    }
+
+    @Test
+    void impossible_properties_are_refused_with_the_reason() {
+        Process first = cluster.start(1);
+        assertObjection(first, "users", 0, 1, "r must be 1 to N = 3, not 0");
+        assertObjection(first, "users", 1, 4, "w must be 1 to N = 3, not 4");
+        assertObjection(first, "no/slash", 1, 1, "a bucket's name");
+        assertTrue(first.published.isEmpty());
+    }
+
+    @Test
+    void the_number_of_buckets_with_properties_is_limited() {
+        Process first = cluster.start(1);
+        for (int i = 0; i < BucketProperties.MAX_BUCKETS_WITH_PROPERTIES; i++) {
+            set(first, "b" + i, 1, 1);
+        }
+        assertObjection(first, "more", 1, 1, "1024 buckets have properties");
+        assertEquals(2, set(first, "b7", 2, 1).r());
+    }
+
+    @Test
+    void a_set_takes_effect_even_after_a_clock_that_was_far_ahead() {
+        BucketRegistry registry = new BucketRegistry(3, new TreeMap<>());
+        long far = 1_000_000_000L << 16;
+        BucketProperties ahead = new BucketProperties("users", ConflictPolicy.SIBLINGS, 1, 1, far);
+        registry.merge(new Message.BucketTable(List.of(ahead)), new Now(0, 1_000), new ArrayList<>());
+        assertEquals(ahead, registry.table().byBucket().get("users"));
+        BucketProperties asked = new BucketProperties("users", ConflictPolicy.SIBLINGS, 2, 2, 0);
+        set(registry, asked, List.of(), new ArrayList<>());
+        assertEquals(2, registry.table().byBucket().get("users").r());
+    }
+
+    @Test
+    void resolving_to_the_latest_is_refused_while_a_member_runs_a_program_that_does_not_know_it() {
+        BucketRegistry registry = new BucketRegistry(3, new TreeMap<>());
+        BucketProperties asked = new BucketProperties("users", ConflictPolicy.SIBLINGS, 2, 2, 0, true, 0);
+        List<Effect> effects = new ArrayList<>();
+        assertFalse(set(registry, asked, List.of(member(5)), effects));
+        String error = ((Effect.BucketSet) effects.getFirst()).error();
+        assertEquals(
+                "n5 runs a program (gramme 5) that does not know resolve yet: start the new program there first,"
+                        + " or remove it",
+                error);
+        MemberRecord knows = member(MessageCodec.FORMAT);
+        assertTrue(set(registry, asked, List.of(knows), effects));
+        assertTrue(registry.table().byBucket().get("users").resolvesToLatest());
+    }
+
+    @Test
+    void documents_that_merge_are_refused_while_a_member_runs_a_program_that_does_not_know_them() {
+        BucketRegistry registry = new BucketRegistry(3, new TreeMap<>());
+        List<Effect> effects = new ArrayList<>();
+        assertFalse(set(registry, MERGING, List.of(member(12), member(MessageCodec.FORMAT)), effects));
+        assertEquals(
+                "n12 runs a program (gramme 12) that does not know conflictPolicy merge yet: start the new program"
+                        + " there first, or remove it",
+                ((Effect.BucketSet) effects.getFirst()).error());
+        assertTrue(registry.table().byBucket().isEmpty());
+        assertTrue(set(registry, MERGING, List.of(member(MessageCodec.FORMAT)), effects));
+    }
+
+    @Test
+    void documents_that_merge_are_refused_while_it_is_not_known_which_program_a_member_runs() {
+        cluster.startAll();
+        cluster.run(1_000);
+        cluster.kill(3);
+        Process back = cluster.restart(2);
+        cluster.kill(1);
+        cluster.kill(4);
+        cluster.kill(5);
+        cluster.run(100);
+        String error = answer(back, MERGING).error();
+        assertTrue(error.startsWith("n1 has been away since this node started, and may run a program"), error);
+        cluster.restart(1);
+        cluster.restart(3);
+        cluster.restart(4);
+        cluster.restart(5);
+        cluster.run(3_000);
+        assertEquals("", answer(back, MERGING).error());
+        cluster.run(500);
+        cluster.running()
+                .forEach(p -> assertEquals(
+                        ConflictPolicy.MERGE, p.published.get("carts").policy()));
+    }
+
+    @Test
+    void a_node_whose_program_does_not_know_documents_can_not_join_or_come_back_once_a_bucket_merges_them() {
+        cluster.startAll();
+        cluster.run(1_000);
+        Process first = cluster.at(1);
+        assertEquals("", answer(first, MERGING).error());
+        assertEquals(
+                List.of("its program (gramme 12) does not know conflictPolicy merge, which the bucket carts has. Start"
+                        + " the new program there"),
+                refusals(first, exchange(member(12))));
+        assertEquals(5, first.snapshot().members().size());
+        assertEquals(List.of(), refusals(first, exchange(member(MessageCodec.FORMAT))));
+        assertEquals(6, first.snapshot().members().size());
+    }
+
+    private static Message.Exchange exchange(MemberRecord from) {
+        Gossip gossip = new Gossip(from.runId(), 0, 0, 0, List.of(new Rumour.Alive(from)));
+        return new Message.Exchange("test", 32, 3, 0, 0, gossip, null, null, null);
+    }
+
+    private static List<String> refusals(Process at, Message.Exchange exchange) {
+        NodeId from = exchange.gossip().rumours().getFirst().member();
+        return at.handle(new Event.Received(from, exchange)).stream()
+                .filter(effect -> effect instanceof Effect.Send send && send.message() instanceof Message.Refusal)
+                .map(effect -> ((Message.Refusal) ((Effect.Send) effect).message()).reason())
+                .toList();
+    }
+
+    private static boolean set(
+            BucketRegistry registry, BucketProperties asked, List<MemberRecord> members, List<Effect> effects) {
+        TreeMap<NodeId, MemberRecord> known = new TreeMap<>();
+        members.forEach(member -> known.put(member.id(), member));
+        return registry.set(
+                new Event.SetBucket(1, asked), known, new TreeSet<>(known.keySet()), new Now(0, 1_000), effects);
+    }
+
+    static MemberRecord member(int format) {
+        return new MemberRecord(
+                new NodeId("n" + format),
+                1,
+                0,
+                MemberRecord.Standing.values()[0],
+                "h:1",
+                "h:2",
+                "z",
+                1,
+                true,
+                format,
+                "gramme " + format,
+                0,
+                TransitionProgress.NONE);
+    }
+
+    @Test
+    void the_stored_table_is_published_first_and_invalid_entries_are_ignored() {
+        BucketProperties kept = new BucketProperties("users", ConflictPolicy.LAST_WRITE_WINS, 1, 2, 77);
+        TreeMap<String, BucketProperties> table = new TreeMap<>();
+        table.put("users", kept);
+        BucketRegistry registry = new BucketRegistry(3, table);
+        List<Effect> effects = new ArrayList<>();
+        registry.start(new Now(0, 0), effects);
+        assertEquals(List.of(new Effect.PublishBuckets(table)), effects);
+        effects.clear();
+        registry.merge(
+                new Message.BucketTable(List.of(
+                        new BucketProperties("users", ConflictPolicy.SIBLINGS, 9, 1, 99),
+                        new BucketProperties("eternal", ConflictPolicy.SIBLINGS, 1, 1, Long.MAX_VALUE),
+                        new BucketProperties("../etc", ConflictPolicy.SIBLINGS, 1, 1, 99))),
+                new Now(0, 0),
+                effects);
+        assertEquals(List.of(), effects);
+    }
+
+    private static BucketProperties set(Process process, String bucket, int r, int w) {
+        BucketProperties asked = new BucketProperties(bucket, ConflictPolicy.LAST_WRITE_WINS, r, w, 0);
+        Effect.BucketSet answer = answer(process, asked);
+        assertEquals("", answer.error());
+        return answer.properties();
+    }
+
+    private static void assertObjection(Process process, String bucket, int r, int w, String part) {
+        Effect.BucketSet answer = answer(process, new BucketProperties(bucket, ConflictPolicy.SIBLINGS, r, w, 0));
+        assertTrue(answer.error().contains(part), answer.error());
+        assertFalse(answer.error().isEmpty());
+    }
+
+    private static Effect.BucketSet answer(Process process, BucketProperties asked) {
+        return process.handle(new Event.SetBucket(9, asked)).stream()
+                .filter(Effect.BucketSet.class::isInstance)
+                .map(Effect.BucketSet.class::cast)
+                .findFirst()
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,117 @@
+package dev.gramme.protocol.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Now;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.node.background.BackgroundController;
+import dev.gramme.protocol.node.background.BackgroundPace;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** A replica could not make a write durable, and receives the same state again. */
+class FailedPersistTest {
+    private static final NodeId SELF = new NodeId("n1");
+    private static final NodeId PEER = new NodeId("n2");
+    private static final Key KEY = Key.of("b", "k");
+    private static final Now NOW = new Now(1, 1_000);
+    private static final VersionSet STATE = VersionSet.EMPTY.put(
+            CausalContext.EMPTY, new Version(new Dot(77, 1), 1, Content.value(Bytes.utf8("v"), "text/plain")));
+
+    private final MemoryDisk disk = new MemoryDisk(1);
+    private final DataPlane plane = plane();
+
+    @Test
+    void a_failed_write_is_acknowledged_only_when_its_repetition_is_durable() {
+        long refused = persistOf(receive(1));
+        assertEquals(List.of(ReplicaStatus.STORAGE_FULL), repliesOf(handle(new Event.PersistFailed(refused, true))));
+
+        List<Effect> again = receive(2);
+        assertEquals(List.of(), repliesOf(again));
+        assertEquals(List.of(ReplicaStatus.OK), repliesOf(handle(new Event.Persisted(persistOf(again)))));
+
+        assertEquals(List.of(ReplicaStatus.OK), repliesOf(receive(3)));
+    }
+
+    @Test
+    void an_earlier_write_that_becomes_durable_later_does_not_acknowledge_the_failed_one() {
+        long first = persistOf(receive(1));
+        VersionSet newer = STATE.put(
+                STATE.context(), new Version(new Dot(77, 2), 2, Content.value(Bytes.utf8("w"), "text/plain")));
+        long second = persistOf(receive(2, newer));
+        handle(new Event.PersistFailed(second, true));
+        handle(new Event.Persisted(first));
+        assertEquals(List.of(), repliesOf(receive(3, newer)));
+    }
+
+    private List<Effect> receive(long id) {
+        return receive(id, STATE);
+    }
+
+    private List<Effect> receive(long id, VersionSet state) {
+        return handle(new Event.Received(PEER, new Message.ReplicaPut(id, KEY, state, null, 0)));
+    }
+
+    private List<Effect> handle(Event event) {
+        List<Effect> effects = plane.handle(event, NOW);
+        for (Effect effect : effects) {
+            if (effect instanceof Effect.Persist persist) {
+                persist.mutations().forEach(disk::apply);
+            }
+        }
+        return effects;
+    }
+
+    private static long persistOf(List<Effect> effects) {
+        return effects.stream()
+                .filter(Effect.Persist.class::isInstance)
+                .mapToLong(e -> ((Effect.Persist) e).token())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static List<ReplicaStatus> repliesOf(List<Effect> effects) {
+        List<ReplicaStatus> statuses = new ArrayList<>();
+        for (Effect effect : effects) {
+            if (effect instanceof Effect.Send(NodeId to, Message.ReplicaPutReply reply)) {
+                statuses.add(reply.status());
+            }
+        }
+        return statuses;
+    }
+
+    private DataPlane plane() {
+        Ring ring = Claim.claim(8, 2, List.of(new RingMember(SELF, "a", 100), new RingMember(PEER, "b", 100)));
+        SortedMap<NodeId, Liveness> liveness = new TreeMap<>();
+        ring.memberIds().forEach(id -> liveness.put(id, Liveness.UP));
+        ClusterView view = new ClusterView(ring, liveness);
+        return new DataPlane(
+                DataPlaneSettings.defaults(SELF, 1),
+                0,
+                view,
+                disk,
+                disk.trees(8),
+                disk.hints(),
+                new NoDebts(),
+                disk,
+                disk.losses,
+                new BackgroundController(BackgroundPace.ADAPTIVE));
+    }
+}

@@ -1,0 +1,42 @@
+package dev.gramme.protocol.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.core.RequestOrigin;
+import java.util.HashSet;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class RequestIdsTest {
+    private static RequestIds ids(int loop, int loops, long wallMillis) {
+        return new RequestIds(loop, loops, 17, 18, new Now(0, wallMillis));
+    }
+
+    @Test
+    void each_id_is_new_and_names_its_loop_and_its_origin() {
+        Set<Long> seen = new HashSet<>();
+        for (int loops : new int[] {1, 3, 1 << 16}) {
+            int loop = loops - 1;
+            RequestIds ids = ids(loop, loops, loops);
+            for (int i = 0; i < 10; i++) {
+                for (RequestOrigin origin : RequestOrigin.values()) {
+                    long id = ids.next(origin);
+                    assertTrue(id > 0 && seen.add(id));
+                    assertEquals(loop, id % loops);
+                    assertEquals(origin, ids.originOf(id));
+                }
+            }
+        }
+    }
+
+    @Test
+    void any_number_that_a_peer_may_send_has_an_origin() {
+        RequestIds ids = ids(1, 3, 0);
+        for (long id : new long[] {Long.MIN_VALUE, -1, 0, 1, Long.MAX_VALUE}) {
+            assertNotNull(ids.originOf(id));
+        }
+    }
+}

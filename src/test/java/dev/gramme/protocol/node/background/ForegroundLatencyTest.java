@@ -1,0 +1,50 @@
+package dev.gramme.protocol.node.background;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ForegroundLatencyTest {
+    private static final NodeId PEER = new NodeId("n2");
+
+    private final List<Long> measured = new ArrayList<>();
+    private final ForegroundLatency latency = new ForegroundLatency(new BackgroundAdmission() {
+        @Override
+        public BackgroundBudget of(BackgroundWork work) {
+            throw new IllegalStateException("nothing here does background work");
+        }
+
+        @Override
+        public void observe(LatencySignal what, long value, long nowNanos) {
+            measured.add(value);
+        }
+    });
+
+    private void receive(long id) {
+        Message put = new Message.ReplicaPut(id, Key.of("b", "k"), VersionSet.EMPTY, null, 0);
+        latency.eventBegins(new Event.Received(PEER, put), 0, id);
+    }
+
+    @Test
+    void writes_that_are_never_answered_do_not_end_the_measurement() {
+        for (int id = 0; id < ForegroundLatency.MAX_WATCHED; id++) {
+            receive(id);
+        }
+        long last = ForegroundLatency.MAX_WATCHED;
+        receive(last);
+        latency.eventEnds(
+                List.of(new Effect.Send(PEER, new Message.ReplicaPutReply(last, ReplicaStatus.OK))), last + 7);
+        assertEquals(List.of(7L), measured);
+    }
+}

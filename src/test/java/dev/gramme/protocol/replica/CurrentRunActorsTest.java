@@ -1,0 +1,23 @@
+package dev.gramme.protocol.replica;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.model.version.Dot;
+import org.junit.jupiter.api.Test;
+
+class CurrentRunActorsTest {
+    @Test
+    void dots_from_before_this_run_are_not_included() {
+        CurrentRunActors actors = new CurrentRunActors();
+        assertTrue(actors.isEmpty());
+
+        actors.minted(new Dot(7, 100));
+        actors.minted(new Dot(7, 101));
+
+        assertTrue(actors.contains(new Dot(7, 100)));
+        assertTrue(actors.contains(new Dot(7, 101)));
+        assertFalse(actors.contains(new Dot(7, 99)), "an earlier copy of the disk may have it");
+        assertFalse(actors.contains(new Dot(8, 100)));
+    }
+}

@@ -1,0 +1,188 @@
+package dev.gramme.protocol.tombstone;
+
+import static dev.gramme.protocol.tombstone.PurgeFixture.A;
+import static dev.gramme.protocol.tombstone.PurgeFixture.B;
+import static dev.gramme.protocol.tombstone.PurgeFixture.C;
+import static dev.gramme.protocol.tombstone.PurgeFixture.D;
+import static dev.gramme.protocol.tombstone.PurgeFixture.FOUR_MEMBERS;
+import static dev.gramme.protocol.tombstone.PurgeFixture.KEY;
+import static dev.gramme.protocol.tombstone.PurgeFixture.P;
+import static dev.gramme.protocol.tombstone.PurgeFixture.RING;
+import static dev.gramme.protocol.tombstone.PurgeFixture.changing;
+import static dev.gramme.protocol.tombstone.PurgeFixture.joining;
+import static dev.gramme.protocol.tombstone.PurgeFixture.nonOwner;
+import static dev.gramme.protocol.tombstone.PurgeFixture.ring;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.message.PurgeReply;
+import dev.gramme.protocol.message.PurgeRequest;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** New owners and joining nodes learn which purges there have been. */
+class FenceDiscoveryTest {
+    private final PurgeFixture fixture = new PurgeFixture();
+    private final RecordingPurgeStore store = fixture.store;
+
+    @Test
+    void a_joining_node_accepts_nothing_until_an_owner_has_answered_and_is_prepared_when_all_have() {
+        PurgeFixture.Node joiningNode = fixture.node(D, joining(RING));
+        joiningNode.purge.tick(joiningNode.event());
+        assertEquals(PurgeFences.HIGHEST, joiningNode.fences.minimumHintFence(P));
+        assertEquals(PurgeFences.HIGHEST, joiningNode.fences.minimumMergeFence(P));
+        assertFalse(joiningNode.purge.knowsFences());
+
+        joiningNode.ownerAnswers(A, 9, 0);
+        assertEquals(
+                List.of(new Mutation.DropHint(P, KEY, B), new Mutation.PromiseFence(P, 9)), store.records.getFirst());
+        assertEquals(PurgeFences.HIGHEST, joiningNode.fences.minimumMergeFence(P), "the promise is not durable yet");
+        joiningNode.lastWriteFinished(true);
+
+        assertEquals(9, joiningNode.fences.minimumMergeFence(P));
+        assertFalse(joiningNode.purge.knowsFences());
+    }
+
+    /** An owner may use a higher fence than this node has promised, after a round that was given up. */
+    @Test
+    void a_joining_node_keeps_its_hints_if_no_owner_has_purged_anything_since_its_last_promise() {
+        store.promised = 5;
+        store.keepsHints = true;
+        PurgeFixture.Node joiningNode = fixture.node(D, joining(RING));
+        joiningNode.purge.tick(joiningNode.event());
+        joiningNode.ownerAnswers(A, 9, 0);
+        joiningNode.ownerAnswers(B, 9, 5);
+        assertEquals(PurgeFences.HIGHEST, joiningNode.fences.minimumHintFence(P));
+        joiningNode.ownerAnswers(C, 5, 5);
+
+        assertEquals(List.of(), store.records);
+        assertEquals(5, joiningNode.fences.minimumHintFence(P));
+    }
+
+    @Test
+    void a_joining_node_drops_its_hints_if_an_owner_has_purged_something_since_its_last_promise() {
+        store.promised = 5;
+        store.keepsHints = true;
+        PurgeFixture.Node joiningNode = fixture.node(D, joining(RING));
+        joiningNode.purge.tick(joiningNode.event());
+        joiningNode.ownerAnswers(A, 9, 0);
+        joiningNode.ownerAnswers(B, 9, 0);
+        joiningNode.ownerAnswers(C, 9, 9);
+
+        assertTrue(store.records.getFirst().contains(new Mutation.DropHint(P, KEY, B)));
+    }
+
+    @Test
+    void a_new_owner_adopts_the_highest_purged_fence_of_all_owners_and_never_its_own_promise() {
+        store.promised = 9;
+        List<NodeId> owners = FOUR_MEMBERS.owners(P);
+        List<RingMember> remaining = FOUR_MEMBERS.members().values().stream()
+                .filter(member -> !member.id().equals(owners.get(1)))
+                .toList();
+        Proposal proposal = new Proposal(
+                1, owners.get(0), FOUR_MEMBERS.version(), Claim.change(FOUR_MEMBERS, remaining), new TreeSet<>());
+        PurgeFixture.Node member = fixture.node(nonOwner(), changing(FOUR_MEMBERS, proposal));
+        member.purge.tick(member.event());
+        assertEquals(9, member.fences.minimumMergeFence(P), "nothing is purged that this node has not promised");
+        assertEquals(0, member.fences.purgedFence(P));
+
+        member.ownerAnswers(owners.get(0), 9, 0);
+        member.ownerAnswers(owners.get(1), 9, 5);
+        member.ownerAnswers(owners.get(2), 9, 0);
+        member.purge.tick(member.event());
+
+        assertEquals(List.of(List.of(new Mutation.Purge(P, 5, List.of()))), store.records);
+        assertFalse(member.purge.knowsFences());
+        member.lastWriteFinished(true);
+        member.purge.tick(member.event());
+        assertTrue(member.purge.knowsFences());
+        assertEquals(5, member.fences.minimumMergeFence(P));
+    }
+
+    @Test
+    void a_founder_that_lost_its_disk_asks_the_owners_of_the_ring_that_it_learns() {
+        Ring first = PurgeFixture.ring(1, A);
+        PurgeFixture.Node founder = fixture.node(A, Topology.settled(first));
+        founder.pass(100);
+
+        founder.adopts(
+                Topology.settled(Claim.change(first, List.copyOf(RING.members().values()))));
+        founder.pass(10);
+        founder.ownerAnswers(B, 9, 9);
+        founder.retry();
+
+        assertEquals(9, founder.fences.promisedFence(P));
+    }
+
+    @Test
+    void questions_are_repeated_ever_more_rarely_and_late_answers_to_the_first_still_count() {
+        PurgeFixture.Node joiningNode = fixture.node(D, joining(RING));
+        List<PurgeRequest.Ask> questions = new ArrayList<>();
+        for (int millis = 0; millis < 10_000; millis += 10) {
+            joiningNode.nanos = millis * 1_000_000L;
+            joiningNode.purge.tick(joiningNode.event());
+        }
+        store.sent.forEach(message -> questions.add((PurgeRequest.Ask) message));
+        List<NodeId> owners = List.of(A, B, C);
+        assertTrue(questions.size() < owners.size() * 30, questions.size() + " questions in 10 s");
+        assertTrue(questions.size() > owners.size() * 10, questions.size() + " questions in 10 s");
+
+        for (int i = 0; i < owners.size(); i++) {
+            joiningNode.purge.replied(
+                    owners.get(i),
+                    new PurgeReply.Keys(questions.get(i).id(), ReplicaStatus.OK, 9, 0, 1, List.of()),
+                    joiningNode.event());
+        }
+        joiningNode.lastWriteFinished(true);
+        joiningNode.retry();
+
+        assertTrue(joiningNode.purge.knowsFences());
+    }
+
+    @Test
+    void after_its_disk_was_full_a_joining_node_reads_one_partition_per_event() {
+        int partitions = 8;
+        PurgeFixture.Node joiningNode = fixture.node(D, joining(ring(partitions, A, B, C)));
+        joiningNode.purge.tick(joiningNode.event());
+        store.writable = false;
+        joiningNode.ownerAnswers(A, 9, 0);
+        joiningNode.purge.tick(joiningNode.event());
+        assertEquals(0, store.hintScans);
+
+        store.writable = true;
+        for (int p = 0; p < partitions; p++) {
+            joiningNode.purge.tick(joiningNode.event());
+            assertEquals(p + 1, store.hintScans);
+            assertTrue(store.records.get(p).contains(new Mutation.PromiseFence(p, 9)));
+        }
+    }
+
+    @Test
+    void later_answers_correct_a_first_one_that_is_too_low() {
+        PurgeFixture.Node joiningNode = fixture.node(D, joining(RING));
+        joiningNode.purge.tick(joiningNode.event());
+        joiningNode.ownerAnswers(A, 3, 0);
+        joiningNode.ownerAnswers(B, 9, 9);
+        joiningNode.ownerAnswers(C, 9, 9);
+
+        for (int i = 0; i < 4; i++) {
+            joiningNode.lastWriteFinished(true);
+            joiningNode.retry();
+        }
+
+        assertTrue(joiningNode.purge.knowsFences());
+        assertTrue(joiningNode.fences.fence(P) >= 9);
+    }
+}

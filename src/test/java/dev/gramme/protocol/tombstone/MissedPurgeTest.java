@@ -1,0 +1,192 @@
+package dev.gramme.protocol.tombstone;
+
+import static dev.gramme.protocol.tombstone.PurgeFixture.A;
+import static dev.gramme.protocol.tombstone.PurgeFixture.B;
+import static dev.gramme.protocol.tombstone.PurgeFixture.C;
+import static dev.gramme.protocol.tombstone.PurgeFixture.FOUR_MEMBERS;
+import static dev.gramme.protocol.tombstone.PurgeFixture.KEY;
+import static dev.gramme.protocol.tombstone.PurgeFixture.P;
+import static dev.gramme.protocol.tombstone.PurgeFixture.RING;
+import static dev.gramme.protocol.tombstone.PurgeFixture.nonOwner;
+import static dev.gramme.protocol.tombstone.PurgeFixture.ring;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Mutation;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A node hears of a purge that it never promised, and sets aside what may be older. */
+class MissedPurgeTest {
+    private final PurgeFixture fixture = new PurgeFixture();
+    private final RecordingPurgeStore store = fixture.store;
+
+    @Test
+    void one_record_quarantines_data_and_holds_the_promise_and_the_purged_fence() {
+        store.holds = true;
+        PurgeFixture.Node owner = fixture.node(A, Topology.settled(RING));
+
+        owner.hearsOfPurge(7);
+
+        assertEquals(1, store.timesMarkedIncomplete);
+        assertEquals(
+                List.of(List.of(
+                        new Mutation.DropHint(P, KEY, B),
+                        new Mutation.PromiseFence(P, 7),
+                        new Mutation.QuarantinePartition(P, 7))),
+                store.records);
+        assertEquals(0, owner.fences.fence(P), "the record is not durable yet");
+        assertEquals(7, owner.fences.minimumHintFence(P), "older hints are refused already");
+        owner.lastWriteFinished(true);
+        assertEquals(7, owner.fences.fence(P));
+    }
+
+    @Test
+    void versions_that_the_node_wrote_in_this_run_stay() {
+        store.holds = true;
+        Mutation minted = new Mutation.SetState(P, KEY, VersionSet.EMPTY);
+        store.minted = List.of(minted);
+        PurgeFixture.Node owner = fixture.node(A, Topology.settled(RING));
+
+        owner.hearsOfPurge(7);
+
+        List<Mutation> record = store.records.getFirst();
+        assertEquals(minted, record.getLast());
+        assertEquals(new Mutation.QuarantinePartition(P, 7), record.get(record.size() - 2));
+    }
+
+    @Test
+    void a_partition_is_quarantined_only_when_all_of_it_can_be_read() {
+        store.holds = true;
+        store.hasJustWritten = true;
+        PurgeFixture.Node owner = fixture.node(A, Topology.settled(RING));
+        owner.hearsOfPurge(7);
+        store.hasJustWritten = false;
+        store.minted = null;
+        owner.retry();
+        assertEquals(0, store.records.size());
+        assertEquals(0, store.timesMarkedIncomplete);
+
+        store.minted = List.of();
+        owner.retry();
+
+        assertEquals(1, store.records.size());
+    }
+
+    @Test
+    void an_unreadable_partition_does_not_delay_others() {
+        store.holds = true;
+        store.unreadable = 0;
+        PurgeFixture.Node owner = fixture.node(A, Topology.settled(ring(2, A, B, C)));
+        owner.fences.observe(0, 0, 7);
+
+        owner.fences.observe(1, 0, 8);
+        owner.retry();
+
+        assertEquals(1, store.records.size());
+        assertTrue(store.records.getFirst().contains(new Mutation.QuarantinePartition(1, 8)));
+    }
+
+    @Test
+    void partitions_are_quarantined_in_turn_each_after_the_record_of_the_one_before() {
+        store.holds = true;
+        PurgeFixture.Node owner = fixture.node(A, Topology.settled(ring(8, A, B, C)));
+        for (int p = 0; p < 3; p++) {
+            owner.fences.observe(p, 0, 7);
+        }
+        owner.purge.eventEnded(owner.event());
+        owner.retry();
+        assertEquals(1, store.hintScans);
+        assertEquals(1, store.records.size());
+
+        owner.lastWriteFinished(false);
+        owner.retry();
+        owner.lastWriteFinished(true);
+        owner.retry();
+        owner.lastWriteFinished(true);
+        owner.retry();
+
+        assertEquals(4, store.hintScans);
+        assertTrue(
+                store.records.get(1).contains(new Mutation.QuarantinePartition(1, 7)),
+                "the failed one waits for its turn");
+        assertTrue(store.records.get(2).contains(new Mutation.QuarantinePartition(2, 7)));
+        assertTrue(store.records.get(3).contains(new Mutation.QuarantinePartition(0, 7)));
+    }
+
+    @Test
+    void hints_that_do_not_fit_into_the_record_are_dropped_before_it() {
+        store.holds = true;
+        store.recordsOfHints = 2;
+        PurgeFixture.Node owner = fixture.node(A, Topology.settled(RING));
+
+        owner.hearsOfPurge(7);
+        owner.retry();
+        assertEquals(1, store.records.size(), "the first record of hints is not finished");
+        owner.lastWriteFinished(true);
+        owner.retry();
+        owner.lastWriteFinished(false);
+        owner.retry();
+
+        List<Mutation> drop = List.of(new Mutation.DropHint(P, KEY, B));
+        assertEquals(drop, store.records.get(0));
+        assertEquals(drop, store.records.get(1));
+        assertTrue(store.records.get(2).contains(new Mutation.QuarantinePartition(P, 7)));
+        assertEquals(3, store.records.size());
+        assertEquals(1, store.timesMarkedIncomplete);
+    }
+
+    @Test
+    void a_refused_record_changes_nothing_and_is_retried() {
+        store.holds = true;
+        PurgeFixture.Node owner = fixture.node(A, Topology.settled(RING));
+        owner.hearsOfPurge(7);
+
+        owner.lastWriteFinished(false);
+
+        assertEquals(0, owner.fences.fence(P));
+        assertEquals(0, owner.fences.minimumHintFence(P));
+        assertEquals(1, store.failedQuarantines);
+        owner.retry();
+        assertEquals(2, store.records.size());
+        owner.lastWriteFinished(true);
+        assertEquals(7, owner.fences.fence(P));
+    }
+
+    @Test
+    void nothing_is_quarantined_while_the_disk_is_full() {
+        store.holds = true;
+        store.writable = false;
+        PurgeFixture.Node owner = fixture.node(A, Topology.settled(RING));
+        owner.hearsOfPurge(7);
+        assertEquals(0, store.records.size());
+        assertEquals(0, store.timesMarkedIncomplete);
+
+        store.writable = true;
+        owner.purge.tick(owner.event());
+        owner.purge.eventEnded(owner.event());
+
+        assertEquals(1, store.records.size());
+    }
+
+    @Test
+    void a_node_that_no_longer_owns_the_partition_quarantines_its_data_too() {
+        store.holds = true;
+        PurgeFixture.Node member = fixture.node(nonOwner(), Topology.settled(FOUR_MEMBERS));
+
+        member.hearsOfPurge(7);
+
+        assertTrue(store.records.getFirst().contains(new Mutation.QuarantinePartition(P, 0)));
+    }
+
+    @Test
+    void hints_that_are_not_older_than_the_purge_stay() {
+        PurgeFixture.Node member = fixture.node(nonOwner(), Topology.settled(FOUR_MEMBERS));
+
+        member.hearsOfPurge(7);
+
+        assertEquals(7, store.hintsStayFrom);
+    }
+}

@@ -1,0 +1,108 @@
+package dev.gramme.protocol.tombstone;
+
+import static dev.gramme.protocol.tombstone.PurgeFixture.A;
+import static dev.gramme.protocol.tombstone.PurgeFixture.B;
+import static dev.gramme.protocol.tombstone.PurgeFixture.D;
+import static dev.gramme.protocol.tombstone.PurgeFixture.KEY;
+import static dev.gramme.protocol.tombstone.PurgeFixture.P;
+import static dev.gramme.protocol.tombstone.PurgeFixture.RING;
+import static dev.gramme.protocol.tombstone.PurgeFixture.joining;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.message.PurgeReply;
+import dev.gramme.protocol.message.PurgeRequest;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A member answers the purge rounds of another node. */
+class PurgeParticipantTest {
+    private static final KeyDigest CANDIDATE = new KeyDigest(KEY, 3);
+
+    private final PurgeFixture fixture = new PurgeFixture();
+    private final RecordingPurgeStore store = fixture.store;
+
+    @Test
+    void a_member_promises_only_if_the_leader_knows_all_nodes() {
+        PurgeFixture.Node member = fixture.node(A, Topology.settled(RING));
+        member.purge.handle(B, new PurgeRequest.Ask(1, P, RING.hash(), List.of(CANDIDATE)), member.event());
+        long runId = ((PurgeReply.Keys) store.sent.getLast()).runId();
+        PurgeRequest.Raise raise = new PurgeRequest.Raise(1, P, RING.hash(), 9, 0, runId);
+        member.nonMembers.add(D);
+
+        member.purge.handle(B, raise, member.event());
+        assertEquals(new PurgeReply.Done(1, ReplicaStatus.NOT_OWNER, 0, false), store.sent.getLast());
+        assertEquals(List.of(), store.records);
+
+        member.nonMembers.remove(D);
+        member.purge.handle(B, raise, member.event());
+        assertEquals(List.of(List.of(new Mutation.PromiseFence(P, 9))), store.records);
+    }
+
+    @Test
+    void a_member_promises_as_soon_as_its_older_requests_are_over() {
+        PurgeFixture.Node member = fixture.node(A, Topology.settled(RING));
+        member.purge.handle(B, new PurgeRequest.Ask(1, P, RING.hash(), List.of(CANDIDATE)), member.event());
+        long runId = ((PurgeReply.Keys) store.sent.getLast()).runId();
+        store.hasOlderRequests = true;
+        member.purge.handle(B, new PurgeRequest.Raise(1, P, RING.hash(), 9, 0, runId), member.event());
+        member.purge.tick(member.event());
+        assertEquals(List.of(), store.records);
+
+        store.hasOlderRequests = false;
+        member.purge.tick(member.event());
+        assertEquals(List.of(List.of(new Mutation.PromiseFence(P, 9))), store.records);
+
+        member.lastWriteFinished(true);
+        assertEquals(new PurgeReply.Done(1, ReplicaStatus.OK, 9, false), store.sent.getLast());
+    }
+
+    @Test
+    void a_member_does_not_promise_in_an_event_that_may_have_left_a_hint() {
+        PurgeFixture.Node member = fixture.node(A, Topology.settled(RING));
+        member.purge.handle(B, new PurgeRequest.Ask(1, P, RING.hash(), List.of(CANDIDATE)), member.event());
+        long runId = ((PurgeReply.Keys) store.sent.getLast()).runId();
+        store.hasJustWritten = true;
+        member.purge.handle(B, new PurgeRequest.Raise(1, P, RING.hash(), 9, 0, runId), member.event());
+        assertEquals(List.of(), store.records);
+
+        store.hasJustWritten = false;
+        member.purge.tick(member.event());
+        assertEquals(List.of(List.of(new Mutation.PromiseFence(P, 9))), store.records);
+    }
+
+    @Test
+    void a_request_that_is_not_repeated_is_forgotten() {
+        PurgeFixture.Node member = fixture.node(A, Topology.settled(RING));
+        member.purge.handle(B, new PurgeRequest.Ask(1, P, RING.hash(), List.of(CANDIDATE)), member.event());
+        long runId = ((PurgeReply.Keys) store.sent.getLast()).runId();
+        store.hasOlderRequests = true;
+        member.purge.handle(B, new PurgeRequest.Raise(1, P, RING.hash(), 9, 0, runId), member.event());
+        store.hasOlderRequests = false;
+        member.nanos += 2_000_000L * PurgeScheduler.RETRY_MILLIS;
+        member.purge.tick(member.event());
+        assertEquals(List.of(), store.records);
+    }
+
+    @Test
+    void a_node_that_does_not_purge_asks_and_awaits_nobody_and_tells_leaders_so() {
+        fixture.limits = PurgeLimits.DEFAULT.withAge(0);
+        PurgeFixture.Node joiningNode = fixture.node(D, joining(RING));
+        joiningNode.retry();
+        assertTrue(joiningNode.purge.knowsFences());
+        assertEquals(0, joiningNode.fences.minimumMergeFence(P));
+        assertEquals(0, joiningNode.fences.minimumHintFence(P));
+
+        PurgeFixture.Node member = fixture.node(A, Topology.settled(RING));
+        member.retry();
+        member.purge.handle(B, new PurgeRequest.Ask(1, P, RING.hash(), List.of(CANDIDATE)), member.event());
+        member.purge.handle(B, new PurgeRequest.Raise(1, P, RING.hash(), 9, 0, 0), member.event());
+
+        assertEquals(List.of(new PurgeReply.Keys(1, ReplicaStatus.NOT_COLLECTING, 0, 0, 0, List.of())), store.sent);
+        assertEquals(List.of(), store.records);
+    }
+}

@@ -1,0 +1,142 @@
+package dev.gramme.protocol.tombstone;
+
+import static dev.gramme.protocol.tombstone.PurgeFixture.A;
+import static dev.gramme.protocol.tombstone.PurgeFixture.B;
+import static dev.gramme.protocol.tombstone.PurgeFixture.C;
+import static dev.gramme.protocol.tombstone.PurgeFixture.D;
+import static dev.gramme.protocol.tombstone.PurgeFixture.KEY;
+import static dev.gramme.protocol.tombstone.PurgeFixture.RING;
+import static dev.gramme.protocol.tombstone.PurgeFixture.ring;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.message.PurgeReply;
+import dev.gramme.protocol.message.PurgeRequest;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The first owner of a partition looks for keys to purge and leads rounds. */
+class PurgeSchedulerTest {
+    private final PurgeFixture fixture = new PurgeFixture();
+    private final RecordingPurgeStore store = fixture.store;
+
+    @Test
+    void passes_run_only_where_purges_are_on_and_background_work_may_run() {
+        store.page = new PurgeStore.Page(List.of(), 0, null);
+        NodeId first = RING.owners(0).get(0);
+        fixture.limits = PurgeLimits.DEFAULT.withAge(0);
+        fixture.node(first, Topology.settled(RING)).pass(fixture.limits.passGapMillis());
+        assertEquals(0, store.pagesRead);
+
+        fixture.limits = PurgeLimits.DEFAULT;
+        fixture.backgroundWorkMayRun = false;
+        PurgeFixture.Node leader = fixture.node(first, Topology.settled(RING));
+        leader.pass(10_000);
+        assertEquals(0, store.pagesRead);
+
+        fixture.backgroundWorkMayRun = true;
+        leader.pass(1_000);
+        assertEquals(1, store.pagesRead);
+        leader.pass(fixture.limits.passGapMillis());
+        assertEquals(2, store.pagesRead, "the next pass");
+    }
+
+    @Test
+    void pages_follow_each_other_at_once_while_there_are_keys_to_purge() {
+        PurgeFixture.Node leader = fixture.node(RING.owners(0).get(0), Topology.settled(RING));
+        store.page = new PurgeStore.Page(List.of(new KeyDigest(KEY, 3)), 0, KEY);
+        leader.pass(500);
+        assertTrue(store.pagesRead > 90, () -> store.pagesRead + " pages in 50 ticks");
+        assertTrue(leader.purge.isBusy());
+
+        store.page = new PurgeStore.Page(List.of(), 0, KEY);
+        leader.pass(1_000);
+        int before = store.pagesRead;
+        leader.pass(1_000);
+        assertEquals(1_000 / fixture.limits.pageGapMillis(), store.pagesRead - before);
+        assertFalse(leader.purge.isBusy());
+    }
+
+    @Test
+    void rounds_of_several_partitions_are_under_way_while_the_disk_is_slow() {
+        store.page = new PurgeStore.Page(List.of(new KeyDigest(KEY, 3)), 0, null);
+        PurgeFixture.Node leader = fixture.node(A, Topology.settled(ring(64, A)));
+        leader.pass(1_000);
+        assertEquals(PurgeScheduler.MAX_ROUNDS, store.records.size(), "promises on their way to the disk");
+    }
+
+    @Test
+    void a_key_that_was_deleted_lately_is_purged_without_reading_all_data() {
+        fixture.limits = PurgeLimits.DEFAULT.withAge(1_000);
+        store.page = new PurgeStore.Page(List.of(), 0, null);
+        PurgeFixture.Node leader = fixture.node(A, Topology.settled(ring(64, A)));
+        Version delete = new Version(new Dot(1, 1), 0, Content.delete());
+        VersionSet state = VersionSet.EMPTY.put(CausalContext.EMPTY, delete);
+        leader.purge.written(List.of(new Mutation.SetState(7, KEY, state)), leader.event());
+        leader.pass(1_500);
+        assertEquals(List.of(), store.records);
+
+        leader.pass(100);
+
+        assertEquals(7, store.records.getFirst().getFirst().partition());
+    }
+
+    @Test
+    void a_leader_of_many_partitions_pauses_for_a_minute_when_a_member_does_not_purge() {
+        assertLeaderPausesForAMinute(ring(16, A, B, C));
+    }
+
+    @Test
+    void a_leader_of_one_partition_pauses_for_a_minute_when_a_member_does_not_purge() {
+        assertLeaderPausesForAMinute(RING);
+    }
+
+    private void assertLeaderPausesForAMinute(Ring ring) {
+        store.page = new PurgeStore.Page(List.of(new KeyDigest(KEY, 3)), 0, null);
+        NodeId first = ring.owners(0).get(0);
+        NodeId notPurging = ring.owners(0).get(1);
+        PurgeFixture.Node leader = fixture.node(first, Topology.settled(ring));
+        leader.pass(1_000);
+        PurgeRequest.Ask request = leader.lastRoundRequest();
+
+        leader.purge.replied(
+                notPurging,
+                new PurgeReply.Keys(request.id(), ReplicaStatus.NOT_COLLECTING, 0, 0, 0, List.of()),
+                leader.event());
+
+        assertEquals(List.of(notPurging), store.reports.getLast().waitedFor());
+        leader.pass(PurgeScheduler.NOT_PURGING_PAUSE_MILLIS - 2_000);
+        assertEquals(request, leader.lastRoundRequest());
+        leader.pass(3_000);
+        assertNotEquals(request, leader.lastRoundRequest());
+    }
+
+    @Test
+    void a_round_that_was_given_up_names_the_node_that_did_not_answer() {
+        store.page = new PurgeStore.Page(List.of(new KeyDigest(KEY, 3)), 0, null);
+        List<NodeId> owners = RING.owners(0);
+        PurgeFixture.Node leader = fixture.node(owners.getFirst(), Topology.settled(RING));
+        leader.nonMembers.add(D);
+        leader.pass(1_000);
+        PurgeRequest.Ask request = leader.lastRoundRequest();
+        for (NodeId owner : owners.subList(1, 3)) {
+            leader.purge.replied(
+                    owner, new PurgeReply.Keys(request.id(), ReplicaStatus.OK, 0, 0, 1, List.of(0)), leader.event());
+        }
+        leader.pass(PurgeScheduler.ROUND_TIMEOUT_MILLIS);
+        assertEquals(List.of(D), store.reports.getFirst().waitedFor());
+    }
+}

@@ -1,0 +1,88 @@
+package dev.gramme.protocol.tombstone;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.FenceTimestamps;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.DataPlaneSettings;
+import dev.gramme.protocol.node.MiniCluster;
+import dev.gramme.protocol.node.admin.BackupSection;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A node that has left the ring still runs. It may keep hints, so it takes part in tombstone purges like a member. */
+class PurgeWithNonMembersTest {
+    private static final int AGE_MILLIS = 20_000;
+    private static final Key KEY = Key.of("b", "k");
+
+    private final MiniCluster six = new MiniCluster(
+            6, 5, 3, DataPlaneSettings.defaults(new NodeId("n"), 1).withPurges(new PurgeLimits(AGE_MILLIS, 50, 5)));
+    private final NodeId left = six.ids.get(5);
+    private final NodeId owner = six.owners(KEY).get(0);
+    private final int partition = six.ring.partitionOf(KEY);
+    private VersionSet deleted = VersionSet.EMPTY;
+
+    @BeforeEach
+    void a_node_has_left_and_a_key_was_deleted() {
+        SortedMap<NodeId, Liveness> up = new TreeMap<>();
+        six.ring.memberIds().forEach(member -> up.put(member, Liveness.UP));
+        TreeSet<NodeId> outsiders = new TreeSet<>();
+        outsiders.add(left);
+        ClusterView view = new ClusterView(Topology.settled(six.ring), up, outsiders, new TreeMap<>(), new TreeMap<>());
+        six.ids.forEach(node -> six.setView(node, view));
+        six.put(owner, KEY, CausalContext.EMPTY, "v");
+        deleted = six.held(owner, KEY);
+        PutCommand put = six.command(KEY, deleted.context(), "");
+        Content delete = Content.delete().withIdempotencyKey(put.content().idempotencyKey());
+        six.put(owner, new PutCommand(KEY, put.seen(), put.seenTime(), delete, put.options()));
+    }
+
+    private boolean isForgotten() {
+        return six.held(owner, KEY).isEmpty();
+    }
+
+    @Test
+    void tombstones_are_purged_when_the_former_member_has_promised_too() {
+        six.pass(3 * AGE_MILLIS);
+        assertTrue(isForgotten());
+        assertTrue(six.disks.get(left).promisedFence(partition) > 0);
+    }
+
+    @Test
+    void a_backup_gets_a_date_once_the_former_member_has_promised() {
+        assertEquals(
+                0,
+                six.backUp(owner, partition, BackupSection.STATES, null).dated(),
+                "the former member may have the only copy of a delete");
+        six.pass(3 * AGE_MILLIS);
+        assertEquals(
+                FenceTimestamps.ofBackup(six.wallMillis()),
+                six.backUp(owner, partition, BackupSection.STATES, null).dated());
+    }
+
+    @Test
+    void no_tombstone_is_purged_while_the_former_member_keeps_a_hint() {
+        six.disks.get(left).apply(new Mutation.SetHint(partition, KEY, owner, deleted));
+        six.lost = flight -> flight.from().equals(left) && flight.message() instanceof Message.ReplicaPut;
+        six.pass(3 * AGE_MILLIS);
+        assertFalse(isForgotten());
+        six.lost = flight -> false;
+        six.pass(3 * AGE_MILLIS);
+        assertTrue(isForgotten());
+    }
+}

@@ -1,0 +1,185 @@
+package dev.gramme.protocol.tombstone;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.ExchangeReport;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.PartialOutbox;
+import dev.gramme.protocol.core.PurgeReport;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.WriteWaiter;
+import dev.gramme.protocol.core.WriteWaiters;
+import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's storage and network as the purge protocol sees them. Tests set what it answers and read what was written and
+ * sent.
+ */
+final class RecordingPurgeStore implements PurgeStore, PartialOutbox {
+    final List<List<Mutation>> records = new ArrayList<>();
+    final List<Message> sent = new ArrayList<>();
+    final List<PurgeReport> reports = new ArrayList<>();
+    final WriteWaiters writeWaiters = new WriteWaiters();
+
+    boolean holds;
+    boolean keepsHints;
+    boolean writable = true;
+    boolean hasJustWritten;
+    boolean hasOlderRequests;
+    long promised;
+    /** How many records of hints come before the one that sets a partition aside. */
+    int recordsOfHints;
+    /** The partition whose store can't be read; -1 for none. */
+    int unreadable = -1;
+
+    @Nullable
+    List<Mutation> minted = List.of();
+
+    @Nullable
+    Page page;
+
+    int timesMarkedIncomplete;
+    int failedQuarantines;
+    int hintScans;
+    int pagesRead;
+    /** The fence from which on hints stayed at the last scan. */
+    long hintsStayFrom = -1;
+
+    private long purgedFence;
+    private long last;
+
+    /** The token of the last record. */
+    long token() {
+        return last;
+    }
+
+    @Override
+    public long purgedFence(int partition) {
+        return purgedFence;
+    }
+
+    @Override
+    public long promisedFence(int partition) {
+        return promised;
+    }
+
+    @Override
+    public boolean hasOlderRequests(int partition, long fence) {
+        return hasOlderRequests;
+    }
+
+    @Override
+    public boolean keepsHints(int partition) {
+        return keepsHints;
+    }
+
+    @Override
+    public boolean holds(int partition) {
+        return holds;
+    }
+
+    @Override
+    public boolean isIncomplete(int partition) {
+        return false;
+    }
+
+    @Override
+    public boolean isWritable() {
+        return writable;
+    }
+
+    @Override
+    public @Nullable Page purgeableKeys(
+            int partition, @Nullable Key after, int maxBytes, long wallMillis, long ageMillis) {
+        pagesRead++;
+        return page;
+    }
+
+    @Override
+    public Page purgeable(int partition, List<Key> keys, long wallMillis, long ageMillis) {
+        return new Page(keys.stream().map(key -> new KeyDigest(key, 3)).toList(), 0, null);
+    }
+
+    @Override
+    public boolean isPurgeable(int partition, KeyDigest key, long wallMillis, long ageMillis) {
+        return true;
+    }
+
+    @Override
+    public boolean prepareQuarantine(int partition) {
+        timesMarkedIncomplete++;
+        return true;
+    }
+
+    @Override
+    public boolean hasUnappliedWrites() {
+        return hasJustWritten;
+    }
+
+    @Override
+    public @Nullable List<Mutation> ownVersionsToKeep(int partition) {
+        return partition == unreadable ? null : minted;
+    }
+
+    @Override
+    public void quarantineFailed(int partition) {
+        failedQuarantines++;
+    }
+
+    @Override
+    public void forgetHintFences() {}
+
+    @Override
+    public HintDrops hintDrops(int partition, long fence, boolean keepOwnVersions) {
+        hintsStayFrom = fence;
+        hintScans++;
+        recordsOfHints--;
+        return new HintDrops(
+                List.of(new Mutation.DropHint(partition, PurgeFixture.KEY, PurgeFixture.B)), recordsOfHints < 0);
+    }
+
+    @Override
+    public void send(NodeId to, Message message) {
+        sent.add(message);
+    }
+
+    @Override
+    public long persist(List<Mutation> mutations) {
+        records.add(mutations);
+        for (Mutation mutation : mutations) {
+            if (mutation instanceof Mutation.Purge purge) {
+                purgedFence = Math.max(purgedFence, purge.purgedFence());
+            }
+        }
+        return ++last;
+    }
+
+    @Override
+    public void await(long token, WriteWaiter waiter) {
+        writeWaiters.add(token, waiter);
+    }
+
+    @Override
+    public void count(MetricEvent metricEvent) {}
+
+    @Override
+    public long nextId(RequestOrigin origin) {
+        return ++last;
+    }
+
+    @Override
+    public void exchangeEnded(ExchangeReport exchangeReport, int left) {}
+
+    @Override
+    public void purgeRoundEnded(PurgeReport purgeReport) {
+        reports.add(purgeReport);
+    }
+
+    @Override
+    public void versionAltered(Key key) {}
+}

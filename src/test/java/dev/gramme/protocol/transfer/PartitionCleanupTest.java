@@ -1,0 +1,284 @@
+package dev.gramme.protocol.transfer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.Now;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.Outbox;
+import dev.gramme.protocol.core.PartialOutbox;
+import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.StateComparison;
+import dev.gramme.protocol.core.WriteWaiter;
+import dev.gramme.protocol.core.WriteWaiters;
+import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.BitSet;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** A full disk refuses the record that drops a partition, while the ring may change. */
+class PartitionCleanupTest {
+    private static final NodeId SELF = new NodeId("n1");
+    private static final NodeId OTHER = new NodeId("n2");
+    private static final int PARTITION = 0;
+    private static final ClusterState CLUSTER =
+            new ClusterState(new ClusterView(ring(2, OTHER), new TreeMap<>()), new TreeMap<>(), PurgeFences.NONE);
+
+    private final Disk disk = new Disk();
+    private final PartitionCleanup cleanup =
+            new PartitionCleanup(SELF, 0, 1, disk, disk, (clusterState, out) -> disk.actorRenewals++);
+    private long nanos = 1_000_000_000L;
+    private long epoch;
+
+    @Test
+    void a_refused_drop_is_retried_after_a_pause() {
+        settleRing(2);
+        long token = tickAndDrop();
+        refuseDrop(token);
+        pass(PartitionCleanup.RETRY_MILLIS - 1);
+        assertEquals(1, disk.drops);
+        pass(1);
+        confirmDrop(tickAndDrop());
+        pass(3 * PartitionCleanup.RETRY_MILLIS);
+        assertEquals(2, disk.drops);
+        assertEquals(2, disk.actorRenewals, "once for each drop");
+    }
+
+    @Test
+    void a_drop_that_is_refused_after_a_ring_change_is_retried() {
+        settleRing(2);
+        long token = tickAndDrop();
+        settleRing(3);
+        pass(PartitionCleanup.RETRY_MILLIS);
+        assertEquals(1, disk.drops, "the first drop is still pending");
+        refuseDrop(token);
+        pass(PartitionCleanup.RETRY_MILLIS);
+        tickAndDrop();
+    }
+
+    @Test
+    void a_drop_that_is_refused_just_before_a_ring_change_is_retried() {
+        settleRing(2);
+        refuseDrop(tickAndDrop());
+        settleRing(3);
+        pass(PartitionCleanup.RETRY_MILLIS);
+        tickAndDrop();
+    }
+
+    @Test
+    void a_drop_that_is_refused_during_a_ring_change_waits_for_its_end() {
+        settleRing(2);
+        long token = tickAndDrop();
+        beginRingChange();
+        refuseDrop(token);
+        pass(2 * PartitionCleanup.RETRY_MILLIS);
+        assertEquals(1, disk.drops);
+        settleRing(2);
+        tickAndDrop();
+    }
+
+    @Test
+    void a_drop_that_is_pending_during_a_ring_change_and_refused_afterwards_is_retried() {
+        settleRing(2);
+        long token = tickAndDrop();
+        beginRingChange();
+        settleRing(2);
+        refuseDrop(token);
+        pass(PartitionCleanup.RETRY_MILLIS);
+        assertEquals(2, disk.drops);
+    }
+
+    @Test
+    void a_node_that_gains_the_partition_in_the_meantime_keeps_it() {
+        settleRing(2);
+        long token = tickAndDrop();
+        cleanup.topologyChanged(Topology.settled(ring(3, SELF)));
+        refuseDrop(token);
+        pass(2 * PartitionCleanup.RETRY_MILLIS);
+        assertEquals(1, disk.drops);
+        assertTrue(disk.holds);
+    }
+
+    private void settleRing(long version) {
+        cleanup.topologyChanged(new Topology(++epoch, ring(version, OTHER), null, null, false, new BitSet()));
+    }
+
+    private void beginRingChange() {
+        Ring settled = ring(2, OTHER);
+        Proposal proposal = new Proposal(1, OTHER, 2, ring(3, OTHER), new TreeSet<>());
+        cleanup.topologyChanged(new Topology(++epoch, settled, proposal, Phase.PREPARED, true, new BitSet()));
+    }
+
+    private static Ring ring(long version, NodeId owner) {
+        SortedMap<NodeId, RingMember> members = new TreeMap<>();
+        List.of(SELF, OTHER).forEach(id -> members.put(id, new RingMember(id, "z", 100)));
+        return new Ring(version, 1, members, List.of(List.of(owner)));
+    }
+
+    private void pass(long millis) {
+        nanos += millis * EventContext.NANOS_PER_MILLI;
+        cleanup.tick(CLUSTER, now(), disk);
+    }
+
+    /** Returns the token of the drop. */
+    private long tickAndDrop() {
+        cleanup.tick(CLUSTER, now(), disk);
+        assertFalse(disk.holds);
+        return disk.tokens;
+    }
+
+    private void refuseDrop(long token) {
+        disk.holds = true;
+        disk.writeWaiters.ended(token, ReplicaStatus.STORAGE_FULL, new EventContext(CLUSTER, now(), disk));
+    }
+
+    private void confirmDrop(long token) {
+        disk.writeWaiters.ended(token, ReplicaStatus.OK, new EventContext(CLUSTER, now(), disk));
+    }
+
+    private Now now() {
+        return new Now(nanos, nanos / EventContext.NANOS_PER_MILLI);
+    }
+
+    /** A node that holds one partition until it drops it, and no hints. */
+    private static final class Disk implements TransferStore, Hints, PartialOutbox {
+        @Override
+        public IncompletePartitions incompletePartitions() {
+            return IncompletePartitions.ALL_COMPLETE;
+        }
+
+        final WriteWaiters writeWaiters = new WriteWaiters();
+        boolean holds = true;
+        int drops;
+        int actorRenewals;
+        long tokens;
+
+        @Override
+        public long persist(List<Mutation> mutations) {
+            assertEquals(List.of(new Mutation.DropPartition(PARTITION)), mutations);
+            holds = false;
+            drops++;
+            return ++tokens;
+        }
+
+        @Override
+        public void await(long token, WriteWaiter waiter) {
+            writeWaiters.add(token, waiter);
+        }
+
+        @Override
+        public boolean holds(int partition) {
+            return holds;
+        }
+
+        @Override
+        public boolean hasAny(int partition) {
+            return false;
+        }
+
+        @Override
+        public boolean mayReappear(int partition) {
+            return false;
+        }
+
+        @Override
+        public long bytes(NodeId owner) {
+            return 0;
+        }
+
+        @Override
+        public void count(MetricEvent metricEvent) {
+            assertEquals(MetricEvent.PARTITION_DROPPED, metricEvent);
+        }
+
+        @Override
+        public void versionAltered(Key key) {
+            throw new IllegalStateException("this test merges nothing");
+        }
+
+        @Override
+        public boolean isWritable() {
+            return false;
+        }
+
+        @Override
+        public Page page(int partition, Key after, Key until, int maxBytes) {
+            throw unexpected();
+        }
+
+        @Override
+        public VersionSet ownState(int partition, Key key) {
+            throw unexpected();
+        }
+
+        @Override
+        public StateComparison compare(int partition, List<Message.KeyState> offers) {
+            throw unexpected();
+        }
+
+        @Override
+        public List<Long> merge(int p, List<Message.KeyState> entries, ClusterState clusterState, Now now, Outbox out) {
+            throw unexpected();
+        }
+
+        @Override
+        public boolean storeHints(
+                List<Message.KeyState> entries, long fence, ClusterState clusterState, Now now, Outbox out) {
+            throw unexpected();
+        }
+
+        @Override
+        public VersionSet read(int partition, Key key) {
+            throw unexpected();
+        }
+
+        @Override
+        public VersionSet read(int partition, Key key, NodeId owner) {
+            throw unexpected();
+        }
+
+        @Override
+        public List<Hint> next(NodeId owner, int loop, int loops, int limit, long maxBytes) {
+            throw unexpected();
+        }
+
+        @Override
+        public SortedMap<NodeId, Long> counts() {
+            throw unexpected();
+        }
+
+        @Override
+        public void send(NodeId to, Message message) {
+            throw unexpected();
+        }
+
+        @Override
+        public long nextId(RequestOrigin origin) {
+            throw unexpected();
+        }
+
+        private static IllegalStateException unexpected() {
+            return new IllegalStateException("the cleanup has no reason to ask for this");
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package dev.gramme.sim.checks;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.coordinator.QuorumRules;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.network.NetworkSplit;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Decides whether a request had to succeed, because the node that was asked could reach enough others. */
+public record AvailabilityRule(SimCluster cluster) {
+    /**
+     * Longer than the failure detector needs. When no fault has begun or ended for this time, every node knows which
+     * others are up.
+     */
+    static final long DETECTION_NANOS = 4 * Timeline.SECOND;
+
+    /**
+     * The detector needs longer on the smaller side of a split: a node that hears from few others first doubts itself
+     * (Lifeguard's local health).
+     */
+    static final long MINORITY_DETECTION_NANOS = 7 * Timeline.SECOND;
+
+    /**
+     * @param quorum R or W
+     * @param writing whether the request is a write. Writes need nodes that are not known to be full; strict reads need
+     *     complete ones
+     */
+    public boolean mustSucceed(NodeId asked, Key key, int quorum, boolean strict, boolean writing, long invokedNanos) {
+        if (cluster.undisturbedSinceNanos() + DETECTION_NANOS > invokedNanos
+                || cluster.scenario().tightLimits()
+                || cluster.nodes().stream().anyMatch(n -> n.disk().isSlow())
+                || !cluster.network().conditions().isReliable()) {
+            return false;
+        }
+        SortedSet<NodeId> connected = connectedTo(asked);
+        boolean inMajority = 2 * connected.size() > cluster.nodes().size();
+        if (!inMajority && cluster.undisturbedSinceNanos() + MINORITY_DETECTION_NANOS > invokedNanos) {
+            return false;
+        }
+        if (!serves(asked, connected) || (strict && !isRingConfirmed(asked, connected))) {
+            return false;
+        }
+        SortedSet<NodeId> able = new TreeSet<>(connected);
+        if (writing) {
+            able.removeIf(n -> cluster.node(n).disk().isKnownFull());
+            able.removeAll(joiningNodesWithoutFences(asked, connected));
+        }
+        int partition = cluster.partitionOf(key);
+        // Any owner may be the only one to which a strict write can be forwarded.
+        if (strict
+                && writing
+                && topology(asked).owners(partition).stream()
+                        .anyMatch(n -> connected.contains(n) && !isRingConfirmed(n, connected))) {
+            return false;
+        }
+        if (strict && !writing) {
+            able.removeIf(n -> cluster.node(n).disk().incompletePartitions().isIncomplete(partition));
+        }
+        return connected.stream()
+                .map(n -> topology(n))
+                .allMatch(topology -> isEnough(topology, partition, quorum, strict, writing, able));
+    }
+
+    /**
+     * Returns whether a request for a strong key had to be decided. It needs more than half of each set of owners, with
+     * complete copies and room on their disks. Any node may have been its proposer, so all must have confirmed the
+     * ring.
+     */
+    boolean mustDecide(NodeId asked, Key key, long invokedNanos) {
+        if (!mustSucceed(asked, key, 1, true, true, invokedNanos)) {
+            return false;
+        }
+        int partition = cluster.partitionOf(key);
+        SortedSet<NodeId> connected = connectedTo(asked);
+        SortedSet<NodeId> able = new TreeSet<>(connected);
+        able.removeAll(joiningNodesWithoutFences(asked, connected));
+        able.removeIf(n -> cluster.node(n).disk().isKnownFull());
+        Topology own = topology(asked);
+        able.removeIf(n -> (own.settled().owns(n, partition) || own.phase() == Phase.READY)
+                && cluster.node(n).disk().incompletePartitions().isIncomplete(partition));
+        return connected.stream()
+                .allMatch(n -> isRingConfirmed(n, connected)
+                        && topology(n).quorums(partition).stream()
+                                .allMatch(owners -> 2
+                                                * owners.stream()
+                                                        .filter(able::contains)
+                                                        .filter(topology(n)::serves)
+                                                        .count()
+                                        > owners.size()));
+    }
+
+    /**
+     * Returns whether a node with this topology finds enough able nodes. A strict request needs that many owners in
+     * each ring. Any other request needs that many nodes, because an owner in one ring can stand in for an owner in the
+     * other.
+     */
+    private static boolean isEnough(
+            Topology topology, int partition, int quorum, boolean strict, boolean writing, SortedSet<NodeId> able) {
+        List<NodeId> serving = able.stream().filter(topology::serves).toList();
+        List<List<NodeId>> sets = topology.quorums(partition);
+        for (int i = 0; i < sets.size(); i++) {
+            long reached =
+                    strict ? sets.get(i).stream().filter(serving::contains).count() : serving.size();
+            if (reached < (writing ? QuorumRules.neededOf(quorum, sets, i) : quorum)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Returns whether all connected nodes see the asked node as a member of the old and the new ring. A node that joins
+     * or leaves may refuse requests.
+     */
+    private boolean serves(NodeId asked, SortedSet<NodeId> connected) {
+        return !connected.isEmpty() && connected.stream().allMatch(n -> isMember(topology(n), asked));
+    }
+
+    /**
+     * Returns the joining nodes that may not know yet which deletes were purged. They ask every member of the settled
+     * ring, and store nothing before all have answered. A member with a full disk can't note the change of the ring,
+     * and answers when it has room.
+     */
+    private SortedSet<NodeId> joiningNodesWithoutFences(NodeId asked, SortedSet<NodeId> connected) {
+        SortedSet<NodeId> members = new TreeSet<>(topology(asked).settled().memberIds());
+        SortedSet<NodeId> joining = new TreeSet<>(connected);
+        joining.removeAll(members);
+        boolean isAnyFull =
+                members.stream().anyMatch(n -> cluster.node(n).disk().isKnownFull());
+        return connected.containsAll(members) && !isAnyFull ? new TreeSet<>() : joining;
+    }
+
+    /**
+     * Returns whether the node has heard from a majority of its ring since its start, or can hear from one now. Until
+     * then it may refuse strict requests, because the ring on its disk may be outdated.
+     */
+    private boolean isRingConfirmed(NodeId node, SortedSet<NodeId> connected) {
+        SortedSet<NodeId> members = new TreeSet<>(topology(node).settled().memberIds());
+        int all = members.size();
+        members.retainAll(connected);
+        NodeProcess process = cluster.node(node).process();
+        return 2 * members.size() > all || (process != null && process.view().isCurrent());
+    }
+
+    private static boolean isMember(Topology topology, NodeId asked) {
+        return topology.settled().members().containsKey(asked)
+                && topology.latest().members().containsKey(asked);
+    }
+
+    private Topology topology(NodeId node) {
+        NodeProcess process = cluster.node(node).process();
+        if (process == null) {
+            throw new IllegalStateException(node + " works, and has no process");
+        }
+        return process.topology();
+    }
+
+    /**
+     * Returns the working members that the asked node can reach. Returns none during a one-way split, because nodes may
+     * then disagree about which others are up.
+     */
+    private SortedSet<NodeId> connectedTo(NodeId asked) {
+        SortedSet<NodeId> connected = new TreeSet<>();
+        if (!cluster.node(asked).isWorking()
+                || cluster.network().splits().stream().anyMatch(NetworkSplit::oneWay)) {
+            return connected;
+        }
+        for (SimNode node : cluster.nodes()) {
+            if (node.isWorking()
+                    && isMember(node)
+                    && (node.id().equals(asked) || cluster.network().isConnected(asked, node.id()))) {
+                connected.add(node.id());
+            }
+        }
+        return connected;
+    }
+
+    private static boolean isMember(SimNode node) {
+        NodeProcess process = node.process();
+        return process != null && process.topology().serves(node.id());
+    }
+}

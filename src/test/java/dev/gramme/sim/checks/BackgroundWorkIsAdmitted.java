@@ -1,0 +1,72 @@
+package dev.gramme.sim.checks;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.node.background.BackgroundAdmission;
+import dev.gramme.protocol.node.background.LatencySignal;
+import dev.gramme.sim.engine.Timeline;
+import java.util.EnumSet;
+import java.util.Set;
+
+/**
+ * Checks that nodes do background work only when it is admitted: a slice must begin in the same event in which its
+ * budget was open. This holds for the kinds of work that read their slices at once. The slices of other kinds arrive
+ * later, from other nodes.
+ */
+public final class BackgroundWorkIsAdmitted extends LiveChecker {
+    private static final Set<BackgroundWork> READ_AT_ONCE =
+            EnumSet.of(BackgroundWork.RANGES_GIVEN, BackgroundWork.HINTS, BackgroundWork.BACKUP);
+
+    public BackgroundWorkIsAdmitted(Timeline timeline) {
+        super(timeline);
+    }
+
+    /** Wraps a node's controller so that the checker sees every slice. */
+    public BackgroundAdmission watch(NodeId node, BackgroundAdmission control) {
+        return new BackgroundAdmission() {
+            @Override
+            public void observe(LatencySignal what, long value, long nowNanos) {
+                control.observe(what, value, nowNanos);
+            }
+
+            @Override
+            public BackgroundBudget of(BackgroundWork work) {
+                return new WatchedBudget(node, work, control.of(work));
+            }
+        };
+    }
+
+    private final class WatchedBudget implements BackgroundBudget {
+        private final NodeId node;
+        private final BackgroundWork work;
+        private final BackgroundBudget budget;
+        private long admittedNanos = Long.MIN_VALUE;
+
+        WatchedBudget(NodeId node, BackgroundWork work, BackgroundBudget budget) {
+            this.node = node;
+            this.work = work;
+            this.budget = budget;
+        }
+
+        @Override
+        public boolean isOpen(long nowNanos) {
+            boolean isOpen = budget.isOpen(nowNanos);
+            admittedNanos = isOpen ? nowNanos : admittedNanos;
+            return isOpen;
+        }
+
+        @Override
+        public int sliceBytes(int mostBytes) {
+            return budget.sliceBytes(mostBytes);
+        }
+
+        @Override
+        public void used(long bytes, long nowNanos) {
+            if (READ_AT_ONCE.contains(work) && admittedNanos != nowNanos) {
+                addFinding(node + " took " + bytes + " bytes for " + work + " without being admitted");
+            }
+            budget.used(bytes, nowNanos);
+        }
+    }
+}

@@ -1,0 +1,169 @@
+package dev.gramme.sim.checks;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.antientropy.MerkleTrees;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import dev.gramme.sim.SimStore;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.faults.RingChangeInjector;
+import dev.gramme.sim.history.History;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+
+/**
+ * Checks that a healed cluster converges within a time limit:
+ * <ul>
+ *   <li>All nodes use the same ring, and no ring change is under way.
+ *   <li>All hints are delivered.
+ *   <li>Each partition is on its owners alone, complete, and with equal states and trees.
+ *   <li>All corrupt records are found.
+ *   <li>No client request is left over.
+ * </ul>
+ */
+public final class ClusterConverges {
+    private static final long LIMIT_NANOS = 90 * Timeline.SECOND;
+    private static final long POLL_NANOS = Timeline.SECOND / 2;
+
+    private final SimCluster cluster;
+    private final RingChangeInjector ringChanges;
+
+    public ClusterConverges(SimCluster cluster, RingChangeInjector ringChanges) {
+        this.cluster = cluster;
+        this.ringChanges = ringChanges;
+    }
+
+    /**
+     * Runs the cluster until it has converged or the time is up. Returns a description of everything that is still
+     * wrong.
+     */
+    public List<String> await() {
+        Timeline timeline = cluster.timeline();
+        long deadline = timeline.nowNanos() + LIMIT_NANOS;
+        List<String> remaining = remaining();
+        while (!remaining.isEmpty() && timeline.nowNanos() < deadline) {
+            ringChanges.removeAllDestroyed();
+            timeline.runUntil(timeline.nowNanos() + POLL_NANOS);
+            remaining = remaining();
+        }
+        String limit = History.seconds(LIMIT_NANOS) + " after the last fault ";
+        return remaining.stream().map(limit::concat).toList();
+    }
+
+    private List<String> remaining() {
+        List<String> remaining = new ArrayList<>();
+        if (cluster.pendingHints() > 0) {
+            remaining.add(cluster.pendingHints() + " hints were still waiting");
+        }
+        Ring settled = cluster.rings().settled();
+        for (NodeId member : settled.memberIds()) {
+            if (cluster.pool().isDestroyed(member)) {
+                remaining.add(member + ", which is destroyed, was still in ring " + settled.version());
+            }
+        }
+        for (SimNode node : cluster.nodes()) {
+            NodeProcess process = node.process();
+            if (process == null) {
+                if (settled.members().containsKey(node.id())) {
+                    remaining.add(node.id() + " was not up");
+                }
+                continue;
+            }
+            checkRequests(process, remaining);
+            if (node.disk().corruptRecords().isAny()) {
+                remaining.add(node.id() + " had not found its corrupt record");
+            }
+            checkRing(process, settled, remaining);
+            checkOwnedPartitions(node, settled, remaining);
+        }
+        checkEqualStates(settled, remaining);
+        checkComplete(settled, remaining);
+        return remaining;
+    }
+
+    /** No client has read anything before this check, so only anti-entropy can have made the states equal. */
+    private void checkEqualStates(Ring settled, List<String> remaining) {
+        for (int partition = 0; partition < settled.partitions(); partition++) {
+            List<NodeId> owners = settled.owners(partition);
+            NodeId first = owners.getFirst();
+            SortedMap<Key, VersionSet> expected = states(first, partition);
+            long root = trees(first).root(partition);
+            for (NodeId owner : owners.subList(1, owners.size())) {
+                SortedMap<Key, VersionSet> states = states(owner, partition);
+                if (!states.equals(expected) && !compared(states).equals(compared(expected))) {
+                    remaining.add(owner + " and " + first + " still had different states of partition " + partition
+                            + ": " + states + " and " + expected);
+                } else if (trees(owner).root(partition) != root) {
+                    remaining.add(
+                            owner + " and " + first + " had different trees over the same partition " + partition);
+                }
+            }
+        }
+    }
+
+    private void checkComplete(Ring settled, List<String> remaining) {
+        for (int partition = 0; partition < settled.partitions(); partition++) {
+            for (NodeId owner : settled.owners(partition)) {
+                if (cluster.node(owner).disk().incompletePartitions().isIncomplete(partition)) {
+                    remaining.add(owner + " was still incomplete in partition " + partition);
+                }
+            }
+        }
+    }
+
+    private SortedMap<Key, VersionSet> states(NodeId node, int partition) {
+        return cluster.node(node).disk().visible().partition(partition);
+    }
+
+    /**
+     * Returns what trees and digests compare. They leave out the digests of replaced values, because a version that was
+     * altered in memory may have a wrong one.
+     */
+    private static SortedMap<Key, VersionSet> compared(SortedMap<Key, VersionSet> states) {
+        SortedMap<Key, VersionSet> compared = new TreeMap<>();
+        states.forEach((key, state) -> compared.put(key, state.withoutValueDigests()));
+        return compared;
+    }
+
+    private MerkleTrees trees(NodeId node) {
+        return new SimStore(cluster.node(node)).trees(cluster.partitions());
+    }
+
+    private static void checkRequests(NodeProcess process, List<String> remaining) {
+        if (process.unansweredRequests() > 0) {
+            remaining.add(process.node() + " still had " + process.unansweredRequests() + " unanswered requests");
+        }
+        if (process.requestsUnderWay() > 0) {
+            remaining.add(process.node() + " still tracked " + process.requestsUnderWay() + " finished requests");
+        }
+    }
+
+    private static void checkRing(NodeProcess process, Ring settled, List<String> remaining) {
+        Topology topology = process.topology();
+        if (topology.settled().hash() != settled.hash()) {
+            remaining.add(
+                    process.node() + " still used ring " + topology.settled().version() + " of "
+                            + topology.settled().memberIds() + ", not ring " + settled.version());
+        }
+        if (topology.target() != null) {
+            remaining.add(process.node() + " was still changing the ring: " + topology.proposal() + " in phase "
+                    + topology.phase());
+        }
+    }
+
+    private static void checkOwnedPartitions(SimNode node, Ring settled, List<String> remaining) {
+        SortedSet<Integer> notOwned = node.disk().visible().partitionsWithStates();
+        notOwned.removeIf(partition -> settled.owns(node.id(), partition));
+        if (!notOwned.isEmpty()) {
+            remaining.add(node.id() + " still had the partitions " + notOwned + ", which it does not own");
+        }
+    }
+}

@@ -1,0 +1,191 @@
+package dev.gramme.sim.checks;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.index.Entries;
+import dev.gramme.protocol.index.IndexQuery;
+import dev.gramme.protocol.index.PassMarks;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import dev.gramme.sim.SimStore;
+import dev.gramme.sim.clients.IndexedBucket;
+import dev.gramme.sim.engine.Timeline;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Checks that each index of a healed cluster is built, and lists exactly the values that have its fields, in their
+ * order, at every owner. Nothing may be left of a dropped index. Debts alone must achieve that, unless a node has lost
+ * data or given a partition away: only then does the checker ask for a repair.
+ */
+public final class IndexesEqualTheirValues {
+    private static final long LIMIT_NANOS = 60 * Timeline.SECOND;
+
+    /** Longer than two owners need to compare a partition. */
+    private static final long BEFORE_REPAIR_NANOS = 15 * Timeline.SECOND;
+
+    private record Found(int due, FullName name) {}
+
+    private final SimCluster cluster;
+    private final List<IndexedBucket> buckets;
+    private SortedMap<Key, VersionSet> states = new TreeMap<>();
+
+    public IndexesEqualTheirValues(SimCluster cluster, List<IndexedBucket> buckets) {
+        this.cluster = cluster;
+        this.buckets = buckets;
+    }
+
+    public List<String> await() {
+        if (buckets.isEmpty()) {
+            return List.of();
+        }
+        if (!remainingAfter(BEFORE_REPAIR_NANOS).isEmpty() && mayHaveLostDebts()) {
+
+            cluster.serving().forEach(process -> process.postToDataPlanes(new Event.RepairNow(null)));
+        }
+        return remainingAfter(LIMIT_NANOS);
+    }
+
+    private boolean mayHaveLostDebts() {
+        return cluster.history().anyDiskLost()
+                || cluster.history().maxUnforcedNanos() > 0
+                || cluster.rings().settled().version() > 1
+                // A node also gives away what it has received for a change of the ring that was cancelled.
+                || cluster.metricEvents().containsKey(MetricEvent.PARTITION_DROPPED);
+    }
+
+    private List<String> remainingAfter(long mostNanos) {
+        Timeline timeline = cluster.timeline();
+        long deadline = timeline.nowNanos() + mostNanos;
+        List<String> remaining = remaining();
+        while (!remaining.isEmpty() && timeline.nowNanos() < deadline) {
+            timeline.runUntil(timeline.nowNanos() + Timeline.SECOND / 2);
+            remaining = remaining();
+        }
+        return remaining;
+    }
+
+    private List<String> remaining() {
+        states = statesOfFirstOwners();
+        List<String> remaining = new ArrayList<>();
+        List<SimNode> members = cluster.rings().settled().memberIds().stream()
+                .map(cluster::node)
+                .toList();
+        Set<String> known = new TreeSet<>();
+        for (IndexedBucket bucket : buckets) {
+            BucketProperties properties = members.getFirst().buckets().get(bucket.name);
+            if (!members.stream()
+                    .allMatch(node -> bucket.isSetAt(node)
+                            && node.buckets().get(bucket.name).equals(properties))) {
+                return List.of("the members do not agree on " + bucket.name);
+            }
+            for (Index index : properties.indexes().all()) {
+                known.add(Entries.bucketOf(bucket.name, index));
+                checkBuilt(Entries.bucketOf(bucket.name, index), remaining);
+                IndexedBucket.CITIES.forEach(city -> compare(properties, index, city, remaining));
+            }
+        }
+        for (SimNode member : members) {
+            if (member.disk().visible().debtCount() > 0) {
+                remaining.add(
+                        member.id() + " still has " + member.disk().visible().debtCount() + " debts");
+            }
+        }
+        states.forEach((key, state) -> {
+            boolean isKnown =
+                    known.contains(key.bucket()) || known.contains(key.sort().text());
+            if (Entries.isHidden(key.bucket())
+                    && !isKnown
+                    && !state.unexpired(wallMillis()).values().isEmpty()) {
+                remaining.add(key + " is left of a dropped index");
+            }
+        });
+        return remaining;
+    }
+
+    private void checkBuilt(String hidden, List<String> remaining) {
+        PassMarks marks = new PassMarks(cluster.partitions());
+        for (int partition = 0; partition < cluster.partitions(); partition++) {
+            if (cluster.mergedState(marks.of(hidden, partition)).values().isEmpty()) {
+                remaining.add(hidden + " is not built in partition " + partition);
+            }
+        }
+    }
+
+    private void compare(BucketProperties bucket, Index index, String city, List<String> remaining) {
+        List<FullName> expected = expected(bucket, index, city);
+        IndexQuery query = new IndexQuery(bucket.bucket(), index, Bytes.utf8(city), null, null, null, false);
+        KeyRange range = query.ranges(null).getFirst();
+        int partition = range.firstPartition(cluster.partitions());
+        for (NodeId owner : cluster.rings().settled().owners(partition)) {
+            List<FullName> listed = new SimStore(cluster.node(owner))
+                    .list(partition, range, 1_000, false, wallMillis()).keys().stream()
+                            .map(entry -> query.valueOf(entry.name()))
+                            .toList();
+            if (!listed.equals(expected)) {
+                remaining.add(
+                        range.bucket() + " lists " + listed + " for " + city + " at " + owner + ", not " + expected);
+            }
+        }
+    }
+
+    private List<FullName> expected(BucketProperties bucket, Index index, String city) {
+        SortedSet<Found> found =
+                new TreeSet<>(Comparator.comparingInt(Found::due).thenComparing(Found::name));
+        states.forEach((key, state) -> {
+            if (key.bucket().equals(bucket.bucket())) {
+                for (Version value : DocumentState.resolve(state, bucket.policy())
+                        .unexpired(wallMillis())
+                        .values()) {
+                    String text = value.content().value().text();
+                    JsonObject order = new JsonObject(text.startsWith("{") ? text : "{}");
+                    Integer due = index.isOrdered() ? order.getInteger("due") : Integer.valueOf(0);
+                    if (due != null
+                            && city.equals(order.getJsonObject("address", new JsonObject())
+                                    .getString("city"))) {
+                        found.add(new Found(due, key.fullName()));
+                    }
+                }
+            }
+        });
+        return found.stream().map(Found::name).toList();
+    }
+
+    /** The cluster has converged, so the other owners have the same values. */
+    private SortedMap<Key, VersionSet> statesOfFirstOwners() {
+        SortedMap<Key, VersionSet> states = new TreeMap<>();
+        for (int partition = 0; partition < cluster.partitions(); partition++) {
+            states.putAll(
+                    cluster.node(cluster.rings().settled().owners(partition).getFirst())
+                            .disk()
+                            .visible()
+                            .partition(partition));
+        }
+        return states;
+    }
+
+    /** A value that has expired at any node may be missing. */
+    private long wallMillis() {
+        return cluster.nodes().stream()
+                .mapToLong(node -> node.now().wallMillis())
+                .max()
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,85 @@
+package dev.gramme.sim.checks;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Version;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.clients.RestClient;
+import dev.gramme.sim.clients.RestOperation;
+import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.VersionLedger;
+import dev.gramme.sim.history.Write;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Checks that a repeated request leaves the same state. Once the cluster has converged, each acknowledged request of
+ * the {@linkplain RestClient clients without contexts} is sent again. It must be acknowledged again, and its key must
+ * keep the same versions, whatever was written since.
+ *
+ * <p>This holds as long as nodes remember the idempotency key: see {@link VersionLedger#isRetryRecognised}. Tombstones
+ * that were purged, and disks that lost data, take the memory with them.
+ */
+public final class RepeatsChangeNothing {
+    private static final int MAX_REQUESTS = 60;
+    private static final int MAX_STEPS = 300;
+
+    private final SimCluster cluster;
+    private final Randomness random;
+
+    public RepeatsChangeNothing(SimCluster cluster) {
+        this.cluster = cluster;
+        this.random = cluster.random().fork("repeated requests");
+    }
+
+    public List<String> check(List<RestClient> clients) {
+        List<String> found = new ArrayList<>();
+        if (cluster.isPurging() || cluster.history().anyDiskLost()) {
+            return found;
+        }
+        clients.stream()
+                .flatMap(client -> client.acknowledged().stream())
+                .filter(operation -> isRemembered(operation.write()))
+                .limit(MAX_REQUESTS)
+                .forEach(operation -> repeat(operation, found));
+        return found;
+    }
+
+    private boolean isRemembered(Write write) {
+        VersionLedger ledger = cluster.history().ledger();
+        for (VersionLedger.KnownVersion known : ledger.all()) {
+            if (known.write() == write.number()) {
+                return ledger.isRetryRecognised(known);
+            }
+        }
+        return false;
+    }
+
+    private void repeat(RestOperation operation, List<String> found) {
+        Write write = operation.write();
+        List<Dot> before = dots(write.key());
+        int[] status = {-1};
+        operation.send(cluster, random.pick(cluster.serving()), answer -> status[0] = answer);
+        for (int step = 0; step < MAX_STEPS && status[0] < 0; step++) {
+            cluster.timeline().runUntil(cluster.timeline().nowNanos() + 10 * Timeline.MILLI);
+        }
+        // The other replicas may still be about to store it.
+        cluster.timeline().runUntil(cluster.timeline().nowNanos() + 20 * Timeline.MILLI);
+        List<Dot> after = dots(write.key());
+        if (status[0] != 204 || !before.equals(after)) {
+            found.add(write + " of " + write.key() + " was acknowledged. Its repetition was answered with " + status[0]
+                    + ", and changed the versions " + before + " to " + after);
+        }
+    }
+
+    /** Returns the versions of the key as readers see them. */
+    private List<Dot> dots(Key key) {
+        ConflictPolicy policy = Bucket.isLastWriteWins(key) ? ConflictPolicy.LAST_WRITE_WINS : ConflictPolicy.SIBLINGS;
+        return cluster.mergedState(key).resolve(policy).siblings().stream()
+                .map(Version::dot)
+                .toList();
+    }
+}

@@ -1,0 +1,200 @@
+package dev.gramme.sim.checks;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.hints.Hints;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.PurgeRequest;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import dev.gramme.sim.history.Bucket;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Checks the rules that nodes follow while the ring changes:
+ * <ul>
+ *   <li>A loop reports that it has caught up only when it has answered all requests from older topologies.
+ *   <li>A new owner reports a partition as received only when its disk has everything that the disks of its sources had
+ *       at the beginning of the transfer.
+ *   <li>A node that has dropped a partition mints with a new actor.
+ *   <li>A node drops a hint for an owner that gives the partition away only when the next owner knows the hinted state
+ *       or will get it through another hint.
+ *   <li>After the change nobody asks a former member for data.
+ * </ul>
+ *
+ * <p>The checker looks inside the nodes. So it finds at once what a read would reveal in few seeds only.
+ */
+public final class RingChangesFollowRules extends LiveChecker {
+    private record Transfer(NodeId joiningNode, Proposal.Id proposal, int partition) implements Comparable<Transfer> {
+        @Override
+        public int compareTo(Transfer other) {
+            int byNode = joiningNode.compareTo(other.joiningNode);
+            int byProposal = byNode != 0 ? byNode : proposal.compareTo(other.proposal);
+            return byProposal != 0 ? byProposal : Integer.compare(partition, other.partition);
+        }
+    }
+
+    private final SimCluster cluster;
+    private final SortedMap<Transfer, SortedMap<Key, CausalContext>> expectedContexts = new TreeMap<>();
+    private final Set<Long> actorsOfDroppedPartitions = new HashSet<>();
+    private boolean settled;
+
+    public RingChangesFollowRules(SimCluster cluster) {
+        super(cluster.timeline());
+        this.cluster = cluster;
+    }
+
+    /** Records that no ring change is under way any more and every node knows it. */
+    public void ringSettled() {
+        settled = true;
+    }
+
+    /**
+     * Records that a node uses this topology from now on. Before it reports a partition as received, it must have
+     * everything that the sources have now.
+     */
+    public void published(NodeId self, Topology topology) {
+        Proposal proposal = topology.proposal();
+        if (proposal == null || !topology.transferring() || cluster.history().maxUnforcedNanos() > 0) {
+            return;
+        }
+        for (int p = 0; p < topology.settled().partitions(); p++) {
+            Transfer transfer = new Transfer(self, proposal.id(), p);
+            for (NodeId source :
+                    expectedContexts.containsKey(transfer) ? List.<NodeId>of() : topology.sources(p, self)) {
+                SortedMap<Key, CausalContext> expected =
+                        expectedContexts.computeIfAbsent(transfer, r -> new TreeMap<>());
+                cluster.node(source).disk().durable().partition(p).forEach((key, state) -> {
+                    // The context of a strong key names only its latest version.
+                    if (!Bucket.isStrong(key)) {
+                        expected.merge(key, state.context(), CausalContext::join);
+                    }
+                });
+            }
+        }
+    }
+
+    public void received(NodeId self, Event.PartitionReceived report) {
+        SortedMap<Key, CausalContext> expected = expectedContexts.getOrDefault(
+                new Transfer(self, report.proposal(), report.partition()), new TreeMap<>());
+        for (Map.Entry<Key, CausalContext> entry : expected.entrySet()) {
+            CausalContext actual = cluster.node(self)
+                    .disk()
+                    .durable()
+                    .mergedState(entry.getKey())
+                    .context();
+            if (!actual.join(cluster.history().purgedStates().context(entry.getKey()))
+                            .covers(entry.getValue())
+                    && !cluster.history().anyDiskLost()) {
+                addFinding(self + " reports partition " + report.partition() + " as received, but its disk has "
+                        + actual + " of " + entry.getKey() + " and its sources had " + entry.getValue());
+            }
+        }
+    }
+
+    public void caughtUp(NodeId self, int loop, long epoch, boolean hasOlderRequest) {
+        if (hasOlderRequest) {
+            addFinding(self + " reports that loop " + loop + " has caught up with topology " + epoch
+                    + ", but an older request is unanswered");
+        }
+    }
+
+    /** Remembers the actor of a loop that drops a partition with data. */
+    public void recordDrops(Effect.Persist persist, NodeId self, long actor) {
+        for (Mutation mutation : persist.mutations()) {
+            if (mutation instanceof Mutation.DropPartition drop
+                    && !cluster.node(self)
+                            .disk()
+                            .visible()
+                            .partition(drop.partition())
+                            .isEmpty()) {
+                actorsOfDroppedPartitions.add(actor);
+            }
+        }
+    }
+
+    /**
+     * Checks the hints that a loop of a node is about to drop.
+     *
+     * @param topology the one that this loop knows. If the node already has a newer one, the new owners copy nothing
+     *     before the loop has caught up with it, so they will get what the old owner has just stored.
+     */
+    public void checkDroppedHints(SimNode self, Topology topology, List<Mutation> mutations) {
+        for (Mutation mutation : mutations) {
+            if (mutation instanceof Mutation.DropHint drop && !Bucket.isStrong(drop.key())) {
+                Hints.Hint hint = self.disk().visible().hintsOf(drop.key()).get(drop.owner());
+                for (NodeId newOwner : hint == null ? List.<NodeId>of() : newOwnersAfter(topology, drop)) {
+                    VersionSet hinted =
+                            hint.state().isEmpty() ? self.disk().visible().state(drop.key()) : hint.state();
+                    if (!knows(newOwner, drop.key(), hinted) && !willKnow(newOwner, drop.key(), mutations)) {
+                        addFinding(self.id() + " drops the hint for " + drop.owner() + " of " + drop.key()
+                                + ", but the new owner " + newOwner + " does not know it");
+                    }
+                }
+            }
+        }
+    }
+
+    private static List<NodeId> newOwnersAfter(Topology topology, Mutation.DropHint drop) {
+        if (!topology.owns(drop.owner(), drop.partition())) {
+            return topology.owners(drop.partition());
+        }
+        NodeId successor = topology.successor(drop.partition(), drop.owner());
+        return successor == null ? List.of() : List.of(successor);
+    }
+
+    private boolean knows(NodeId newOwner, Key key, VersionSet hinted) {
+        return cluster.node(newOwner)
+                .disk()
+                .visible()
+                .mergedState(key)
+                .context()
+                .join(cluster.history().purgedStates().context(key))
+                .covers(hinted.context());
+    }
+
+    private boolean willKnow(NodeId newOwner, Key key, List<Mutation> mutations) {
+        return mutations.stream().anyMatch(m -> switch (m) {
+                    case Mutation.SetHint set ->
+                        set.key().equals(key) && set.owner().equals(newOwner);
+                    case Mutation.SetState set -> set.key().equals(key);
+                    case Mutation.DropHint ignored -> false;
+                    case Mutation.DropPartition ignored -> false;
+                    case Mutation.QuarantinePartition ignored -> false;
+                    case Mutation.Barrier ignored -> false;
+                    case Mutation.SetDebt ignored -> false;
+                    case Mutation.DropDebt ignored -> false;
+                    case Mutation.Purge ignored -> false;
+                    case Mutation.PromiseFence ignored -> false;
+                })
+                || cluster.nodes().stream()
+                        .anyMatch(n -> n.disk().visible().hintsOf(key).containsKey(newOwner));
+    }
+
+    public void minted(NodeId self, Dot dot) {
+        if (actorsOfDroppedPartitions.contains(dot.actor())) {
+            addFinding(self + " mints " + dot + " as the actor that had dropped a partition");
+        }
+    }
+
+    public void sent(NodeId self, NodeId to, Message message) {
+        boolean aboutData = message instanceof Message.KeyRequest
+                || (message instanceof Message.PartitionRequest && !(message instanceof PurgeRequest));
+        if (settled && aboutData && !cluster.rings().settled().members().containsKey(to)) {
+            addFinding(self + " asks " + to + ", which is no longer a member: " + message);
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package dev.gramme.sim.checks;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingDiff;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Collects every ring that becomes the settled ring of any node, and checks it: one ring per version, N distinct owners
+ * per partition, equal shares, and few moves from the ring before.
+ */
+public final class SettledRings extends LiveChecker {
+    /** A ring change may move 10% more places than the least possible, rounded up. */
+    private static final double MAX_MOVES_FACTOR = 1.10;
+
+    private final SimCluster cluster;
+    private final SortedMap<Long, Ring> settled = new TreeMap<>();
+
+    public SettledRings(SimCluster cluster) {
+        super(cluster.timeline());
+        this.cluster = cluster;
+    }
+
+    /** Returns the newest settled ring of any node; the founders' ring until there is one. */
+    public Ring settled() {
+        return settled.isEmpty()
+                ? cluster.pool().founding()
+                : settled.lastEntry().getValue();
+    }
+
+    /** Records that a node replaces one topology by the next. */
+    public void published(SimNode node, Topology before, Topology next) {
+        Ring ring = next.settled();
+        if (ring.version() < before.settled().version()) {
+            addFinding(node.id() + " returned from ring " + before.settled().version() + " to " + ring.version());
+        }
+        if (ring.version() > 0) {
+            Ring known = settled.putIfAbsent(ring.version(), ring);
+            if (known == null) {
+                check(ring);
+            } else if (known.hash() != ring.hash()) {
+                addFinding("two rings of version " + ring.version() + ": " + known.members() + " and, at " + node.id()
+                        + ", " + ring.members());
+            }
+        }
+    }
+
+    private void check(Ring ring) {
+        cluster.trace().note(cluster.timeline().nowNanos(), "*** ring " + ring.version() + " is " + ring.members());
+        int replicas = cluster.scenario().replicas();
+        if (ring.members().size()
+                < Math.min(replicas, cluster.pool().founding().members().size())) {
+            addFinding("ring " + ring.version() + " has only the members " + ring.memberIds());
+        }
+        for (int p = 0; p < ring.partitions(); p++) {
+            SortedSet<NodeId> owners = new TreeSet<>(ring.owners(p));
+            if (owners.size() != Math.min(replicas, ring.members().size())) {
+                addFinding("partition " + p + " of ring " + ring.version() + " has the owners " + ring.owners(p));
+            }
+        }
+        Ring before = settled.get(ring.version() - 1);
+        if (isEven(ring)) {
+            checkBalance(ring);
+            if (before != null && isEven(before)) {
+                checkMovement(before, ring);
+            }
+        }
+    }
+
+    /**
+     * Returns whether all members should have equal shares. With zones or unequal weights shares may differ, and more
+     * places may have to move.
+     */
+    private boolean isEven(Ring ring) {
+        return !cluster.pool().isZoned()
+                && ring.members().values().stream()
+                                .map(RingMember::weight)
+                                .distinct()
+                                .count()
+                        == 1;
+    }
+
+    private void checkMovement(Ring before, Ring ring) {
+        RingDiff moves = RingDiff.between(before, ring);
+        if (moves.gained().size() > Math.ceil(moves.leastPossible() * MAX_MOVES_FACTOR)) {
+            addFinding("ring " + ring.version() + " moves " + moves.gained().size() + " places, but only "
+                    + moves.leastPossible() + " had to");
+        }
+    }
+
+    private void checkBalance(Ring ring) {
+        int least = Integer.MAX_VALUE;
+        int most = 0;
+        for (NodeId member : ring.memberIds()) {
+            least = Math.min(least, ring.ownedPartitions(member));
+            most = Math.max(most, ring.ownedPartitions(member));
+        }
+        if (most - least > 1) {
+            addFinding(
+                    "ring " + ring.version() + " gives " + least + " places to one member and " + most + " to another");
+        }
+    }
+}

@@ -1,0 +1,195 @@
+package dev.gramme.sim.checks;
+
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.Dot;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import dev.gramme.sim.history.History;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that no ring change makes an acknowledged write unreadable. It looks inside the nodes whenever that could
+ * happen: when a node starts to read from other owners, when an owner's partition becomes complete, and when a node
+ * drops a partition.
+ *
+ * <p>A write by a strict quorum must be durable on W of the owners that any node reads from. Any other write must be
+ * durable on at least one node. So the checker finds at once what a read would reveal in few seeds only.
+ */
+public final class WritesStayReadable extends LiveChecker {
+    private record AcknowledgedWrite(Key key, Dot dot, int w, boolean strict, long askedNanos) {}
+
+    private final SimCluster cluster;
+    private final SortedMap<Integer, List<AcknowledgedWrite>> byPartition = new TreeMap<>();
+
+    public WritesStayReadable(SimCluster cluster) {
+        super(cluster.timeline());
+        this.cluster = cluster;
+    }
+
+    public void answered(NodeId by, PutCommand command, PutOutcome outcome, long askedNanos) {
+        if (!(outcome instanceof PutOutcome.Written written)
+                || cluster.history().maxUnforcedNanos() > 0) {
+            return;
+        }
+        int w = command.options().w() == 0
+                ? cluster.bucketQuorum()
+                : command.options().w();
+        AcknowledgedWrite write = new AcknowledgedWrite(
+                command.key(), written.dot(), w, command.options().strict(), askedNanos);
+        int partition = cluster.partitionOf(command.key());
+        byPartition.computeIfAbsent(partition, p -> new ArrayList<>()).add(write);
+        for (NodeProcess reader : readers()) {
+            checkReadable(
+                    write, partition, reader.node(), reader.view().ring(), null, "when " + by + " acknowledged it");
+        }
+    }
+
+    /** Checks all writes of the partitions whose owners differ when a node starts to read by another ring. */
+    public void readsFrom(NodeId reader, Ring before, Ring now) {
+        if (before.members().isEmpty()) {
+            return;
+        }
+        byPartition.forEach((partition, writes) -> {
+            if (!now.owners(partition).equals(before.owners(partition))) {
+                writes.forEach(write -> checkReadable(
+                        write, partition, reader, now, null, "when " + reader + " switched to ring " + now.version()));
+            }
+        });
+    }
+
+    /**
+     * Checks that W owners have each write, whichever nodes took it. Call it when all hints are delivered and no ring
+     * change is under way.
+     */
+    public void hintsDelivered() {
+        if (cluster.history().anyDiskLost()) {
+            return;
+        }
+        Ring ring = cluster.rings().settled();
+        byPartition.forEach((partition, writes) -> writes.forEach(write -> {
+            List<NodeId> owners = ring.owners(partition);
+            List<NodeId> holders = holders(write, owners, null);
+            if (holders.size() < Math.min(write.w, owners.size())) {
+                addFinding(
+                        write,
+                        "was written at W=" + write.w + ", but of its owners " + owners + " only " + holders
+                                + " have it",
+                        "when all hints were delivered");
+            }
+        }));
+    }
+
+    /** Checks the writes of a partition when an owner starts to answer reads of it. */
+    public void becameComplete(NodeId owner, int partition) {
+        for (AcknowledgedWrite write : byPartition.getOrDefault(partition, List.of())) {
+            for (NodeProcess reader : readers()) {
+                checkReadable(
+                        write,
+                        partition,
+                        reader.node(),
+                        reader.view().ring(),
+                        null,
+                        "when " + owner + " became complete");
+            }
+        }
+    }
+
+    public void dropping(NodeId dropper, int partition) {
+        for (AcknowledgedWrite write : byPartition.getOrDefault(partition, List.of())) {
+            for (NodeProcess reader : readers()) {
+                checkReadable(
+                        write,
+                        partition,
+                        reader.node(),
+                        reader.view().ring(),
+                        dropper,
+                        "when " + dropper + " dropped the partition");
+            }
+            int lostDisks = cluster.history().nodesWith(History.Loss.SILENT, write.askedNanos, Long.MAX_VALUE)
+                    + (cluster.history().survivesWipes(1, write.askedNanos) ? 0 : 1);
+            if (lostDisks < write.w && holders(write, null, dropper).isEmpty()) {
+                addFinding(write, "is on no disk", "when " + dropper + " dropped partition " + partition);
+            }
+        }
+    }
+
+    /**
+     * Returns the nodes whose reads the others answer. A joining node that missed a ring change still reads by the ring
+     * before it, and every member of the new ring refuses its reads. So does a node that has left, if its disk was too
+     * full to note that.
+     */
+    private List<NodeProcess> readers() {
+        Ring newest = cluster.rings().settled();
+        return cluster.serving().stream()
+                .filter(reader -> newest.members().containsKey(reader.node())
+                        || (reader.topology().settled().members().containsKey(reader.node())
+                                && reader.view().ring().version() >= newest.version()))
+                .toList();
+    }
+
+    private void checkReadable(
+            AcknowledgedWrite write, int partition, NodeId reader, Ring ring, @Nullable NodeId without, String when) {
+        if (!write.strict
+                || cluster.history().anySilentLoss()
+                || !cluster.history().survivesWipes(write.w, write.askedNanos)
+                || !cluster.history().survivesRemovals(write.w, write.askedNanos)) {
+            return;
+        }
+        List<NodeId> owners = ring.owners(partition);
+        List<NodeId> holders = holders(write, owners, without);
+        // An incomplete owner counts for no read, and a founder that founded its cluster again is in no other node's
+        // quorum. Of any R other owners, one must have the write.
+        long withoutWrite = owners.stream()
+                .filter(owner -> !holders.contains(owner))
+                .filter(owner -> owner.equals(without)
+                        || !(cluster.hasFoundedAgain(owner)
+                                || cluster.node(owner)
+                                        .disk()
+                                        .incompletePartitions()
+                                        .isIncomplete(partition)))
+                .count();
+        if (withoutWrite > owners.size() - Math.min(write.w, owners.size())) {
+            addFinding(
+                    write,
+                    "was written at W=" + write.w + ", but " + reader + " reads from " + owners + " by ring "
+                            + ring.version() + ", and only " + holders + " have it",
+                    when);
+        }
+    }
+
+    /**
+     * Returns the nodes whose disks durably have the write or one that replaced it.
+     *
+     * @param among the nodes to look at; null for all
+     * @param without a node to leave out
+     */
+    private List<NodeId> holders(AcknowledgedWrite write, @Nullable List<NodeId> among, @Nullable NodeId without) {
+        List<NodeId> holders = new ArrayList<>();
+        for (SimNode node : cluster.nodes()) {
+            if ((among == null || among.contains(node.id()))
+                    && !node.id().equals(without)
+                    && node.disk()
+                            .durable()
+                            .mergedState(write.key)
+                            .context()
+                            .join(cluster.history().purgedStates().context(write.key))
+                            .covers(write.dot)) {
+                holders.add(node.id());
+            }
+        }
+        return holders;
+    }
+
+    private void addFinding(AcknowledgedWrite write, String what, String when) {
+        addFinding(write.dot + " of " + write.key + " " + what + " " + when);
+    }
+}

@@ -1,0 +1,83 @@
+package dev.gramme.sim.checks.history;
+
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.version.Version;
+import dev.gramme.sim.history.FinalState;
+import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Write;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Checks that no acknowledged write is lost. At the end, each key must have the write itself or one that may replace
+ * it:
+ * <ul>
+ *   <li>a write whose writer had seen it;
+ *   <li>in a last-write-wins bucket, a later write;
+ *   <li>a delete of either kind that was purged since;
+ *   <li>any write after it had expired.
+ * </ul>
+ *
+ * <p>The checker ignores an acknowledgement by W disks if W or more of them may have lost the write: through lost
+ * disks, or through crashes at durability {@code interval}.
+ */
+public final class AcknowledgedWritesSurvive implements Checker {
+    @Override
+    public List<String> violations(History history, List<FinalState> finalStates) {
+        List<String> found = new ArrayList<>();
+        for (FinalState finalState : finalStates) {
+            for (Write write : history.writes()) {
+                if (write.key().equals(finalState.key()) && !survives(write, finalState, history)) {
+                    write.attempts().stream()
+                            .filter(a -> a.acknowledged() && isBinding(a, history))
+                            .findFirst()
+                            .ifPresent(a -> found.add(write + " was acknowledged by " + a.asked() + " at "
+                                    + History.seconds(a.answeredNanos()) + " (" + a.outcome() + ") and is lost: "
+                                    + finalState.describe(history)));
+                }
+            }
+        }
+        return found;
+    }
+
+    private static boolean survives(Write write, FinalState finalState, History history) {
+        List<Version> last = new ArrayList<>(finalState.merged().siblings());
+        last.addAll(history.purgedStates().versions(finalState.key(), Long.MAX_VALUE));
+        for (Version each : last) {
+            Write holder = history.writeOf(each);
+            if (holder == write || holder.hasSeen(write)) {
+                return true;
+            }
+            if (finalState.lastWriteWins() && isLater(each, write, history)) {
+                return true;
+            }
+        }
+        return history.mayBeReplacedAfterExpiry(write, Long.MAX_VALUE);
+    }
+
+    /** Returns whether at least one acknowledgement of the write still counts after the losses of disks. */
+    static boolean isBinding(Write write, History history) {
+        return write.attempts().stream().anyMatch(a -> a.acknowledged() && isBinding(a, history));
+    }
+
+    /** Returns whether last-write-wins prefers this version to the acknowledged write. */
+    static boolean isLater(Version last, Write write, History history) {
+        return write.attempts().stream()
+                .anyMatch(a -> a.outcome() instanceof PutOutcome.Written written
+                        && last.isLaterThan(history.ledger().acknowledgedVersion(written)));
+    }
+
+    private static boolean isBinding(Write.Attempt attempt, History history) {
+        long from = attempt.invokedNanos();
+        int wiped = history.survivesWipes(1, from) ? 0 : 1;
+        if (history.nodesWith(History.Loss.SILENT, from, Long.MAX_VALUE) + wiped >= attempt.w()) {
+            return false;
+        }
+        return history.maxUnforcedNanos() == 0
+                || history.nodesWith(
+                                History.Loss.UNFORCED_WRITES,
+                                from,
+                                attempt.answeredNanos() + history.maxUnforcedNanos())
+                        < attempt.w();
+    }
+}

@@ -1,0 +1,41 @@
+package dev.gramme.sim.checks.history;
+
+import dev.gramme.sim.history.BulkDeletion;
+import dev.gramme.sim.history.FinalState;
+import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Write;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Checks that nothing is left of what a background delete had to delete, once it says that it is done: of each value
+ * that a strict read at its beginning would have found. Values that expire are left out. So are those of nodes that
+ * were killed or could not be reached, if clocks differ.
+ */
+public final class BulkDeletesLeaveNothing implements Checker {
+    @Override
+    public List<String> violations(History history, List<FinalState> finalStates) {
+        List<String> found = new ArrayList<>();
+        for (BulkDeletion bulk : history.bulkDeletions()) {
+            for (FinalState finalState : finalStates) {
+                if (bulk.isDone() && bulk.range().contains(finalState.key())) {
+                    check(bulk, finalState, history, found);
+                }
+            }
+        }
+        return found;
+    }
+
+    private static void check(BulkDeletion bulk, FinalState finalState, History history, List<String> found) {
+        finalState.merged().values().forEach(value -> {
+            Write write = history.writeOf(value);
+            if (write.ttlSeconds() == 0
+                    && bulk.isAfter(write)
+                    && StrictReadsSeeWrites.mustSee(bulk.asReadOf(write.key()), write, history)
+                    && bulk.canDate(history.ledger().require(value.dot()), history)) {
+                found.add(bulk + " is done, and has left " + history.ledger().require(value.dot()) + ": "
+                        + finalState.describe(history));
+            }
+        });
+    }
+}

@@ -1,0 +1,39 @@
+package dev.gramme.sim.checks.history;
+
+import dev.gramme.sim.history.FinalState;
+import dev.gramme.sim.history.History;
+import java.util.List;
+
+/** Checks one promise of the store against the history of a whole simulation. */
+public interface Checker {
+    /** All checkers, in the order in which a report lists their findings. */
+    List<Checker> ALL = List.of(
+            new DotsAreUnique(),
+            new ValuesAreAsWritten(),
+            new WritersSeeTheirWrites(),
+            new AcknowledgedWritesSurvive(),
+            new SiblingsAreConcurrent(),
+            new DeletedValuesStayDeleted(),
+            new LaterWritesWin(),
+            new ValuesExpireOnTime(),
+            new RetriesKeepLaterWrites(),
+            new StrictReadsSeeWrites(),
+            new FailedWritesNeverAppear(),
+            new ReachableQuorumsSucceed(),
+            new ReplicasConverge(),
+            new StrictListingsSeeWrites(),
+            new StrictListingsHideDeletes(),
+            new ListingsAreComplete(),
+            new BatchesAreStoredWhole(),
+            new BulkDeletesSpareLaterWrites(),
+            new BulkDeletesLeaveNothing(),
+            new CancelledDeletesStayCancelled(),
+            new CountersAreExact(),
+            new ChangesStay(),
+            new RemovedElementsStayAway(),
+            new DocumentsConverge(),
+            new StrongKeysAreLinearizable());
+
+    /** Returns a description of each breach; empty if the store kept the promise. */
+    List<String> violations(History history, List<FinalState> finalStates);
+}

@@ -1,0 +1,45 @@
+package dev.gramme.sim.checks.history;
+
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.sim.history.FinalState;
+import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Read;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Checks that all nodes answer the last reads of a document, and with the same JSON. Their clocks may differ, so one
+ * may still show a document that has expired for another.
+ */
+public final class DocumentsConverge implements Checker {
+    @Override
+    public List<String> violations(History history, List<FinalState> finalStates) {
+        List<String> found = new ArrayList<>();
+        SortedMap<Key, String> first = new TreeMap<>();
+        for (Read read : history.documents().reads()) {
+            if (!read.isFinal()) {
+                continue;
+            }
+            if (!(read.outcome() instanceof GetOutcome.Read answer)) {
+                found.add("the healed cluster did not answer " + read);
+                continue;
+            }
+            if (answer.visible().values().isEmpty()
+                    && !answer.versions().values().isEmpty()) {
+                continue;
+            }
+            String shown = answer.visible().values().stream()
+                    .map(version -> version.content().value().text())
+                    .toList()
+                    .toString();
+            String before = first.putIfAbsent(read.key(), shown);
+            if (before != null && !before.equals(shown)) {
+                found.add(read.describe() + " shows " + shown + ", and another node " + before);
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,76 @@
+package dev.gramme.sim.checks.history;
+
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.version.Version;
+import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.FinalState;
+import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Read;
+import dev.gramme.sim.history.Write;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Checks last-write-wins buckets: a write that ended before an acknowledged one began never appears in its place. This
+ * also holds if the later write is a delete or has expired, and if a delayed copy of the earlier one arrives after it.
+ *
+ * <p>The checker skips simulations whose clocks disagree, because their timestamps may order the two writes
+ * differently.
+ */
+public final class LaterWritesWin implements Checker {
+    /**
+     * A coordinator that handles a put within this time of the request may date it later than the versions that it
+     * finds.
+     */
+    private static final long ADMISSION_NANOS = 300_000_000;
+
+    @Override
+    public List<String> violations(History history, List<FinalState> finalStates) {
+        List<String> found = new ArrayList<>();
+        if (!history.clocksAgree()) {
+            return found;
+        }
+        for (Write later : history.writes()) {
+            if (!later.acknowledged() || !Bucket.isLastWriteWins(later.key())) {
+                continue;
+            }
+            for (FinalState finalState : finalStates) {
+                if (finalState.key().equals(later.key()) && AcknowledgedWritesSurvive.isBinding(later, history)) {
+                    check(later, finalState.merged().siblings(), finalState.describe(history), history, found);
+                }
+            }
+            for (Read read : history.reads()) {
+                if (read.outcome() instanceof GetOutcome.Read answer
+                        && StrictReadsSeeWrites.mustSee(read, later, history)) {
+                    String where = read.describe();
+                    check(later, answer.versions().siblings(), where, history, found);
+                }
+            }
+        }
+        return found;
+    }
+
+    private static void check(Write later, List<Version> siblings, String where, History history, List<String> found) {
+        for (Version sibling : siblings) {
+            Write shown = history.writeOf(sibling);
+            if (endedBefore(shown, later) && !history.ledger().isAltered(sibling.dot())) {
+                found.add(history.ledger().require(sibling.dot()) + " hides the acknowledged " + later
+                        + ", which began after it had ended: " + where);
+            }
+        }
+    }
+
+    /**
+     * Returns whether the earlier write ended before the later one began. An attempt without an answer never ends,
+     * because a node may still carry it out.
+     */
+    private static boolean endedBefore(Write earlier, Write later) {
+        long began = later.attempts().stream()
+                .mapToLong(Write.Attempt::invokedNanos)
+                .min()
+                .orElse(0);
+        return earlier.attempts().stream()
+                .allMatch(a ->
+                        a.outcome() != null && a.answeredNanos() < began && a.invokedNanos() + ADMISSION_NANOS < began);
+    }
+}

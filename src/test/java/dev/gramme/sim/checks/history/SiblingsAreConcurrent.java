@@ -1,0 +1,69 @@
+package dev.gramme.sim.checks.history;
+
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.version.Version;
+import dev.gramme.sim.history.CausalPast;
+import dev.gramme.sim.history.FinalState;
+import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Read;
+import dev.gramme.sim.history.VersionLedger;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Checks that siblings are concurrent, in every read and in the final states: no version stands beside one whose writer
+ * had seen it, no write is its own sibling, and a last-write-wins key has one version. {@link
+ * AcknowledgedWritesSurvive} checks that no sibling is missing.
+ *
+ * <p>Retries can give one write several versions. In the final states a client that saw one of them counts as having
+ * seen all. Reads are checked by single versions, because a replica may still have a retry's version and not know yet
+ * that the write was replaced.
+ *
+ * <p>Two exceptions remain. Nodes remember only the newest idempotency keys of a key ({@link
+ * VersionLedger#isRetryRecognised}). And if all nodes lose a version that a client has seen, they can't recognise its
+ * retry ({@link VersionLedger#isProvablySeen}).
+ */
+public final class SiblingsAreConcurrent implements Checker {
+    @Override
+    public List<String> violations(History history, List<FinalState> finalStates) {
+        List<String> found = new ArrayList<>();
+        for (FinalState finalState : finalStates) {
+            String where = finalState.describe(history);
+            check(finalState.merged().siblings(), true, where, history, found);
+            if (finalState.lastWriteWins() && finalState.merged().siblings().size() > 1) {
+                found.add("a last-write-wins key has siblings: " + where);
+            }
+        }
+        for (Read read : history.reads()) {
+            if (read.outcome() instanceof GetOutcome.Read answer) {
+                String where = read.describe();
+                check(answer.versions().siblings(), false, where, history, found);
+            }
+        }
+        return found;
+    }
+
+    private static void check(
+            List<Version> siblings, boolean byWrites, String where, History history, List<String> found) {
+        SortedMap<Integer, Version> twins = new TreeMap<>();
+        for (Version sibling : siblings) {
+            VersionLedger.KnownVersion known = history.ledger().require(sibling.dot());
+            Version twin = twins.put(known.write(), sibling);
+            if (twin != null) {
+                found.add("one write is its own sibling, as " + twin.dot() + " and " + sibling.dot() + ": " + where);
+            }
+            for (Version other : siblings) {
+                CausalPast seen = history.writeOf(other).seen();
+                boolean isSeen = byWrites && history.ledger().isRetryRecognised(known)
+                        ? history.ledger().isProvablySeen(known, seen)
+                        : seen.versions().get(known.number());
+                if (isSeen) {
+                    found.add("not concurrent: the writer of " + history.writeOf(other) + " had seen " + known
+                            + ", but both are siblings: " + where);
+                }
+            }
+        }
+    }
+}

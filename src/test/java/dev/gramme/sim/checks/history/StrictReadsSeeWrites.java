@@ -1,0 +1,78 @@
+package dev.gramme.sim.checks.history;
+
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.version.Version;
+import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.FinalState;
+import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Read;
+import dev.gramme.sim.history.Write;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Checks read-your-writes and monotonic reads for strict quorums with R + W &gt; N. A strict read must return every
+ * write that was acknowledged by a strict quorum before the read began, or a write whose writer had seen it. This holds
+ * for the writes of all clients, and so for two reads in a row.
+ *
+ * <p>The checker skips simulations in which a node loses acknowledged data without knowing it.
+ */
+public final class StrictReadsSeeWrites implements Checker {
+    @Override
+    public List<String> violations(History history, List<FinalState> finalStates) {
+        List<String> found = new ArrayList<>();
+        for (Read read : history.reads()) {
+            if (!read.strict() || !(read.outcome() instanceof GetOutcome.Read answer)) {
+                continue;
+            }
+            for (Write write : history.writes()) {
+                if (mustSee(read, write, history) && !shows(read, answer, write, history)) {
+                    String promise = read.client().equals(write.client()) ? "read-your-writes" : "monotonic reads";
+                    found.add(promise + ": " + read.key() + " read through " + read.asked() + " by " + read.client()
+                            + " at R="
+                            + read.r() + " from " + History.seconds(read.invokedNanos()) + " to "
+                            + History.seconds(read.answeredNanos()) + " does not show the acknowledged " + write + " "
+                            + write.attempts() + " but " + answer.versions());
+                }
+            }
+        }
+        return found;
+    }
+
+    static boolean mustSee(Read read, Write write, History history) {
+        return read.strict()
+                && write.key().equals(read.key())
+                && !history.anySilentLoss()
+                && history.maxUnforcedNanos() == 0
+                && write.attempts().stream()
+                        .anyMatch(a -> a.acknowledged()
+                                && a.strict()
+                                && a.w() + read.r() > history.replicas()
+                                && history.survivesWipes(a.w(), a.invokedNanos())
+                                && history.survivesRemovals(a.w(), a.invokedNanos())
+                                && a.answeredNanos() < read.invokedNanos());
+    }
+
+    private static boolean shows(Read read, GetOutcome.Read answer, Write write, History history) {
+        List<Version> purged = history.purgedStates().versions(read.key(), read.answeredNanos());
+        if (purged.stream().map(history::writeOf).anyMatch(last -> last == write || last.hasSeen(write))
+                || (Bucket.isLastWriteWins(write.key())
+                        && purged.stream().anyMatch(last -> AcknowledgedWritesSurvive.isLater(last, write, history)))) {
+            return true;
+        }
+        for (Version sibling : answer.versions().siblings()) {
+            Write shown = history.writeOf(sibling);
+            if (shown == write || shown.hasSeen(write)) {
+                return true;
+            }
+            // Only last-write-wins buckets drop writes that nobody has seen. In the other bucket
+            // AcknowledgedWritesSurvive finds such a loss at the end.
+            if (answer.versions().siblings().size() == 1
+                    && Bucket.isLastWriteWins(write.key())
+                    && AcknowledgedWritesSurvive.isLater(sibling, write, history)) {
+                return true;
+            }
+        }
+        return history.mayBeReplacedAfterExpiry(write, read.answeredNanos());
+    }
+}

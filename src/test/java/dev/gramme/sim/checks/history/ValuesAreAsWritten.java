@@ -1,0 +1,60 @@
+package dev.gramme.sim.checks.history;
+
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Version;
+import dev.gramme.sim.history.FinalState;
+import dev.gramme.sim.history.History;
+import dev.gramme.sim.history.Read;
+import dev.gramme.sim.history.VersionLedger;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Checks that every version in a read or a final state is equal to the version as it was first stored. Versions that
+ * faulty memory altered before their checksum was made are exempt.
+ */
+public final class ValuesAreAsWritten implements Checker {
+    @Override
+    public List<String> violations(History history, List<FinalState> finalStates) {
+        List<String> found = new ArrayList<>();
+        for (Read read : history.reads()) {
+            if (read.outcome() instanceof GetOutcome.Read answer) {
+                check(
+                        answer.versions().siblings(),
+                        "read of " + read.key() + " through " + read.asked(),
+                        history,
+                        found);
+            }
+        }
+        for (FinalState finalState : finalStates) {
+            finalState
+                    .statesOfOwners()
+                    .forEach((owner, state) -> check(
+                            state.siblings(), "in the end at " + owner + " of " + finalState.key(), history, found));
+        }
+        return found;
+    }
+
+    private static boolean isRenewed(VersionLedger.KnownVersion known, Version version, History history) {
+        long before = known.version().content().expiresMillis();
+        Content content = version.content();
+        return before != 0
+                && content.expiresMillis() > before
+                && !history.writeOf(version).renewals().isEmpty()
+                && known.version()
+                        .equals(new Version(
+                                version.dot(), version.time(), content.withExpiry(before), version.contiguous()));
+    }
+
+    private static void check(List<Version> versions, String where, History history, List<String> found) {
+        for (Version version : versions) {
+            VersionLedger.KnownVersion known = history.ledger().require(version.dot());
+            if (!known.version().equals(version)
+                    && !isRenewed(known, version, history)
+                    && !history.ledger().isAltered(version.dot())) {
+                found.add(known + " was written as " + known.version() + " and is " + version + ", " + where);
+            }
+        }
+    }
+}

@@ -1,0 +1,260 @@
+package dev.gramme.sim.clients;
+
+import dev.gramme.model.document.Change;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Version;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.Workload;
+import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.CausalPast;
+import dev.gramme.sim.history.DocumentChange;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client of documents that merge themselves. It increments a counter, adds and discards elements of a set, writes
+ * documents back that it has read, and deletes them. If a change is not acknowledged, or the answer gets lost, it sends
+ * the same request to another node.
+ */
+public final class DocumentClient {
+    private static final int MAX_ATTEMPTS = 4;
+    private static final double LOST_ANSWER_SHARE = 0.2;
+    private static final List<String> ELEMENTS = List.of("tea", "milk", "rice");
+    /** The pause before an attempt, the longest deadline and the grace period. */
+    private static final long MAX_ATTEMPT_NANOS = 3_800 * Timeline.MILLI;
+
+    /** A document that expires after some seconds. */
+    private static final Key BRIEF = Key.of(Bucket.DOCUMENTS, "brief");
+
+    private static final Content RENEWAL = Change.RENEWAL.in(Content.delete());
+
+    /** The client's last read. */
+    private record Known(JsonObject json, CausalPast past) {
+        static final Known NOTHING = new Known(new JsonObject(), CausalPast.NOTHING);
+    }
+
+    /** @param seen with the context that the client sends; {@link CausalPast#NOTHING} for none */
+    private record Request(DocumentChange change, Content content, CausalPast seen) {}
+
+    private final SimCluster cluster;
+    private final Timeline timeline;
+    private final Randomness random;
+    private final String name;
+    private final RecordedRequests requests;
+    private final RequestOptions options;
+    private final int keys;
+    private final SortedMap<Key, Known> known = new TreeMap<>();
+    private boolean finished;
+
+    private DocumentClient(SimCluster cluster, int number, int keys) {
+        this.cluster = cluster;
+        this.timeline = cluster.timeline();
+        this.name = "doc" + number;
+        this.random = cluster.random().fork(name);
+        this.requests = new RecordedRequests(cluster, name);
+        this.keys = keys;
+        int w = cluster.bucketQuorum();
+        boolean strict = random.chance(0.6);
+        this.options = new RequestOptions(
+                cluster.scenario().replicas() + 1 - w, w, strict, random.chance(0.5) ? 700 : 2_000, null);
+    }
+
+    /** Returns the clients of a simulation. */
+    public static List<DocumentClient> of(SimCluster cluster) {
+        boolean isMain = cluster.workload().equals(Workload.DOCUMENTS);
+        int clients = isMain ? 5 : cluster.scenario().hasDocuments() ? 2 : 0;
+        return IntStream.rangeClosed(1, clients)
+                .mapToObj(number -> new DocumentClient(cluster, number, isMain ? 4 : 2))
+                .toList();
+    }
+
+    public void begin() {
+        timeline.after(random.exponential(Timeline.SECOND / 4), () -> {
+            if (!finished
+                    && cluster.nodes().stream().anyMatch(node -> node.buckets().containsKey(Bucket.DOCUMENTS))) {
+                next();
+            } else if (!finished) {
+                begin();
+            }
+        });
+    }
+
+    /** Begins nothing new from now on. */
+    public void finish() {
+        finished = true;
+    }
+
+    private void next() {
+        boolean isBrief = random.chance(0.2);
+        Key key = isBrief ? BRIEF : cluster.key(Bucket.DOCUMENTS, "doc", random.below(keys));
+        int dice = random.below(isBrief ? 22 : 20);
+        if (dice < 5) {
+            read(key);
+        } else if (dice < 9) {
+            patch(key, DocumentChange.Kind.ADD, "");
+        } else if (dice < 12) {
+            patch(key, DocumentChange.Kind.ADD, random.pick(ELEMENTS));
+        } else if (dice < 15) {
+            patch(key, DocumentChange.Kind.DISCARD, random.pick(ELEMENTS));
+        } else if (dice < 18) {
+            put(key, random.pick(ELEMENTS));
+        } else if (dice >= 20) {
+            send(record(key, DocumentChange.Kind.RENEW, "", new TreeSet<>(), CausalPast.NOTHING), RENEWAL);
+        } else {
+            Known read = random.chance(0.5) ? known.getOrDefault(key, Known.NOTHING) : Known.NOTHING;
+            DocumentChange change = record(key, DocumentChange.Kind.DELETE, "", new TreeSet<>(), read.past);
+            send(change, Content.delete());
+        }
+    }
+
+    private void read(Key key) {
+        NodeProcess process = pickProcess();
+        if (process == null) {
+            begin();
+            return;
+        }
+        requests.get(process, key, options, outcome -> {
+            if (outcome instanceof GetOutcome.Read read) {
+                List<Version> values = read.visible().values();
+                String json = values.isEmpty()
+                        ? "{}"
+                        : values.getFirst().content().value().text();
+                known.put(
+                        key,
+                        new Known(
+                                new JsonObject(json),
+                                cluster.history().documents().pastOf(read)));
+            }
+            begin();
+        });
+    }
+
+    private void patch(Key key, DocumentChange.Kind kind, String element) {
+        DocumentChange change = record(key, kind, element, new TreeSet<>(), CausalPast.NOTHING);
+        JsonArray added = new JsonArray().add(change.write().name());
+        JsonObject json = new JsonObject()
+                .put("increment", new JsonObject().put("/count", change.amount()))
+                .put("add", new JsonObject().put("/items", added));
+        if (kind == DocumentChange.Kind.DISCARD) {
+            json.put("discard", new JsonObject().put("/items", element));
+        } else if (!element.isEmpty()) {
+            added.add(element);
+        }
+        send(change, Change.patch(Bytes.utf8(json.encode())).in(Content.delete()));
+    }
+
+    /** Writes back what the client has read, with or without an element. */
+    private void put(Key key, String element) {
+        Known read = known.getOrDefault(key, Known.NOTHING);
+        JsonObject json = read.json.copy();
+        JsonArray items = json.getJsonArray("items", new JsonArray());
+        String added = items.remove((Object) element) ? "" : element;
+        SortedSet<String> kept = new TreeSet<>();
+        items.forEach(item -> kept.add((String) item));
+        DocumentChange change = record(key, DocumentChange.Kind.PUT, added, kept, read.past);
+        items.add(change.write().name());
+        if (!added.isEmpty()) {
+            items.add(added);
+        }
+        json.put("items", items);
+        send(change, Change.put(Bytes.utf8(json.encode())).in(Content.delete()));
+    }
+
+    private DocumentChange record(
+            Key key, DocumentChange.Kind kind, String element, SortedSet<String> kept, CausalPast seen) {
+        int ttlSeconds = key.equals(BRIEF) ? 1 + random.below(4) : 0;
+        return cluster.history().documents().change(name, key, kind, element, kept, seen, ttlSeconds);
+    }
+
+    private void send(DocumentChange change, Content asked) {
+        Content content = asked.withIdempotencyKey(Bytes.utf8(change.write().name()));
+        // Without a context, each attempt reads anew.
+        Request request = new Request(change, content, change.write().seen());
+        attempt(request, 1, timeline.nowNanos() + cluster.maxRetryNanos());
+    }
+
+    /** @param untilNanos when the last attempt must have ended, as for {@link Client} */
+    private void attempt(Request request, int number, long untilNanos) {
+        NodeProcess process = pickProcess();
+        if (process == null) {
+            begin();
+            return;
+        }
+        requests.send(process, request.change.write(), options, reply -> carryOut(process, request, reply), outcome -> {
+            boolean isDone = outcome instanceof PutOutcome.Written && !random.chance(LOST_ANSWER_SHARE);
+            if (!isDone
+                    && number < MAX_ATTEMPTS
+                    && !finished
+                    && timeline.nowNanos() < untilNanos - MAX_ATTEMPT_NANOS
+                    && random.chance(0.9)) {
+                timeline.after(
+                        random.between(10, 500) * Timeline.MILLI, () -> attempt(request, number + 1, untilNanos));
+            } else {
+                begin();
+            }
+        });
+    }
+
+    /** Does what the REST API does: it reads first, unless the change is right whatever the document holds. */
+    private void carryOut(NodeProcess process, Request request, Consumer<PutOutcome> reply) {
+        DocumentChange change = request.change;
+        Content content = request.content;
+        CausalPast seen = request.seen;
+        Key key = change.write().key();
+        RequestOptions withTtl = options.withTtlSeconds(change.write().ttlSeconds());
+        if (change.kind() == DocumentChange.Kind.ADD) {
+            process.put(new PutCommand(key, seen.context(), seen.time(), content, withTtl), reply);
+            return;
+        }
+        boolean hasContext = !seen.context().isEmpty();
+        long asked = timeline.nowNanos();
+        process.get(new GetCommand(key, options), outcome -> {
+            if (!(outcome instanceof GetOutcome.Read read)) {
+                reply.accept(new PutOutcome.Failed(Failure.UNAVAILABLE, "the read before the change failed"));
+                return;
+            }
+            if (change.kind() == DocumentChange.Kind.RENEW
+                    && read.visible().values().isEmpty()) {
+                reply.accept(new PutOutcome.Failed(Failure.UNAVAILABLE, "there is no document"));
+                return;
+            }
+            CausalPast past = cluster.history().documents().pastOf(read);
+            if (!hasContext) {
+                change.write().sees(past);
+            }
+            CausalPast replaced = hasContext ? seen : past;
+            if (!read.replicaState().context().covers(replaced.context())) {
+                cluster.history().documents().recordPartlyKnown(change);
+            }
+            process.put(
+                    new PutCommand(key, replaced.context(), replaced.time(), content, withTtl)
+                            .withFound(read)
+                            .after(timeline.nowNanos() - asked),
+                    reply);
+        });
+    }
+
+    private @Nullable NodeProcess pickProcess() {
+        List<NodeProcess> serving = cluster.serving();
+        return serving.isEmpty() ? null : random.pick(serving);
+    }
+}

@@ -1,0 +1,114 @@
+package dev.gramme.sim.clients;
+
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.FinalState;
+import dev.gramme.sim.history.Read;
+import dev.gramme.sim.history.Write;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Reads every key at R = N through two nodes, one after the other, once the cluster has converged. */
+public final class FinalReads {
+    private static final int ROUNDS = 2;
+    private static final int TIMEOUT_MILLIS = 2_000;
+    private static final long PAUSE_NANOS = 2 * Timeline.MILLI;
+
+    private final SimCluster cluster;
+    private final SortedMap<Key, VersionSet> merged = new TreeMap<>();
+    private final SortedMap<Key, List<Read>> reads = new TreeMap<>();
+
+    public FinalReads(SimCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    public List<FinalState> read() {
+        SortedSet<Key> keys = new TreeSet<>();
+        for (Write write : cluster.history().writes()) {
+            keys.add(write.key());
+        }
+        for (Key key : keys) {
+            ConflictPolicy policy =
+                    Bucket.isLastWriteWins(key) ? ConflictPolicy.LAST_WRITE_WINS : ConflictPolicy.SIBLINGS;
+            merged.put(key, cluster.mergedState(key).resolve(policy));
+            reads.put(key, new ArrayList<>());
+        }
+        for (int round = 0; round < ROUNDS; round++) {
+            int number = round;
+            long delayNanos = 0;
+            for (Key key : keys) {
+                cluster.timeline().after(delayNanos, () -> read(key, number));
+                delayNanos += PAUSE_NANOS;
+            }
+            cluster.timeline().runUntil(cluster.timeline().nowNanos() + delayNanos + 3 * Timeline.SECOND);
+        }
+        readDocuments();
+        List<FinalState> finalStates = new ArrayList<>();
+        for (Key key : keys) {
+            SortedMap<NodeId, VersionSet> statesOfOwners = new TreeMap<>();
+            for (NodeId owner : cluster.rings().settled().owners(cluster.partitionOf(key))) {
+                statesOfOwners.put(owner, cluster.node(owner).disk().visible().state(key));
+            }
+            finalStates.add(
+                    new FinalState(key, Bucket.isLastWriteWins(key), merged.get(key), statesOfOwners, reads.get(key)));
+        }
+        return finalStates;
+    }
+
+    /** Reads each document at all nodes. */
+    private void readDocuments() {
+        RecordedRequests requests = new RecordedRequests(cluster, Read.FINAL_READER);
+        RequestOptions options = new RequestOptions(cluster.scenario().replicas(), 0, true, TIMEOUT_MILLIS, null);
+        for (Key key : cluster.history().documents().keys()) {
+            cluster.serving().forEach(process -> requests.get(process, key, options, ignored -> {}));
+            cluster.timeline().runUntil(cluster.timeline().nowNanos() + PAUSE_NANOS);
+        }
+        cluster.timeline().runUntil(cluster.timeline().nowNanos() + 3 * Timeline.SECOND);
+    }
+
+    private void read(Key key, int round) {
+        List<SimNode> nodes = cluster.rings().settled().memberIds().stream()
+                .map(cluster::node)
+                .toList();
+        SimNode asked = nodes.get((key.hashCode() + round & 0x7fffffff) % nodes.size());
+        NodeProcess process = asked.process();
+        if (process == null) {
+            return;
+        }
+        int r = cluster.scenario().replicas();
+        RequestOptions options = new RequestOptions(r, 0, true, TIMEOUT_MILLIS, null);
+        long invoked = cluster.timeline().nowNanos();
+        long aheadAtStart = asked.clock().aheadMillis();
+        new ReplyOrTimeout<GetOutcome>(
+                        cluster.timeline(),
+                        2L * TIMEOUT_MILLIS * Timeline.MILLI,
+                        outcome -> reads.get(key)
+                                .add(new Read(
+                                        Read.FINAL_READER,
+                                        key,
+                                        asked.id(),
+                                        r,
+                                        true,
+                                        invoked,
+                                        cluster.timeline().nowNanos(),
+                                        aheadAtStart,
+                                        asked.clock().aheadMillis(),
+                                        false,
+                                        outcome)))
+                .run(reply -> process.get(new GetCommand(key, options), reply));
+    }
+}

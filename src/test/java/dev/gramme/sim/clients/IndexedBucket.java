@@ -1,0 +1,155 @@
+package dev.gramme.sim.clients;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.bucket.Indexes;
+import dev.gramme.model.document.Change;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Terms;
+import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import dev.gramme.sim.Workload;
+import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Bucket;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+
+/**
+ * A bucket of orders with its operator and its clients. The operator adds indexes while the clients write, and drops
+ * one again. The clients move few orders between few cities, so that entries often come and go.
+ */
+public final class IndexedBucket {
+    public static final List<String> CITIES = List.of("Rome", "Oslo", "Lima");
+
+    private static final Index CITY = Index.of("city", List.of("/address/city"));
+    private static final Index DUE = Index.of("due", List.of("/address/city", "/due"));
+    private static final Index BRIEF = Index.of("brief", List.of("/due"));
+    private static final int KEYS = 9;
+
+    /** Most of these are written once, so only a pass brings them into a later index. */
+    private static final int COLD_KEYS = 60;
+
+    public final String name;
+
+    private final SimCluster cluster;
+    private final ConflictPolicy policy;
+    private final Randomness random;
+    private List<Index> wanted = List.of(CITY);
+    private boolean isKnownToAll;
+    private boolean finished;
+    private int writes;
+
+    private IndexedBucket(SimCluster cluster, ConflictPolicy policy) {
+        this.cluster = cluster;
+        this.policy = policy;
+        this.name = Bucket.indexed(policy);
+        this.random = cluster.random().fork(name);
+    }
+
+    public static List<IndexedBucket> of(SimCluster cluster) {
+        List<ConflictPolicy> policies = List.of(ConflictPolicy.values());
+        if (!cluster.workload().equals(Workload.INDEXED)) {
+            policies = cluster.scenario().hasIndexes()
+                    ? List.of(cluster.random().fork("indexed policy").pick(policies))
+                    : List.of();
+        }
+        return policies.stream()
+                .map(policy -> new IndexedBucket(cluster, policy))
+                .toList();
+    }
+
+    public void begin() {
+        cluster.timeline().after(random.between(500, 5_000) * Timeline.MILLI, () -> wanted = List.of(CITY, DUE, BRIEF));
+        cluster.timeline().after(random.between(5_000, 11_000) * Timeline.MILLI, () -> wanted = List.of(CITY, DUE));
+        setProperties();
+        write();
+    }
+
+    public void finish() {
+        finished = true;
+    }
+
+    /** Whether this node knows the indexes that the operator wants. */
+    public boolean isSetAt(SimNode node) {
+        BucketProperties known = node.buckets().get(name);
+        return known != null && known.indexes().all().size() == wanted.size();
+    }
+
+    /** Sets them again whenever no node knows them: the one that did may have lost its disk. */
+    private void setProperties() {
+        List<NodeProcess> serving = cluster.serving();
+        if (!serving.isEmpty() && serving.stream().noneMatch(process -> isSetAt(cluster.node(process.node())))) {
+            int quorum =
+                    policy == ConflictPolicy.STRONG ? cluster.scenario().replicas() / 2 + 1 : cluster.bucketQuorum();
+            BucketProperties properties = new BucketProperties(name, policy, quorum, quorum, 0)
+                    .withRecords()
+                    .with(Indexes.of(wanted));
+            random.pick(serving).post(new Event.SetBucket(1, properties));
+        }
+        cluster.timeline().after(Timeline.SECOND / 2, this::setProperties);
+    }
+
+    private void write() {
+        cluster.timeline().after(random.exponential(Timeline.SECOND / 8), () -> {
+            isKnownToAll |= cluster.rings().settled().memberIds().stream()
+                    .allMatch(member -> cluster.node(member).buckets().containsKey(name));
+            if (isKnownToAll && !cluster.serving().isEmpty()) {
+                int number = random.below(random.chance(0.15) ? COLD_KEYS : KEYS);
+                readAndWrite(random.pick(cluster.serving()), cluster.key(name, "order", number));
+            }
+            if (!finished) {
+                write();
+            }
+        });
+    }
+
+    private void readAndWrite(NodeProcess process, Key key) {
+        RequestOptions options = new RequestOptions(
+                        0, policy == ConflictPolicy.STRONG || random.chance(0.7) ? 0 : 1, false, 1_000, null)
+                .withTtlSeconds(random.chance(0.15) ? 1 + random.below(20) : TimeToLive.BUCKET_DEFAULT);
+        Content content = content().withIdempotencyKey(Bytes.utf8(name + ++writes));
+        PutCommand blind = new PutCommand(key, CausalContext.EMPTY, 0, content, options);
+        if (policy == ConflictPolicy.STRONG) {
+            process.put(blind.withTerms(Terms.NONE), outcome -> {});
+        } else if (random.chance(0.2) && !content.tombstone()) {
+            process.put(blind, outcome -> {});
+        } else {
+            process.get(new GetCommand(key, RequestOptions.DEFAULT), outcome -> {
+                if (outcome instanceof GetOutcome.Read read) {
+                    PutCommand put = new PutCommand(
+                            key, read.versions().context(), read.versions().latestTime(), content, options);
+                    process.put(policy == ConflictPolicy.MERGE ? put.withFound(read) : put, written -> {});
+                }
+            });
+        }
+    }
+
+    private Content content() {
+        JsonObject order = new JsonObject();
+        if (random.chance(0.85)) {
+            order.put("address", new JsonObject().put("city", random.pick(CITIES)));
+        }
+        if (random.chance(0.85)) {
+            order.put("due", random.pick(List.of(-3, 2, 10)));
+        }
+        Bytes json = Bytes.utf8(order.encode());
+        if (random.chance(0.2)) {
+            return Content.delete();
+        }
+        return policy == ConflictPolicy.MERGE
+                ? Change.put(json).in(Content.delete())
+                : Content.value(random.chance(0.05) ? Bytes.utf8("no JSON") : json, "application/json");
+    }
+}

@@ -1,0 +1,181 @@
+package dev.gramme.sim.clients;
+
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.RareCase;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.Workload;
+import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.ListedPage;
+import dev.gramme.sim.history.Read;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A client that lists one bucket or range of records after the other, page by page, through any node that serves. */
+public final class Lister {
+    private static final int TIMEOUT_MILLIS = 1_500;
+    private static final long GRACE_NANOS = 300 * Timeline.MILLI;
+    private static final int MEAN_PAUSE_MILLIS = 200;
+    /** A page that fails so often ends the listing. */
+    private static final int MAX_ATTEMPTS = 10;
+
+    /** One listing under way. */
+    private record Listing(int number, boolean last, boolean strict, int r, int limit) {}
+
+    private final SimCluster cluster;
+    private final Timeline timeline;
+    private final Randomness random;
+    private int listings;
+    private boolean finished;
+    private @Nullable String gaveUp;
+
+    public Lister(SimCluster cluster) {
+        this.cluster = cluster;
+        this.timeline = cluster.timeline();
+        this.random = cluster.random().fork("lister");
+    }
+
+    public void begin() {
+        timeline.after(random.exponential(MEAN_PAUSE_MILLIS * Timeline.MILLI), () -> {
+            if (!finished) {
+                String bucket = random.chance(0.7) ? Bucket.SIBLINGS : Bucket.LAST_WRITE_WINS;
+                Bytes prefix = random.chance(0.2) ? Bytes.utf8("cold1") : Bytes.EMPTY;
+                int r = 1 + random.below(cluster.scenario().replicas());
+                Listing listing = new Listing(++listings, false, random.chance(0.8), r, 1 + random.below(6));
+                KeyRange range = cluster.scenario().hasRecords() && (!listsBuckets() || random.chance(0.8))
+                        ? someRecords(bucket, random, true)
+                        : keys(bucket, prefix, cluster);
+                list(listing, range.firstPartition(cluster.partitions()), range, 1);
+            }
+        });
+    }
+
+    /** Whether it lists whole buckets too. That takes a request for each partition. */
+    public boolean listsBuckets() {
+        return cluster.workload().equals(Workload.LISTED) || cluster.workload().equals(Workload.RECORDS);
+    }
+
+    /** Returns the keys with this prefix, and their records. */
+    static KeyRange keys(String bucket, Bytes prefix, SimCluster cluster) {
+        return new KeyRange(
+                bucket, prefix, FullName.FIRST, null, cluster.scenario().hasRecords(), false);
+    }
+
+    /** Returns a range of the records that {@link SimCluster#key} names. */
+    static KeyRange someRecords(String bucket, Randomness random, boolean mayGoBackwards) {
+        return KeyRange.ofRecords(
+                bucket,
+                Bytes.utf8(random.pick(List.of("cold1", "cold2", "hot2"))),
+                Bytes.utf8(random.pick(List.of("", "", "1", "23"))),
+                random.chance(0.5) ? null : Bytes.utf8(random.pick(List.of("4", "47"))),
+                mayGoBackwards && random.chance(0.5));
+    }
+
+    /** Begins no other listing from now on. */
+    public void finish() {
+        finished = true;
+    }
+
+    /** Lists both buckets once the cluster has converged. Returns why that failed; null if it did not. */
+    public @Nullable String listAll() {
+        for (String bucket : new String[] {Bucket.SIBLINGS, Bucket.LAST_WRITE_WINS}) {
+            Listing listing = new Listing(++listings, true, true, cluster.bucketQuorum(), 3);
+            gaveUp = "the listing did not end";
+            list(listing, 0, keys(bucket, Bytes.EMPTY, cluster), 1);
+            for (int i = 0; i < 60 && gaveUp != null; i++) {
+                timeline.runUntil(timeline.nowNanos() + Timeline.SECOND / 4);
+            }
+            if (gaveUp != null) {
+                return gaveUp;
+            }
+        }
+        return null;
+    }
+
+    private void list(Listing listing, int partition, KeyRange range, int attempt) {
+        NodeProcess process = cluster.serving().isEmpty() ? null : random.pick(cluster.serving());
+        if (process == null) {
+            ended(listing, "no node serves");
+            return;
+        }
+        RequestOptions options = new RequestOptions(listing.r(), 0, listing.strict(), TIMEOUT_MILLIS, null);
+        ListCommand command = new ListCommand.Keys(
+                partition, range, listing.limit(), random.chance(range.hasRecords() ? 0.6 : 0.1), options);
+        long aheadAtStart = cluster.node(process.node()).clock().aheadMillis();
+        long invoked = timeline.nowNanos();
+        new ReplyOrTimeout<ListOutcome>(timeline, TIMEOUT_MILLIS * Timeline.MILLI + GRACE_NANOS, outcome -> {
+                    if (outcome instanceof ListOutcome.Keys page) {
+                        cluster.history()
+                                .add(new ListedPage(
+                                        listing.number(),
+                                        listing.last(),
+                                        partition,
+                                        cluster.partitions(),
+                                        range,
+                                        process.node(),
+                                        listing.r(),
+                                        listing.strict(),
+                                        invoked,
+                                        timeline.nowNanos(),
+                                        page));
+                        long aheadAtEnd = cluster.node(process.node()).clock().aheadMillis();
+                        for (ListOutcome.Entry entry : page.entries()) {
+                            // The checkers of reads judge the values of a page.
+                            if (entry.value() != null) {
+                                cluster.history()
+                                        .add(new Read(
+                                                "lister",
+                                                Key.of(range.bucket(), entry.name(), cluster.partitions()),
+                                                process.node(),
+                                                listing.r(),
+                                                listing.strict(),
+                                                invoked,
+                                                timeline.nowNanos(),
+                                                aheadAtStart,
+                                                aheadAtEnd,
+                                                false,
+                                                entry.value()));
+                            }
+                        }
+                        goOn(listing, partition, range, page.last());
+                    } else if (attempt < MAX_ATTEMPTS) {
+                        timeline.after(100 * Timeline.MILLI, () -> list(listing, partition, range, attempt + 1));
+                    } else {
+                        ended(listing, "partition " + partition + " can't be listed: " + outcome);
+                    }
+                })
+                .run(reply -> process.list(command, reply));
+    }
+
+    private void goOn(Listing listing, int partition, KeyRange range, @Nullable FullName last) {
+        if (finished && !listing.last()) {
+            return;
+        }
+        if (last != null) {
+            list(listing, partition, range.behind(last), 1);
+        } else if (partition + 1 < range.endPartition(cluster.partitions())) {
+            list(listing, partition + 1, range.from(FullName.FIRST), 1);
+        } else {
+            ended(listing, null);
+        }
+    }
+
+    private void ended(Listing listing, @Nullable String why) {
+        if (listing.last()) {
+            gaveUp = why;
+        } else {
+            if (why == null) {
+                cluster.reached(RareCase.BUCKET_LISTED);
+            }
+            begin();
+        }
+    }
+}

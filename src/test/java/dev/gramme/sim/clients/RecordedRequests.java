@@ -1,0 +1,109 @@
+package dev.gramme.sim.clients;
+
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Read;
+import dev.gramme.sim.history.Write;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The requests of one client. They reach the history with their answers, or without if the client stops waiting. */
+final class RecordedRequests {
+    private static final long GRACE_NANOS = 300 * Timeline.MILLI;
+
+    private final SimCluster cluster;
+    private final Timeline timeline;
+    private final String client;
+
+    RecordedRequests(SimCluster cluster, String client) {
+        this.cluster = cluster;
+        this.timeline = cluster.timeline();
+        this.client = client;
+    }
+
+    /** @param then receives null if no answer comes in time */
+    void get(NodeProcess process, Key key, RequestOptions options, Consumer<@Nullable GetOutcome> then) {
+        NodeId asked = process.node();
+        int r = options.r() == 0 ? cluster.bucketQuorum() : options.r();
+        long invoked = timeline.nowNanos();
+        long aheadAtStart = cluster.node(asked).clock().aheadMillis();
+        boolean mustSucceedAtStart =
+                cluster.availability().mustSucceed(asked, key, r, options.strict(), false, invoked);
+        new ReplyOrTimeout<GetOutcome>(timeline, timeoutNanos(options), outcome -> {
+                    boolean mustSucceed = mustSucceedAtStart
+                            && cluster.availability().mustSucceed(asked, key, r, options.strict(), false, invoked);
+                    cluster.history()
+                            .add(new Read(
+                                    client,
+                                    key,
+                                    asked,
+                                    r,
+                                    options.strict(),
+                                    invoked,
+                                    timeline.nowNanos(),
+                                    aheadAtStart,
+                                    cluster.node(asked).clock().aheadMillis(),
+                                    mustSucceed,
+                                    outcome));
+                    then.accept(outcome);
+                })
+                .run(reply -> process.get(new GetCommand(key, options), reply));
+    }
+
+    /**
+     * Makes an attempt at a write.
+     *
+     * @param then receives null if no answer comes in time
+     */
+    void put(NodeProcess process, Write write, RequestOptions options, Consumer<@Nullable PutOutcome> then) {
+        send(process, write, options, reply -> process.put(command(write, options), reply), then);
+    }
+
+    static PutCommand command(Write write, RequestOptions options) {
+        Content content = write.delete() ? Content.delete() : Content.value(Bytes.utf8(write.name()), "text/plain");
+        return new PutCommand(
+                write.key(),
+                write.seen().context(),
+                write.seen().time(),
+                content.withIdempotencyKey(Bytes.utf8(write.name())),
+                options.withTtlSeconds(write.ttlSeconds()));
+    }
+
+    /** Makes an attempt at a write with this request. */
+    void send(
+            NodeProcess process,
+            Write write,
+            RequestOptions options,
+            Consumer<Consumer<PutOutcome>> request,
+            Consumer<@Nullable PutOutcome> then) {
+        NodeId asked = process.node();
+        int w = options.w() == 0 ? cluster.bucketQuorum() : options.w();
+        long invoked = timeline.nowNanos();
+        long ahead = cluster.node(asked).clock().aheadMillis();
+        boolean mustSucceedAtStart =
+                cluster.availability().mustSucceed(asked, write.key(), w, options.strict(), true, invoked);
+        new ReplyOrTimeout<PutOutcome>(timeline, timeoutNanos(options), outcome -> {
+                    boolean mustSucceed = mustSucceedAtStart
+                            && cluster.availability()
+                                    .mustSucceed(asked, write.key(), w, options.strict(), true, invoked);
+                    write.addAttempt(new Write.Attempt(
+                            asked, w, options.strict(), invoked, timeline.nowNanos(), mustSucceed, ahead, outcome));
+                    then.accept(outcome);
+                })
+                .run(request::accept);
+    }
+
+    private static long timeoutNanos(RequestOptions options) {
+        return options.timeoutMillis() * Timeline.MILLI + GRACE_NANOS;
+    }
+}

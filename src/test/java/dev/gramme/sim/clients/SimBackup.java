@@ -1,0 +1,192 @@
+package dev.gramme.sim.clients;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.FenceTimestamps;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.node.admin.BackupReply;
+import dev.gramme.protocol.node.admin.BackupSection;
+import dev.gramme.protocol.node.admin.RestoreOutcome;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.RareCase;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.engine.Timeline;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Backs up a running cluster and restores the backup, as {@code gramme backup} and {@code gramme restore} do. The
+ * backup reads pages from the nodes, hints first, and merges what several nodes have of a key. The restore sends each
+ * partition again until a node has stored it, whatever clients have written since.
+ *
+ * <p>A restored value could undo a delete that was made after the backup and purged since. So nodes refuse the backup
+ * of a partition if they have purged tombstones of that partition since. They accept it if all members contributed to
+ * the backup and the purged deletes were older ({@link FenceTimestamps}).
+ */
+public final class SimBackup {
+    private static final long TIMEOUT_NANOS = 3 * Timeline.SECOND;
+    private static final long RETRY_NANOS = Timeline.SECOND / 5;
+    /** Time after which every working node has sent its hints. */
+    private static final long HINTS_FIRST_NANOS = Timeline.SECOND / 5;
+    /**
+     * Margin for differences between clocks, much shorter than in production: when the simulator purges tombstones,
+     * clocks agree, and it does so after seconds instead of a day.
+     */
+    private static final long MARGIN_SECONDS = 1;
+
+    private static final long SHORTER_MARGIN =
+            FenceTimestamps.CLOCK_MARGIN_MILLIS / 1_000 - MARGIN_SECONDS << FenceTimestamps.UNIQUE_BITS;
+
+    /** The backup of one partition. */
+    private static final class PartitionBackup {
+        final SortedMap<Key, VersionSet> states = new TreeMap<>();
+        long fence = Long.MAX_VALUE;
+        long purgedFence;
+        long snapshotFence = Long.MAX_VALUE;
+        int unanswered;
+        /** Whether all members have sent everything, hints first. */
+        boolean isComplete;
+
+        void add(BackupReply answer) {
+            fence = Math.min(fence, answer.fence());
+            purgedFence = Math.max(purgedFence, answer.purgedFence());
+            snapshotFence = Math.min(snapshotFence, answer.dated());
+            answer.page()
+                    .records()
+                    .forEach(record -> states.merge(record.key(), record.state(), VersionSet::mergeAndRemember));
+        }
+
+        boolean hasSnapshotFence() {
+            return isComplete
+                    && unanswered == 0
+                    && fence >= purgedFence
+                    && snapshotFence > 0
+                    && snapshotFence < Long.MAX_VALUE;
+        }
+    }
+
+    private final SimCluster cluster;
+    private final Randomness dice;
+    private final BooleanSupplier healed;
+    private final SortedMap<Integer, PartitionBackup> backups = new TreeMap<>();
+
+    /** @param healed whether the faults are over; then the restore stops */
+    public SimBackup(SimCluster cluster, Randomness dice, BooleanSupplier healed) {
+        this.cluster = cluster;
+        this.dice = dice;
+        this.healed = healed;
+    }
+
+    /** Backs up one serving node or all of them. Answers that come after the start of {@link #restore} are left out. */
+    public void backUp() {
+        List<NodeProcess> serving = cluster.serving();
+        if (serving.isEmpty()) {
+            return;
+        }
+        boolean ofOneNode = dice.chance(0.3);
+        List<NodeProcess> sources = ofOneNode ? List.of(dice.pick(serving)) : serving;
+        boolean fromAllMembers = sources.getFirst().topology().settled().memberIds().stream()
+                .allMatch(member ->
+                        sources.stream().anyMatch(source -> source.node().equals(member)));
+        for (int partition = 0; partition < cluster.partitions(); partition++) {
+            int p = partition;
+            PartitionBackup backup = new PartitionBackup();
+            backup.isComplete = fromAllMembers;
+            backups.put(p, backup);
+            sources.forEach(source -> ask(source, p, backup, BackupSection.HINTS, null));
+            cluster.timeline().after(HINTS_FIRST_NANOS, () -> {
+                backup.isComplete &= backup.unanswered == 0;
+                sources.forEach(source -> askOwner(source, p, backup));
+            });
+        }
+    }
+
+    private void askOwner(NodeProcess source, int partition, PartitionBackup backup) {
+        if (source.topology().settled().owns(source.node(), partition)) {
+            ask(source, partition, backup, BackupSection.STATES, null);
+        }
+    }
+
+    private void ask(
+            NodeProcess source, int partition, PartitionBackup backup, BackupSection section, @Nullable Key after) {
+        backup.unanswered++;
+        source.backUp(partition, section, after, answer -> {
+            backup.unanswered--;
+            BackupPage page = answer.page();
+            if (answer.status() != ReplicaStatus.OK) {
+                backup.isComplete = false;
+                return;
+            }
+            backup.add(answer);
+            if (!page.complete() && section == BackupSection.STATES) {
+                ask(source, partition, backup, section, page.records().getLast().key());
+            } else {
+                backup.isComplete &= page.complete();
+            }
+        });
+    }
+
+    public void restore() {
+        cluster.trace().note(cluster.timeline().nowNanos(), "*** a backup is restored");
+        backups.forEach((partition, backup) -> {
+            List<Message.KeyState> records = new ArrayList<>();
+            backup.states.forEach((key, state) -> records.add(new Message.KeyState(key, StateDigest.of(state), state)));
+            if (!records.isEmpty()) {
+                long snapshotFence = backup.hasSnapshotFence()
+                        ? cluster.tampering().backupFence(backup.snapshotFence + SHORTER_MARGIN)
+                        : 0;
+                restore(partition, records, backup.fence, snapshotFence);
+            }
+        });
+    }
+
+    /** @param snapshotFence the fence to try if nodes refuse {@code fence}; 0 if there is none */
+    private void restore(int partition, List<Message.KeyState> records, long fence, long snapshotFence) {
+        List<NodeProcess> serving = cluster.serving();
+        if (healed.getAsBoolean()) {
+            return;
+        }
+        if (serving.isEmpty()) {
+            cluster.timeline().after(RETRY_NANOS, () -> restore(partition, records, fence, snapshotFence));
+            return;
+        }
+        records.forEach(this::countRareCases);
+        NodeProcess target = dice.pick(serving);
+        new ReplyOrTimeout<RestoreOutcome>(cluster.timeline(), TIMEOUT_NANOS, outcome -> {
+                    if (outcome == null || outcome.failure() != null) {
+                        cluster.timeline().after(RETRY_NANOS, () -> restore(partition, records, fence, snapshotFence));
+                    } else if (outcome.outdated() && snapshotFence > fence) {
+                        restore(partition, records, snapshotFence, 0);
+                    } else if (outcome.isKept() && isAfterPurge(partition, fence)) {
+                        cluster.reached(RareCase.BACKUP_RESTORED_AFTER_PURGE);
+                    }
+                })
+                .run(reply -> target.restore(partition, fence, records, reply));
+    }
+
+    /** Returns whether this is the snapshot fence and not the older one of the pages. */
+    private boolean isAfterPurge(int partition, long fence) {
+        PartitionBackup backup = backups.get(partition);
+        return backup != null && fence > backup.fence;
+    }
+
+    private void countRareCases(Message.KeyState record) {
+        VersionSet now = cluster.mergedState(record.key());
+        for (Version sibling : record.state().values()) {
+            if (now.context().covers(sibling.dot())
+                    && now.siblings().stream().noneMatch(kept -> kept.dot().equals(sibling.dot()))) {
+                cluster.reached(
+                        now.values().isEmpty() ? RareCase.DELETED_VALUE_RESTORED : RareCase.REPLACED_VALUE_RESTORED);
+            }
+        }
+    }
+}

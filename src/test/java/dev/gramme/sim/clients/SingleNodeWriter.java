@@ -1,0 +1,64 @@
+package dev.gramme.sim.clients;
+
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.CausalPast;
+import dev.gramme.sim.history.Write;
+
+/**
+ * A client that knows only a wiped founder. It writes to that node from its second founding until it hears from the
+ * others. These writes must survive, too.
+ */
+public final class SingleNodeWriter {
+    /** Ends the line of the trace for each acknowledged write. */
+    public static final String ACKNOWLEDGED_ALONE = "acknowledged a write all alone";
+
+    private static final long THINK_NANOS = 10 * Timeline.MILLI;
+    private static final int TIMEOUT_MILLIS = 1_000;
+
+    private final SimCluster cluster;
+    private final SimNode node;
+    private int writes;
+
+    public SingleNodeWriter(SimCluster cluster, SimNode node) {
+        this.cluster = cluster;
+        this.node = node;
+    }
+
+    /** Starts to write. The node must have started before. */
+    public void begin() {
+        NodeProcess process = node.process();
+        if (process != null && cluster.hasFoundedAgain(process)) {
+            write(process);
+            cluster.timeline().after(THINK_NANOS, this::begin);
+        }
+    }
+
+    private void write(NodeProcess process) {
+        Key key = Key.of(Bucket.SIBLINGS, "alone" + writes++);
+        Write write = cluster.history().write("single node writer", key, false, CausalPast.NOTHING, 0);
+        Content content =
+                Content.value(Bytes.utf8(write.name()), "text/plain").withIdempotencyKey(Bytes.utf8(write.name()));
+        RequestOptions options = new RequestOptions(0, 1, false, TIMEOUT_MILLIS, null);
+        long invoked = cluster.timeline().nowNanos();
+        long ahead = node.clock().aheadMillis();
+        new ReplyOrTimeout<PutOutcome>(cluster.timeline(), 2L * TIMEOUT_MILLIS * Timeline.MILLI, outcome -> {
+                    write.addAttempt(new Write.Attempt(
+                            node.id(), 1, false, invoked, cluster.timeline().nowNanos(), false, ahead, outcome));
+                    if (write.acknowledged()) {
+                        node.note(ACKNOWLEDGED_ALONE);
+                    }
+                })
+                .run(reply -> process.put(new PutCommand(key, CausalContext.EMPTY, 0, content, options), reply));
+    }
+}

@@ -1,0 +1,295 @@
+package dev.gramme.sim.clients;
+
+import dev.gramme.model.document.Change;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Terms;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Version;
+import dev.gramme.protocol.strong.Decision;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.Workload;
+import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.Bucket;
+import dev.gramme.sim.history.Read;
+import dev.gramme.sim.history.StrongOperation;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A client of a strong bucket. It reads, creates, replaces, patches and deletes a few keys, mostly with conditions. If
+ * an answer leaves the result open, or gets lost, it sends the same request to another node.
+ */
+public final class StrongClient {
+    private static final int MAX_ATTEMPTS = 4;
+    private static final double LOST_ANSWER_SHARE = 0.15;
+    private static final int MOST_NAMES = 4;
+    private static final int LONG_TIMEOUT_MILLIS = 2_000;
+    /** The pause before an attempt, the longest deadline and the grace period. */
+    private static final long MAX_ATTEMPT_NANOS = 3_800 * Timeline.MILLI;
+
+    /** The value that the client has seen last. */
+    private record Known(Set<String> names, Dot dot) {}
+
+    private final SimCluster cluster;
+    private final Timeline timeline;
+    private final Randomness random;
+    private final String name;
+    private final RequestOptions options;
+    private final long thinkNanos;
+    private final SortedMap<Key, Known> known = new TreeMap<>();
+    private int operations;
+    private boolean finished;
+
+    private StrongClient(SimCluster cluster, String name, long thinkNanos) {
+        this.cluster = cluster;
+        this.timeline = cluster.timeline();
+        this.name = name;
+        this.random = cluster.random().fork(name);
+        this.thinkNanos = thinkNanos;
+        this.options = RequestOptions.DEFAULT.withTimeoutMillis(random.chance(0.5) ? 700 : LONG_TIMEOUT_MILLIS);
+    }
+
+    /** Returns the clients of a simulation. */
+    public static List<StrongClient> of(SimCluster cluster) {
+        boolean isMain = cluster.workload().equals(Workload.STRONG);
+        int clients = isMain ? 6 : cluster.scenario().hasStrongKeys() ? 3 : 0;
+        return IntStream.rangeClosed(1, clients)
+                .mapToObj(number -> new StrongClient(cluster, "s" + number, (isMain ? 40 : 150) * Timeline.MILLI))
+                .toList();
+    }
+
+    /** Reads each key at all nodes, once the cluster has converged. */
+    public static void readAll(SimCluster cluster) {
+        StrongClient reader = new StrongClient(cluster, Read.FINAL_READER, 0);
+        reader.finish();
+        for (Key key : List.copyOf(cluster.history().strongOperations().keySet())) {
+            reader.serving().forEach(process -> reader.read(process, key));
+            // Otherwise short queues refuse these reads, and those that follow. Proposers may outbid each other first.
+            long pauseMillis = cluster.scenario().tightLimits() ? 500 : 10;
+            cluster.timeline().runUntil(cluster.timeline().nowNanos() + pauseMillis * Timeline.MILLI);
+        }
+    }
+
+    public void begin() {
+        timeline.after(random.exponential(Math.max(1, thinkNanos)), () -> {
+            if (finished) {
+                return;
+            }
+            List<NodeProcess> serving = serving();
+            if (serving.isEmpty() || !cluster.hasStrongBucket()) {
+                begin();
+            } else {
+                next(random.pick(serving));
+            }
+        });
+    }
+
+    /** Begins nothing new from now on. */
+    public void finish() {
+        finished = true;
+    }
+
+    /** A node with an empty disk serves no HTTP request before it has the buckets of other members. */
+    private List<NodeProcess> serving() {
+        return cluster.serving().stream()
+                .filter(process -> cluster.node(process.node()).buckets().containsKey(Bucket.STRONG))
+                .toList();
+    }
+
+    private void next(NodeProcess process) {
+        // The cold keys rest long enough for their deletes to be purged.
+        boolean isHot = random.chance(0.7);
+        Key key = isHot
+                ? cluster.key(Bucket.STRONG, "hot", random.below(2))
+                : cluster.key(
+                        Bucket.STRONG, "cold", random.below(Math.toIntExact(4_500 * Timeline.MILLI / thinkNanos)));
+        Known last = known.get(key);
+        int dice = random.below(isHot ? 20 : 26);
+        StrongOperation.Kind put = random.chance(0.1) ? StrongOperation.Kind.PUT_BRIEF : StrongOperation.Kind.PUT;
+        if (dice < 6) {
+            read(process, key);
+        } else if (dice < 8) {
+            write(
+                    process,
+                    key,
+                    put,
+                    StrongOperation.Condition.ABSENT,
+                    new Terms(Terms.Kind.WRITE_AND_SHOW, null, Terms.Tags.ANY),
+                    "");
+        } else if (dice < 12 && last != null) {
+            Terms ifMatch = new Terms(Terms.Kind.WRITE_AND_SHOW, new Terms.Tags(false, List.of(last.dot)), null);
+            write(
+                    process,
+                    key,
+                    dice < 11 ? put : StrongOperation.Kind.DELETE,
+                    StrongOperation.Condition.is(last.names),
+                    ifMatch,
+                    "");
+        } else if (dice < 13) {
+            write(process, key, put, StrongOperation.Condition.NONE, Terms.NONE, "");
+        } else if (dice < 16) {
+            write(
+                    process,
+                    key,
+                    StrongOperation.Kind.PATCH,
+                    StrongOperation.Condition.NONE,
+                    new Terms(Terms.Kind.WRITE_AND_SHOW, null, null),
+                    "");
+        } else if (dice < 19) {
+            String test = "\"if\":{\"/count\":{\"lessThan\":" + MOST_NAMES + "}},";
+            write(
+                    process,
+                    key,
+                    StrongOperation.Kind.PATCH,
+                    StrongOperation.Condition.hasFewerThan(MOST_NAMES),
+                    Terms.NONE,
+                    test);
+        } else {
+            write(process, key, StrongOperation.Kind.DELETE, StrongOperation.Condition.NONE, Terms.NONE, "");
+        }
+    }
+
+    private StrongOperation record(Key key, StrongOperation.Kind kind, StrongOperation.Condition condition) {
+        StrongOperation operation =
+                new StrongOperation(name + "-" + ++operations, kind, condition, timeline.nowNanos());
+        cluster.history().add(key, operation);
+        return operation;
+    }
+
+    private void read(NodeProcess process, Key key) {
+        StrongOperation read = record(key, StrongOperation.Kind.READ, StrongOperation.Condition.NONE);
+        long askedNanos = timeline.nowNanos();
+        read.sent();
+        new ReplyOrTimeout<GetOutcome>(timeline, patienceNanos(), outcome -> {
+                    if (outcome instanceof GetOutcome.Read found) {
+                        Version version = Decision.versionOf(found.visible());
+                        read.answered(
+                                StrongOperation.Result.DONE,
+                                learn(key, version.dot(), version.content()),
+                                timeline.nowNanos());
+                    } else {
+                        read.answered(StrongOperation.Result.FAILED, null, timeline.nowNanos());
+                        unanswered(process, key, read, outcome, askedNanos);
+                    }
+                    begin();
+                })
+                .run(reply -> process.get(new GetCommand(key, options), reply));
+    }
+
+    /** @param test the conditions of a patch, as JSON before its operations */
+    private void write(
+            NodeProcess process,
+            Key key,
+            StrongOperation.Kind kind,
+            StrongOperation.Condition condition,
+            Terms terms,
+            String test) {
+        StrongOperation write = record(key, kind, condition);
+        String names = "[\"" + write.name() + "\"]";
+        Content content = switch (kind) {
+            case READ, DELETE -> Content.delete();
+            case PUT, PUT_BRIEF ->
+                Content.value(Bytes.utf8("{\"count\":1,\"names\":" + names + "}"), "application/json");
+            case PATCH ->
+                Change.patch(Bytes.utf8(
+                                "{" + test + "\"increment\":{\"/count\":1},\"add\":{\"/names\":" + names + "}}"))
+                        .in(Content.delete());
+        };
+        RequestOptions withTtl = options.withTtlSeconds(kind == StrongOperation.Kind.PUT_BRIEF ? 1 : 0);
+        PutCommand command = new PutCommand(
+                key, CausalContext.EMPTY, 0, content.withIdempotencyKey(Bytes.utf8(write.name())), withTtl);
+        attempt(process, write, command.withTerms(terms), 1, timeline.nowNanos() + cluster.maxRetryNanos());
+    }
+
+    /** @param untilNanos when the last attempt must have ended, as for {@link Client} */
+    private void attempt(NodeProcess process, StrongOperation write, PutCommand command, int number, long untilNanos) {
+        long askedNanos = timeline.nowNanos();
+        write.sent();
+        new ReplyOrTimeout<PutOutcome>(timeline, patienceNanos(), outcome -> {
+                    StrongOperation.Result result = resultOf(outcome);
+                    Set<String> shown = outcome instanceof PutOutcome.Written written && written.shown() != null
+                            ? learn(command.key(), written.dot(), written.shown())
+                            : null;
+                    write.answered(result, shown, timeline.nowNanos());
+                    boolean isOpen = result.compareTo(StrongOperation.Result.DONE) < 0;
+                    if (isOpen) {
+                        unanswered(process, command.key(), write, outcome, askedNanos);
+                    }
+                    boolean mayRepeat = number < MAX_ATTEMPTS && timeline.nowNanos() < untilNanos - MAX_ATTEMPT_NANOS;
+                    if (mayRepeat && !finished && random.chance(isOpen ? 0.9 : LOST_ANSWER_SHARE)) {
+                        timeline.after(
+                                random.between(10, 500) * Timeline.MILLI,
+                                () -> repeat(write, command, number + 1, untilNanos));
+                    } else {
+                        begin();
+                    }
+                })
+                .run(reply -> process.put(command, reply));
+    }
+
+    private void repeat(StrongOperation write, PutCommand command, int number, long untilNanos) {
+        List<NodeProcess> serving = serving();
+        if (serving.isEmpty()) {
+            begin();
+        } else {
+            attempt(random.pick(serving), write, command, number, untilNanos);
+        }
+    }
+
+    private long patienceNanos() {
+        return (options.timeoutMillis() + 1_000) * Timeline.MILLI;
+    }
+
+    private static StrongOperation.Result resultOf(@Nullable PutOutcome outcome) {
+        return switch (outcome) {
+            case null -> StrongOperation.Result.UNKNOWN;
+            case PutOutcome.Indeterminate unknown -> StrongOperation.Result.UNKNOWN;
+            case PutOutcome.Written written -> StrongOperation.Result.DONE;
+            case PutOutcome.Failed failed
+            when failed.failure() == Failure.CONDITION_FAILED -> StrongOperation.Result.REFUSED;
+            case PutOutcome.Failed failed
+            when failed.failure().isSameEverywhere() ->
+                throw new IllegalStateException("a valid request was refused: " + failed);
+            case PutOutcome.Failed failed -> StrongOperation.Result.FAILED;
+        };
+    }
+
+    /** Returns the names in a value. A patch that was carried out twice shows in the count, and adds a strange name. */
+    private Set<String> learn(Key key, Dot dot, Content content) {
+        if (content.tombstone()) {
+            return Set.of();
+        }
+        JsonObject json = new JsonObject(content.value().text());
+        Set<String> names = new TreeSet<>();
+        json.getJsonArray("names").forEach(each -> names.add((String) each));
+        if (json.getInteger("count") != names.size()) {
+            names.add("counted " + json.getInteger("count"));
+        }
+        known.put(key, new Known(names, dot));
+        return names;
+    }
+
+    private void unanswered(
+            NodeProcess process, Key key, StrongOperation operation, @Nullable Object outcome, long askedNanos) {
+        if (options.timeoutMillis() == LONG_TIMEOUT_MILLIS) {
+            cluster.strongMajorities().unanswered(process.node(), key, operation + " got " + outcome, askedNanos);
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package dev.gramme.sim.faults;
+
+import dev.gramme.sim.Scenario;
+
+/**
+ * The faults that the simulator injects.
+ *
+ * <p>A fault marked "named scenarios only" is never part of {@link Scenario#SWARM}. A fault marked "first loss only"
+ * does nothing once a disk has lost data, because no store can keep what all its disks have lost.
+ */
+public enum Fault {
+    /** Some messages get lost. */
+    DROP,
+    /** Some messages arrive twice. */
+    DUPLICATE,
+    /** Some messages are late, a few by seconds. */
+    DELAY,
+    /** Messages overtake each other. */
+    REORDER,
+    /** Some delivered messages arrive again many seconds later. Named scenarios only. */
+    LATE_COPIES,
+    /** Every message takes as long as between continents, also after healing. Named scenarios only. */
+    HIGH_LATENCY("FAR_APART"),
+    /** The network splits into two halves. */
+    SPLIT("HALVES"),
+    /** One node is cut off from all others. */
+    ISOLATE_ONE,
+    /** The same node is cut off again and again, each time for long enough that the others notice. */
+    FLAPPING,
+    /** Messages pass in one direction only between some nodes and all others. */
+    ONE_WAY,
+    /** The connections of a node stall, then deliver everything at once. Named scenarios only. */
+    STALLED_CONNECTIONS,
+    /** A process crashes, loses what it had not forced, and starts again later. */
+    CRASH,
+    /** A disk stalls while other replicas acknowledge. Then its process crashes and forgets what the others have. */
+    STALL_AND_CRASH,
+    /** All disks stall, then all processes crash at once. */
+    CRASH_ALL,
+    /** A process stops cleanly and starts again. */
+    CLEAN_RESTART,
+    /** A process crashes and comes back with an empty disk. First loss only. */
+    WIPE_ONCE("LOSE_DISK"),
+    /**
+     * A process crashes and comes back with an empty disk, again and again. Each time all nodes are up, all partitions
+     * complete and all hints delivered. Named scenarios only.
+     */
+    WIPE_REPEATEDLY("WIPE_DISKS"),
+    /** The founding node loses its disk while others join it and clients write. Named scenarios only. */
+    WIPE_FOUNDER("WIPE_FIRST"),
+    /**
+     * The founding node loses its disk after others have joined it. It has no seeds, so it founds its cluster a second
+     * time. A client writes to it until it hears from the others. Named scenarios only.
+     */
+    SECOND_FOUNDING("FIRST_ALONE"),
+    /** A process crashes and loses all hints. First loss only. */
+    LOSE_HINTS,
+    /** A process crashes, and its disk returns to an earlier state. First loss only. */
+    ROLL_BACK_DISK,
+    /**
+     * A data directory is copied after a clean stop. Later the copy replaces the directory, and the node can see that
+     * it is a copy. First loss only; named scenarios only.
+     */
+    RESTORE_DISK_IMAGE("PUT_BACK_IMAGE"),
+    /** Bits flip in the files of a node, so that checksums fail. First loss only. */
+    FLIP_STORED_BITS("FLIP_BELOW_CHECKSUM"),
+    /**
+     * Bits flip in the memory of a node, before it makes a checksum. It stores other values than were written, under
+     * the same dots.
+     */
+    FLIP_MEMORY_BITS("FLIP_ABOVE_CHECKSUM"),
+    /** One node or the whole cluster is backed up, and the backup is restored a while later. */
+    RESTORE_BACKUP,
+    /** A process is down for most of the run. */
+    LONG_ABSENCE,
+    /** A disk is full for a while. */
+    DISK_FULL,
+    /** A force fails, so that the node stops. */
+    FORCE_FAILS,
+    /** Disks are slow. */
+    SLOW_DISK,
+    /** Wall clocks differ and run at different speeds. */
+    CLOCK_SKEW,
+    /** A wall clock jumps forwards or back. */
+    CLOCK_JUMP,
+    /** A process pauses, then continues as if no time had passed. */
+    PAUSE,
+    /** A process stops cleanly and starts again at another address. */
+    NEW_ADDRESS,
+    /** A new node joins the ring. */
+    JOIN,
+    /** A member leaves the ring. */
+    LEAVE,
+    /** A member gets another weight. */
+    WEIGHT,
+    /** A member is destroyed with its disk, and a new node replaces it. First loss only. */
+    REPLACE,
+    /** A member is destroyed with its disk and removed from the ring by force. First loss only. */
+    REMOVE,
+    /** A ring change is cancelled while it is under way. */
+    CANCEL,
+    /** A second ring change is committed while one is under way. */
+    SECOND_COMMIT,
+    /** The network splits, and each side commits another ring change. */
+    COMMIT_ON_BOTH_SIDES,
+    /**
+     * One or more members go down and are removed from the ring by force. They return with their disks, and reach each
+     * other before they reach the rest. Named scenarios only.
+     */
+    RETURN_AFTER_REMOVAL,
+    /** Some nodes begin with a released program and are upgraded one after another. Named scenarios only. */
+    ROLLING_UPGRADE;
+
+    private final String stream;
+
+    Fault() {
+        this.stream = name();
+    }
+
+    Fault(String stream) {
+        this.stream = stream;
+    }
+
+    /**
+     * Returns the name of the random stream that times the fault. It stays the same when the constant is renamed,
+     * because it decides what a seed does.
+     */
+    String stream() {
+        return stream;
+    }
+}

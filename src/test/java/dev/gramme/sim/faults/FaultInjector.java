@@ -1,0 +1,326 @@
+package dev.gramme.sim.faults;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.sim.RareCase;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import dev.gramme.sim.clients.SimBackup;
+import dev.gramme.sim.clients.SingleNodeWriter;
+import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.network.NetworkConditions;
+import dev.gramme.sim.network.NetworkSplit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/** Injects the chosen faults into a cluster, each again and again, until {@link #heal} ends them all. */
+public final class FaultInjector {
+    private static final long MAX_PAUSE_NANOS = 9 * Timeline.SECOND;
+
+    /** Long enough for the cluster to purge tombstones that the disk image still has. */
+    private static final long IMAGE_AGE_NANOS = 9 * Timeline.SECOND;
+
+    private static final int GROWN_NODES = 5;
+    private static final int RESTORES_WHILE_PURGING = 4;
+    private static final long LONG_ABSENCE_NANOS = 15 * Timeline.SECOND;
+
+    private final SimCluster cluster;
+    private final Timeline timeline;
+    private final Randomness random;
+    private final SortedSet<Fault> faults;
+    private final RingChangeInjector ringChanges;
+    private boolean healed;
+
+    public FaultInjector(SimCluster cluster, SortedSet<Fault> faults) {
+        this.cluster = cluster;
+        this.timeline = cluster.timeline();
+        this.random = cluster.random().fork("chaos");
+        this.faults = faults;
+        this.ringChanges = new RingChangeInjector(cluster, () -> healed);
+    }
+
+    public RingChangeInjector ringChanges() {
+        return ringChanges;
+    }
+
+    public void begin() {
+        cluster.trace().note(timeline.nowNanos(), "*** faults " + faults);
+        cluster.network()
+                .conditions(new NetworkConditions(
+                        faults.contains(Fault.DROP) ? random.unit() * 0.05 : 0,
+                        faults.contains(Fault.DUPLICATE) ? random.unit() * 0.2 : 0,
+                        faults.contains(Fault.DELAY) ? random.unit() * 0.1 : 0,
+                        random.between(1, 800) * Timeline.MILLI,
+                        faults.contains(Fault.REORDER),
+                        random.unit(),
+                        faults.contains(Fault.LATE_COPIES) ? random.unit() * 0.2 : 0,
+                        faults.contains(Fault.HIGH_LATENCY)));
+        if (faults.contains(Fault.CLOCK_SKEW)) {
+            cluster.nodes().forEach(n -> n.clock().skew(random.between(-30_000, 30_000), 0.99 + random.unit() * 0.02));
+        }
+        for (Fault fault : faults) {
+            // Each fault has a random stream of its own, so that removing one from a scenario does not shift the
+            // others.
+            Randomness dice = random.fork("episodes of " + fault.stream());
+            if (fault == Fault.FLAPPING) {
+                flap(new NetworkSplit(pickNodes(dice, 1), false), dice);
+            } else if (fault == Fault.WIPE_FOUNDER) {
+                wipeWhileOthersJoin(cluster.nodes().getFirst(), dice);
+            } else if (fault == Fault.SECOND_FOUNDING) {
+                wipeAndFoundAgain(cluster.nodes().getFirst(), dice);
+            } else if (fault == Fault.RETURN_AFTER_REMOVAL) {
+                new ReturningMembers(cluster, () -> healed).begin(dice);
+            } else {
+                repeat(fault, dice);
+            }
+        }
+    }
+
+    private void wipeWhileOthersJoin(SimNode founder, Randomness dice) {
+        cluster.history().recordLostVotes();
+        ringChanges.growTo(GROWN_NODES, dice);
+        ringChanges.whenChanging(() -> timeline.after(
+                dice.exponential(100 * Timeline.MILLI),
+                () -> applyFor(dice.exponential(Timeline.SECOND), founder::wipeDisk, founder::start)));
+    }
+
+    private void wipeAndFoundAgain(SimNode founder, Randomness dice) {
+        founder.removeSeeds();
+        timeline.after(
+                dice.exponential(2 * Timeline.SECOND),
+                () -> applyFor(dice.exponential(2 * Timeline.SECOND), founder::wipeDisk, () -> {
+                    founder.start();
+                    new SingleNodeWriter(cluster, founder).begin();
+                }));
+    }
+
+    private void flap(NetworkSplit split, Randomness dice) {
+        timeline.after(dice.between(500, 1_500) * Timeline.MILLI, () -> {
+            if (!healed) {
+                long nanos = dice.between(3_000, 5_000) * Timeline.MILLI;
+                split(split, nanos);
+                if (faults.contains(Fault.CRASH)) {
+                    SimNode isolated = cluster.node(split.side().first());
+                    timeline.after(nanos - dice.exponential(nanos / 4), () -> crashFor(isolated, nanos / 10));
+                }
+                timeline.after(nanos, () -> flap(split, dice));
+            }
+        });
+    }
+
+    private void repeat(Fault fault, Randomness dice) {
+        timeline.after(dice.exponential(3 * Timeline.SECOND), () -> {
+            if (!healed) {
+                long nanos = 100 * Timeline.MILLI + dice.exponential(3 * Timeline.SECOND);
+                inject(fault, dice, nanos);
+                timeline.after(nanos, () -> repeat(fault, dice));
+            }
+        });
+    }
+
+    private void inject(Fault fault, Randomness dice, long nanos) {
+        SimNode node = dice.pick(cluster.nodes());
+        switch (fault) {
+            case DROP,
+                    DUPLICATE,
+                    DELAY,
+                    REORDER,
+                    LATE_COPIES,
+                    HIGH_LATENCY,
+                    CLOCK_SKEW,
+                    FLAPPING,
+                    WIPE_FOUNDER,
+                    SECOND_FOUNDING,
+                    RETURN_AFTER_REMOVAL -> {}
+            case SPLIT -> split(new NetworkSplit(pickNodes(dice, cluster.nodes().size() / 2), false), nanos);
+            case ISOLATE_ONE -> split(new NetworkSplit(pickNodes(dice, 1), false), nanos);
+            case ONE_WAY -> split(new NetworkSplit(pickNodes(dice, 1 + dice.below(2)), true), nanos);
+            case STALLED_CONNECTIONS -> split(new NetworkSplit(pickNodes(dice, 1), false, true), nanos);
+            case CRASH -> applyFor(nanos, node::crash, node::start);
+            case STALL_AND_CRASH -> stallAndCrash(node, dice.between(0, 300) * Timeline.MILLI, nanos / 4);
+            case CRASH_ALL -> {
+                long stall = dice.between(0, 300) * Timeline.MILLI;
+                cluster.nodes().forEach(n -> stallAndCrash(n, stall, dice.exponential(nanos / 2)));
+            }
+            case CLEAN_RESTART -> applyFor(nanos, node::stopCleanly, node::start);
+            case WIPE_ONCE -> ifFirstLoss(() -> applyFor(nanos, node::wipeDisk, node::start));
+            case WIPE_REPEATEDLY -> {
+                if (cluster.isFullyReplicated()) {
+                    applyFor(nanos, node::wipeDisk, node::start);
+                }
+            }
+            case LOSE_HINTS -> ifFirstLoss(() -> applyFor(nanos, node::loseHints, node::start));
+            case ROLL_BACK_DISK ->
+                ifFirstLoss(() -> {
+                    node.snapshotDisk();
+                    timeline.after(nanos, () -> rollBack(node, nanos));
+                });
+            case RESTORE_DISK_IMAGE ->
+                ifFirstLoss(() -> {
+                    applyFor(nanos / 4, node::stopAndCopyDisk, node::start);
+                    timeline.after(nanos / 4 + IMAGE_AGE_NANOS, () -> restoreImage(node, nanos));
+                });
+            case FLIP_STORED_BITS -> {
+                if (cluster.nodes().stream()
+                        .noneMatch(n -> n.disk().corruptRecords().isAny())) {
+                    ifFirstLoss(() -> BitFlips.flipStoredBits(node, dice));
+                }
+            }
+            case FLIP_MEMORY_BITS -> BitFlips.flipMemoryBits(node, dice);
+            case RESTORE_BACKUP -> backUpAndRestore(dice, nanos);
+            case LONG_ABSENCE -> {
+                cluster.reached(RareCase.LONG_ABSENCE);
+                applyFor(LONG_ABSENCE_NANOS, node::crash, node::start);
+            }
+            case DISK_FULL -> applyFor(nanos, node::fillDisk, node::freeDisk);
+            case FORCE_FAILS -> applyFor(nanos, () -> node.disk().breakAtNextForce(), node::start);
+            case SLOW_DISK -> slowDisks(dice.chance(0.5) ? List.of(node) : cluster.nodes(), dice, nanos);
+            case CLOCK_JUMP -> {
+                // Some jumps are larger than other nodes' clocks may follow (HybridLogicalClock.MAX_DRIFT_MILLIS).
+                long maxMillis = dice.chance(0.2) ? 3 * 3_600_000 : 600_000;
+                jumpClock(node, dice.between(-maxMillis, maxMillis));
+            }
+            case PAUSE -> applyFor(Math.min(nanos, MAX_PAUSE_NANOS), node::pause, node::resume);
+            case NEW_ADDRESS -> {
+                node.changeAddress();
+                applyFor(nanos / 4, node::stopCleanly, node::start);
+            }
+            case ROLLING_UPGRADE -> upgradeNext(dice, nanos);
+            case JOIN -> ringChanges.join(dice);
+            case LEAVE -> ringChanges.leave(dice);
+            case WEIGHT -> ringChanges.changeWeight(dice);
+            case REPLACE -> ringChanges.destroyMember(dice, true);
+            case REMOVE -> ringChanges.destroyMember(dice, false);
+            case CANCEL -> ringChanges.changeAndCancel(dice);
+            case SECOND_COMMIT -> ringChanges.changeAndChangeAgain(dice);
+            case COMMIT_ON_BOTH_SIDES -> {
+                NetworkSplit halves =
+                        new NetworkSplit(pickNodes(dice, cluster.nodes().size() / 2), false);
+                split(halves, 2 * nanos);
+                ringChanges.changeOnBothSides(halves, dice);
+            }
+        }
+    }
+
+    private void upgradeNext(Randomness dice, long nanos) {
+        List<NodeId> older = cluster.olderPrograms().nodes();
+        if (!older.isEmpty()) {
+            SimNode next = cluster.node(dice.pick(older));
+            applyFor(nanos / 4, next::stopCleanly, next::start);
+            cluster.olderPrograms().upgrade(next.id());
+            cluster.reached(RareCase.NODE_UPGRADED);
+        }
+    }
+
+    /** Runs the action unless a disk has lost data before. */
+    private void ifFirstLoss(Runnable action) {
+        if (!cluster.history().anyDiskLost()) {
+            action.run();
+        }
+    }
+
+    private void rollBack(SimNode node, long downNanos) {
+        if (!healed && !cluster.pool().isDestroyed(node.id())) {
+            ifFirstLoss(() -> applyFor(downNanos, node::rollBackDisk, node::start));
+        }
+    }
+
+    private void restoreImage(SimNode node, long downNanos) {
+        if (!healed && node.hasDiskImage()) {
+            ifFirstLoss(() -> applyFor(downNanos, node::restoreDiskImage, node::start));
+        }
+    }
+
+    private void slowDisks(List<SimNode> nodes, Randomness dice, long nanos) {
+        applyFor(
+                nanos,
+                () -> nodes.forEach(n -> n.disk().slowdown(dice.between(5, 100))),
+                () -> nodes.forEach(n -> n.disk().slowdown(1)));
+    }
+
+    private void backUpAndRestore(Randomness dice, long nanos) {
+        SimBackup backup = new SimBackup(cluster, dice, () -> healed);
+        backup.backUp();
+        timeline.after(nanos + Timeline.SECOND, () -> restoreBackup(backup));
+        if (cluster.isPurging()) {
+            // Restores the backup several times, because the cluster purges the tombstones of that time one by one.
+            for (int i = 2; i <= RESTORES_WHILE_PURGING; i++) {
+                timeline.after(nanos + i * Timeline.SECOND, () -> restoreBackup(backup));
+            }
+        }
+    }
+
+    private void restoreBackup(SimBackup backup) {
+        if (!healed) {
+            backup.restore();
+        }
+    }
+
+    private void stallAndCrash(SimNode node, long stallNanos, long downNanos) {
+        node.disk().stall(stallNanos + Timeline.MILLI);
+        timeline.after(stallNanos, () -> crashFor(node, downNanos));
+    }
+
+    private void crashFor(SimNode node, long downNanos) {
+        if (!healed) {
+            applyFor(downNanos, node::crash, node::start);
+        }
+    }
+
+    private void jumpClock(SimNode node, long millis) {
+        node.note("has its wall clock jump by " + millis + " ms");
+        node.clock().jump(millis);
+    }
+
+    private void split(NetworkSplit split, long nanos) {
+        applyFor(
+                nanos,
+                () -> {
+                    cluster.trace()
+                            .note(
+                                    timeline.nowNanos(),
+                                    "*** network split" + (split.oneWay() ? " one way: " : ": ") + split.side());
+                    cluster.network().split(split);
+                },
+                () -> {
+                    cluster.trace().note(timeline.nowNanos(), "*** reconnected: " + split.side());
+                    cluster.network().reconnect(split);
+                });
+    }
+
+    private void applyFor(long nanos, Runnable begin, Runnable end) {
+        cluster.disturbed();
+        begin.run();
+        timeline.after(nanos, () -> {
+            if (!healed) {
+                cluster.disturbed();
+                end.run();
+            }
+        });
+    }
+
+    private SortedSet<NodeId> pickNodes(Randomness dice, int count) {
+        List<SimNode> nodes = new ArrayList<>(cluster.nodes());
+        dice.shuffle(nodes);
+        SortedSet<NodeId> picked = new TreeSet<>();
+        nodes.subList(0, count).forEach(n -> picked.add(n.id()));
+        return picked;
+    }
+
+    /** Ends all faults and starts all nodes. Only the wall clocks may still differ. */
+    public void heal() {
+        healed = true;
+        cluster.trace().note(timeline.nowNanos(), "*** healed");
+        cluster.disturbed();
+        cluster.network().conditions(cluster.network().conditions().healed());
+        List.copyOf(cluster.network().splits()).forEach(cluster.network()::reconnect);
+        for (SimNode node : cluster.nodes()) {
+            node.resume();
+            node.disk().repair();
+            node.freeDisk();
+            node.start();
+        }
+    }
+}

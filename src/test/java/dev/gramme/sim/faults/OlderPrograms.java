@@ -1,0 +1,83 @@
+package dev.gramme.sim.faults;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.protocol.codec.FormatDowngrade;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.sim.engine.Randomness;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The nodes that run a released program, as during a rolling upgrade. Such a node is this program, except that it sends
+ * no message that the released one does not know, and takes all others for as old as itself. So it uses nothing that
+ * came later.
+ */
+public final class OlderPrograms {
+    /** The newest message formats of the released programs. */
+    private static final List<Integer> RELEASED = List.of(MessageCodec.RELEASED_FORMAT, 12);
+
+    /** By node, the newest format that it understands. */
+    private final SortedMap<NodeId, Integer> formats = new TreeMap<>();
+
+    private final boolean isMixed;
+
+    /** @param isMixed whether some of {@code nodes} begin with an older program */
+    public OlderPrograms(boolean isMixed, List<NodeId> nodes, Randomness dice) {
+        this.isMixed = isMixed;
+        if (isMixed) {
+            nodes.stream().filter(node -> dice.chance(0.6)).forEach(node -> formats.put(node, dice.pick(RELEASED)));
+            formats.putIfAbsent(nodes.getFirst(), MessageCodec.RELEASED_FORMAT);
+        }
+    }
+
+    private int formatOf(NodeId node) {
+        return formats.getOrDefault(node, MessageCodec.FORMAT);
+    }
+
+    /** Returns the nodes that are not upgraded yet. */
+    public List<NodeId> nodes() {
+        return new ArrayList<>(formats.keySet());
+    }
+
+    /** Gives the node the present program from its next start on. */
+    void upgrade(NodeId node) {
+        formats.remove(node);
+    }
+
+    /** Returns the view with the formats that the node's program believes the others to understand. */
+    public ClusterView seenBy(NodeId self, ClusterView view) {
+        if (!isMixed) {
+            return view;
+        }
+        SortedMap<NodeId, Integer> older = new TreeMap<>();
+        for (NodeId node : view.runIds().keySet()) {
+            int format = Math.min(formatOf(self), formatOf(node));
+            if (!node.equals(self) && format < MessageCodec.FORMAT) {
+                older.put(node, format);
+            }
+        }
+        return new ClusterView(
+                view.topology(), view.liveness(), view.nonMembers(), older, view.runIds(), view.isCurrent());
+    }
+
+    /** Returns the message as the receiver understands it; null if it can't be sent, as in production. */
+    public @Nullable Message translate(NodeId from, NodeId to, Message message) {
+        if (!isMixed) {
+            return message;
+        }
+        int newest = Math.min(formatOf(from), formatOf(to));
+        Message understood = FormatDowngrade.of(message, newest);
+        return MessageCodec.formatOf(understood) > newest ? null : understood;
+    }
+
+    /** Returns the context that clients get. While programs differ, it has to be one that each of them understands. */
+    public CausalContext forClients(CausalContext context) {
+        return isMixed ? context.vector() : context;
+    }
+}

@@ -1,0 +1,241 @@
+package dev.gramme.sim.faults;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.protocol.message.StagedChange;
+import dev.gramme.protocol.node.admin.ClusterCommand;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import dev.gramme.sim.clients.Operator;
+import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.history.History;
+import dev.gramme.sim.network.NetworkSplit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Changes the ring while other faults happen: nodes join, leave, get other weights and die. At least N members remain.
+ */
+public final class RingChangeInjector {
+    private static final List<Integer> WEIGHTS = List.of(50, 100, 150, 200, 400);
+    private static final long POLL_NANOS = 20 * Timeline.MILLI;
+    private static final int MAX_POLLS = 400;
+    private static final Predicate<NodeId> ANYWHERE = node -> true;
+
+    private final SimCluster cluster;
+    private final Timeline timeline;
+    private final Operator operator;
+    private final BooleanSupplier healed;
+    private final SortedSet<NodeId> leaving = new TreeSet<>();
+    private final SortedMap<NodeId, SimNode> successors = new TreeMap<>();
+    private long lastRemovalNanos;
+
+    RingChangeInjector(SimCluster cluster, BooleanSupplier healed) {
+        this.cluster = cluster;
+        this.timeline = cluster.timeline();
+        this.operator = new Operator(cluster);
+        this.healed = healed;
+    }
+
+    void join(Randomness dice) {
+        join(dice, ANYWHERE);
+    }
+
+    /** Adds nodes until there are {@code count}. */
+    public void growTo(int count, Randomness dice) {
+        while (cluster.nodes().size() < count) {
+            SimNode joiningNode = cluster.pool().add(dice);
+            joiningNode.start();
+            timeline.after(Timeline.SECOND, () -> run(List.of(), ANYWHERE, () -> isMember(joiningNode.id())));
+        }
+    }
+
+    void leave(Randomness dice) {
+        leave(dice, ANYWHERE);
+    }
+
+    void changeWeight(Randomness dice) {
+        changeWeight(dice, ANYWHERE);
+    }
+
+    void changeAndCancel(Randomness dice) {
+        changeAnything(dice, ANYWHERE);
+        whenChanging(MAX_POLLS, () -> timeline.after(dice.exponential(300 * Timeline.MILLI), operator::cancel));
+    }
+
+    void changeAndChangeAgain(Randomness dice) {
+        changeAnything(dice, ANYWHERE);
+        whenChanging(
+                MAX_POLLS,
+                () -> timeline.after(dice.exponential(300 * Timeline.MILLI), () -> changeAnything(dice, ANYWHERE)));
+    }
+
+    /** Commits different changes on both sides of a network split. */
+    void changeOnBothSides(NetworkSplit split, Randomness dice) {
+        timeline.after(dice.between(0, 3_000) * Timeline.MILLI, () -> changeAnything(dice, split.side()::contains));
+        timeline.after(
+                dice.between(0, 3_000) * Timeline.MILLI,
+                () -> changeAnything(dice, n -> !split.side().contains(n)));
+    }
+
+    private void changeAnything(Randomness dice, Predicate<NodeId> contacts) {
+        switch (dice.below(4)) {
+            case 0 -> join(dice, contacts);
+            case 1 -> leave(dice, contacts);
+            default -> changeWeight(dice, contacts);
+        }
+    }
+
+    private void join(Randomness dice, Predicate<NodeId> contacts) {
+        if (healed.getAsBoolean() || !cluster.pool().hasRoom()) {
+            return;
+        }
+        SimNode joiningNode = cluster.pool().add(dice);
+        if (dice.chance(0.3)) {
+            joiningNode.removeSeeds();
+            timeline.after(dice.between(10, 1_000) * Timeline.MILLI, () -> operator.join(joiningNode));
+        }
+        joiningNode.start();
+        timeline.after(
+                dice.between(200, 2_000) * Timeline.MILLI,
+                () -> run(List.of(), contacts, () -> isMember(joiningNode.id())));
+    }
+
+    private void leave(Randomness dice, Predicate<NodeId> contacts) {
+        List<NodeId> members = new ArrayList<>(cluster.rings().settled().memberIds());
+        members.removeAll(leaving);
+        members.removeAll(cluster.pool().destroyed());
+        if (healed.getAsBoolean() || members.size() <= cluster.scenario().replicas()) {
+            return;
+        }
+        NodeId leaver = dice.pick(members);
+        leaving.add(leaver);
+        run(List.of(Operator.stage(StagedChange.Kind.LEAVE, leaver)), contacts, () -> !isMember(leaver));
+        boolean staysUp = dice.chance(0.3);
+        if (!staysUp) {
+            destroyWhenEmpty(cluster.node(leaver));
+        }
+    }
+
+    /** Destroys a node that has left the ring as soon as it holds no data, as the manual tells operators to do. */
+    private void destroyWhenEmpty(SimNode leaver) {
+        timeline.after(Timeline.SECOND, () -> {
+            NodeProcess process = leaver.process();
+            if (process != null
+                    && process.topology().settled().version() > 1
+                    && !isMember(leaver.id())
+                    && leaver.disk().durable().isEmpty()
+                    && leaver.disk().visible().isEmpty()) {
+                cluster.pool().destroy(leaver);
+            } else if (!cluster.pool().isDestroyed(leaver.id())) {
+                destroyWhenEmpty(leaver);
+            }
+        });
+    }
+
+    private void changeWeight(Randomness dice, Predicate<NodeId> contacts) {
+        List<NodeId> members = new ArrayList<>(cluster.rings().settled().memberIds());
+        NodeId member = dice.pick(members);
+        int weight = dice.pick(WEIGHTS);
+        Ring before = cluster.rings().settled();
+        run(
+                List.of(Operator.weight(member, weight)),
+                contacts,
+                () -> cluster.rings().settled().version() > before.version());
+    }
+
+    /**
+     * Destroys a member with its disk, unless a disk has lost data before. No store can keep what two lost disks alone
+     * had.
+     */
+    void destroyMember(Randomness dice, boolean isToBeReplaced) {
+        Ring ring = cluster.rings().settled();
+        if (healed.getAsBoolean() || cluster.history().anyDiskLost()) {
+            return;
+        }
+        SimNode member = cluster.node(dice.pick(new ArrayList<>(ring.memberIds())));
+        if (cluster.pool().isDestroyed(member.id())) {
+            return;
+        }
+        cluster.disturbed();
+        cluster.history().recordLoss(member.id(), History.Loss.SILENT, timeline.nowNanos());
+        cluster.pool().destroy(member);
+        removeDestroyed(
+                member,
+                isToBeReplaced
+                        || ring.members().size() - leaving.size()
+                                <= cluster.scenario().replicas());
+    }
+
+    /**
+     * Replaces a destroyed member or removes it from the ring. A ring change that waits for the member and can't be
+     * cancelled any more must end without it first. So a plain removal is always among the alternatives.
+     */
+    private void removeDestroyed(SimNode destroyed, boolean isToBeReplaced) {
+        List<ClusterCommand.Stage> removal = List.of(Operator.stage(StagedChange.Kind.REMOVE, destroyed.id()));
+        List<List<ClusterCommand.Stage>> alternatives = new ArrayList<>();
+        if (isToBeReplaced) {
+            SimNode successor = successors.computeIfAbsent(destroyed.id(), id -> {
+                RingMember claim = cluster.rings().settled().members().getOrDefault(id, destroyed.claim());
+                return cluster.pool().addLike(claim);
+            });
+            successor.start();
+            alternatives.add(List.of(Operator.replace(destroyed.id(), successor.id())));
+        }
+        alternatives.add(removal);
+        lastRemovalNanos = timeline.nowNanos();
+        operator.run(new Operator.Task(alternatives, ANYWHERE, () -> !isStillNeeded(destroyed.id())));
+    }
+
+    /**
+     * Removes the destroyed members that are still in the ring. To be called repeatedly after all faults are healed.
+     */
+    public void removeAllDestroyed() {
+        for (NodeId id : cluster.pool().destroyed()) {
+            if (isStillNeeded(id) && timeline.nowNanos() - lastRemovalNanos > 15 * Timeline.SECOND) {
+                int members = cluster.rings().settled().members().size();
+                removeDestroyed(
+                        cluster.node(id), members <= cluster.scenario().replicas() || successors.containsKey(id));
+            }
+        }
+    }
+
+    /** Returns whether any member still has this node in its ring, or waits for it in a ring change. */
+    private boolean isStillNeeded(NodeId id) {
+        return isMember(id)
+                || cluster.serving().stream()
+                        .anyMatch(p -> p.topology().requiredMembers().contains(id));
+    }
+
+    /** Returns whether any member has this node in its newest ring. */
+    boolean isMember(NodeId id) {
+        return cluster.serving().stream()
+                .anyMatch(p -> p.topology().latest().members().containsKey(id));
+    }
+
+    /** Runs an action as soon as a ring change is under way. */
+    void whenChanging(Runnable then) {
+        whenChanging(MAX_POLLS, then);
+    }
+
+    private void whenChanging(int polls, Runnable then) {
+        if (cluster.serving().stream().anyMatch(p -> p.topology().target() != null)) {
+            then.run();
+        } else if (polls > 0) {
+            timeline.after(POLL_NANOS, () -> whenChanging(polls - 1, then));
+        }
+    }
+
+    private void run(List<ClusterCommand.Stage> stages, Predicate<NodeId> contacts, BooleanSupplier done) {
+        operator.run(new Operator.Task(List.of(stages), contacts, () -> healed.getAsBoolean() || done.getAsBoolean()));
+    }
+}
