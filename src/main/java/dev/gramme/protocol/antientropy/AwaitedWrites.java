@@ -1,6 +1,6 @@
 package dev.gramme.protocol.antientropy;
 
-import dev.gramme.protocol.core.Outbox;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.WriteWaiter;
 import java.util.HashSet;
 import java.util.List;
@@ -17,7 +17,7 @@ final class AwaitedWrites {
         this.waiter = waiter;
     }
 
-    void add(List<Long> pendingTokens, Outbox out) {
+    void add(List<Long> pendingTokens, Effects out) {
         for (long token : pendingTokens) {
             if (tokens.add(token)) {
                 out.await(token, waiter);

@@ -10,8 +10,8 @@ import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.DeferredRequests;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.core.OwnedStates;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.UnreadableException;
@@ -56,7 +56,7 @@ public final class ExchangeResponder {
 
     /** Answers a request at once if background work may run now, else in one of the next {@link #tick}s. */
     public void handle(
-            NodeId from, Message.RepairRequest request, ClusterState clusterState, long nowNanos, Outbox out) {
+            NodeId from, Message.RepairRequest request, ClusterState clusterState, long nowNanos, Effects out) {
         if (deferred.isEmpty() && backgroundBudget.isOpen(nowNanos)) {
             answer(from, request, clusterState, nowNanos, out);
         } else if (deferred.add(from, request, nowNanos)) {
@@ -66,7 +66,7 @@ public final class ExchangeResponder {
         }
     }
 
-    public void tick(ClusterState clusterState, long nowNanos, Outbox out) {
+    public void tick(ClusterState clusterState, long nowNanos, Effects out) {
         while (!deferred.isEmpty() && backgroundBudget.isOpen(nowNanos)) {
             DeferredRequests.Deferred<Message.RepairRequest> next = deferred.removeFirst();
             answer(next.from(), next.request(), clusterState, nowNanos, out);
@@ -74,7 +74,7 @@ public final class ExchangeResponder {
     }
 
     private void answer(
-            NodeId from, Message.RepairRequest request, ClusterState clusterState, long nowNanos, Outbox out) {
+            NodeId from, Message.RepairRequest request, ClusterState clusterState, long nowNanos, Effects out) {
         ReplicaStatus status = statusFor(from, request, clusterState.view().topology());
         if (request instanceof Message.TreeNodes nodes) {
             clusterState.purgeFences().observe(nodes.partition(), 0, nodes.purgedFence());

@@ -4,12 +4,12 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.ExchangeStatus;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.core.OwnedStates;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.HashMap;
@@ -109,7 +109,7 @@ final class PartitionRebuild {
      * @param isBeingCompared whether an exchange of the partition is running
      */
     @Nullable
-    PartitionPeer next(ClusterState cluster, IntPredicate isBeingCompared, long nowNanos, Outbox out) {
+    PartitionPeer next(ClusterState cluster, IntPredicate isBeingCompared, long nowNanos, Effects out) {
         Topology topology = cluster.view().topology();
         int partitions = topology.settled().partitions();
         for (int looked = 0; looked < PARTITIONS_PER_CALL && looked * loops + loop < partitions; looked++) {
@@ -128,7 +128,7 @@ final class PartitionRebuild {
         return null;
     }
 
-    private @Nullable PartitionPeer check(int partition, ClusterState cluster, long nowNanos, Outbox out) {
+    private @Nullable PartitionPeer check(int partition, ClusterState cluster, long nowNanos, Effects out) {
         ClusterView view = cluster.view();
         Rebuild rebuild = rebuild(partition, view.topology());
         boolean complete = true;
@@ -249,7 +249,7 @@ final class PartitionRebuild {
         attempt.resumeNanos = nowNanos + millis * EventContext.NANOS_PER_MILLI;
     }
 
-    private void barrierEnded(int partition, long token, ReplicaStatus status, Outbox out) {
+    private void barrierEnded(int partition, long token, ReplicaStatus status, Effects out) {
         Rebuild rebuild = rebuilds.get(partition);
         if (rebuild == null || rebuild.barrierToken != token) {
             return;

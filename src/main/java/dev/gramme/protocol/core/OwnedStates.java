@@ -33,7 +33,7 @@ public interface OwnedStates {
      * durable already.
      */
     @Nullable
-    List<Long> merge(int partition, List<Message.KeyState> entries, ClusterState clusterState, Now now, Outbox out);
+    List<Long> merge(int partition, List<Message.KeyState> entries, ClusterState clusterState, Now now, Effects out);
 
     /** Whether the disk accepts writes now. */
     boolean isWritable();

@@ -1,6 +1,6 @@
 package dev.gramme.protocol.core;
 
-/** The part of a data plane that sends a request to another node. The request's id names it: {@link Outbox#nextId}. */
+/** The part of a data plane that sends a request to another node. The request's id names it: {@link Effects#nextId}. */
 public enum RequestOrigin {
     /** Coordinates clients' requests. */
     COORDINATOR,

@@ -2,7 +2,7 @@ package dev.gramme.protocol.core;
 
 import dev.gramme.protocol.message.ReplicaStatus;
 
-/** Waits until a write of this node is durable: see {@link Outbox#await}. */
+/** Waits until a write of this node is durable: see {@link Effects#await}. */
 public interface WriteWaiter {
     /**
      * The write has ended.

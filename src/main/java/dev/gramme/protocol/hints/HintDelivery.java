@@ -9,8 +9,8 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -67,7 +67,7 @@ public final class HintDelivery {
          * @return false if nothing was done, because the current event has written the key and {@link Hints} does not
          *     show that yet
          */
-        boolean drop(Hints.Hint hint, Outbox out);
+        boolean drop(Hints.Hint hint, Effects out);
 
         /**
          * Replaces the hint with hints for {@code recipients}, in one record. If this node is a recipient, it merges
@@ -75,7 +75,7 @@ public final class HintDelivery {
          *
          * @return false if nothing was done: a store can't be read, the disk accepts no writes, or as for {@link #drop}
          */
-        boolean reassign(Hints.Hint hint, List<NodeId> recipients, ClusterState clusterState, Outbox out);
+        boolean reassign(Hints.Hint hint, List<NodeId> recipients, ClusterState clusterState, Effects out);
     }
 
     private final Hints hints;
@@ -125,7 +125,7 @@ public final class HintDelivery {
         this.backgroundBudget = backgroundBudget;
     }
 
-    public void tick(ClusterState clusterState, Now now, Outbox out) {
+    public void tick(ClusterState clusterState, Now now, Effects out) {
         for (DeliveryState owner : owners.values()) {
             if (owner.waiting > 0 && now.nanos() >= owner.timeoutNanos) {
                 giveUp(owner, now);
@@ -151,7 +151,7 @@ public final class HintDelivery {
         }
     }
 
-    private void deliverAll(SortedMap<NodeId, Long> counts, ClusterState clusterState, Now now, Outbox out) {
+    private void deliverAll(SortedMap<NodeId, Long> counts, ClusterState clusterState, Now now, Effects out) {
         for (NodeId id : deliveries.order(counts.keySet())) {
             DeliveryState owner = owners.computeIfAbsent(id, o -> new DeliveryState(batchSize));
             if (!clusterState.view().isWritable(id)) {
@@ -166,7 +166,7 @@ public final class HintDelivery {
         }
     }
 
-    private void reassignAll(SortedMap<NodeId, Long> counts, ClusterState clusterState, Now now, Outbox out) {
+    private void reassignAll(SortedMap<NodeId, Long> counts, ClusterState clusterState, Now now, Effects out) {
         for (NodeId id : reassignments.order(counts.keySet())) {
             DeliveryState owner = owners.computeIfAbsent(id, o -> new DeliveryState(batchSize));
             if (now.nanos() >= owner.nextReassignmentNanos) {
@@ -180,7 +180,7 @@ public final class HintDelivery {
         }
     }
 
-    private void deliver(NodeId id, DeliveryState owner, ClusterState clusterState, Now now, Outbox out) {
+    private void deliver(NodeId id, DeliveryState owner, ClusterState clusterState, Now now, Effects out) {
         forgetLastBatch(owner);
         List<Hints.Hint> selected = nextBatch(id, owner, clusterState.view().topology());
         owner.nextNanos = selected.isEmpty() ? now.nanos() + IDLE_MILLIS * NANOS_PER_MILLI : now.nanos();
@@ -274,7 +274,7 @@ public final class HintDelivery {
         owner.sent.clear();
     }
 
-    public void replied(NodeId from, Message.KeyReply reply, ClusterState clusterState, Now now, Outbox out) {
+    public void replied(NodeId from, Message.KeyReply reply, ClusterState clusterState, Now now, Effects out) {
         DeliveryState.Sent sent = take(reply.id(), from);
         if (sent != null) {
             boolean delivered = reply instanceof Message.ReplicaPutReply stored && stored.status() == ReplicaStatus.OK;

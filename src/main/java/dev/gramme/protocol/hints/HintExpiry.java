@@ -6,8 +6,8 @@ import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.Outbox;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -89,7 +89,7 @@ final class HintExpiry {
     }
 
     /** Ends hints for {@code owner} if they exceed a limit. Returns whether that took a turn of background work. */
-    boolean check(NodeId owner, ClusterState clusterState, Now now, Outbox out) {
+    boolean check(NodeId owner, ClusterState clusterState, Now now, Effects out) {
         if (owner.equals(self) || clusterState.view().isWritable(owner)) {
             return false;
         }
@@ -124,7 +124,7 @@ final class HintExpiry {
      * Ends some hints. Returns whether there may be more. If a hint of a partition can't be ended now, its other hints
      * wait for a later turn.
      */
-    private boolean expire(NodeId owner, ClusterState clusterState, Now now, Outbox out) {
+    private boolean expire(NodeId owner, ClusterState clusterState, Now now, Effects out) {
         Topology topology = clusterState.view().topology();
         int partitions = topology.settled().partitions();
         int maxBytes = backgroundBudget.sliceBytes(HintDelivery.MAX_BATCH_BYTES);
@@ -161,7 +161,7 @@ final class HintExpiry {
                 : List.of();
     }
 
-    private boolean expire(Hints.Hint hint, List<NodeId> others, ClusterState clusterState, Outbox out) {
+    private boolean expire(Hints.Hint hint, List<NodeId> others, ClusterState clusterState, Effects out) {
         boolean pointer = hint.state().isEmpty() && others.contains(self);
         if (!(pointer ? holder.drop(hint, out) : holder.reassign(hint, others, clusterState, out))) {
             return false;

@@ -8,8 +8,8 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.core.UnreadableException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +61,7 @@ final class HintReassignment {
      * @param sent digest of the state that was sent
      * @param pointer whether the hint pointed to this node's own state at that time
      */
-    void delivered(Hints.Hint hint, long sent, boolean pointer, ClusterState clusterState, Outbox out) {
+    void delivered(Hints.Hint hint, long sent, boolean pointer, ClusterState clusterState, Effects out) {
         VersionSet newest;
         try {
             newest = hints.read(hint.partition(), hint.key(), hint.owner());
@@ -95,7 +95,7 @@ final class HintReassignment {
      *
      * @param state has the partition to go on with, so that hints that can't be written delay no others
      */
-    boolean reassign(NodeId owner, DeliveryState state, int limit, ClusterState clusterState, Now now, Outbox out) {
+    boolean reassign(NodeId owner, DeliveryState state, int limit, ClusterState clusterState, Now now, Effects out) {
         Topology topology = clusterState.view().topology();
         int partitions = topology.settled().partitions();
         int maxBytes = backgroundBudget.sliceBytes(HintDelivery.MAX_BATCH_BYTES);
@@ -132,7 +132,7 @@ final class HintReassignment {
         return reassigned == limit || bytes >= maxBytes;
     }
 
-    private int reassign(List<Hints.Hint> next, List<NodeId> recipients, ClusterState clusterState, Outbox out) {
+    private int reassign(List<Hints.Hint> next, List<NodeId> recipients, ClusterState clusterState, Effects out) {
         int reassigned = 0;
         for (Hints.Hint hint : next) {
             if (holder.reassign(hint, recipients, clusterState, out)) {

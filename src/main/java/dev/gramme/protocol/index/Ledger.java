@@ -4,9 +4,9 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.Debts;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -84,7 +84,7 @@ final class Ledger {
         }
 
         /** Writes the debts in a record of their own. */
-        void persist(Outbox out) {
+        void persist(Effects out) {
             if (!mutations.isEmpty()) {
                 out.await(out.persist(mutations), this);
             }
@@ -168,7 +168,7 @@ final class Ledger {
     }
 
     /** Drops the debts that were paid, in one record. */
-    void dropPaid(Outbox out) {
+    void dropPaid(Effects out) {
         List<Mutation> drops = new ArrayList<>();
         for (Debt debt : paid) {
             if (debt.owed.equals(debt.paid)) {

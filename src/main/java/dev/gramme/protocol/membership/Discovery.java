@@ -38,7 +38,7 @@ public final class Discovery {
     private record Retry(int tries, long atNanos) {}
 
     private final Swim swim;
-    private final MembershipOutbox membershipOutbox;
+    private final MembershipEffects out;
     private final SortedMap<NodeId, String> bridges;
     private final SortedMap<NodeId, String> formerAddresses;
     private final SortedMap<NodeId, Integer> unanswered = new TreeMap<>();
@@ -66,10 +66,10 @@ public final class Discovery {
             SortedMap<NodeId, String> bridges,
             SortedMap<NodeId, String> formerAddresses,
             Timings timings,
-            MembershipOutbox membershipOutbox,
+            MembershipEffects out,
             long nowNanos) {
         this.swim = swim;
-        this.membershipOutbox = membershipOutbox;
+        this.out = out;
         this.bridges = new TreeMap<>(bridges);
         this.formerAddresses = Collections.unmodifiableSortedMap(new TreeMap<>(formerAddresses));
         periodNanos = Timings.nanos(timings.periodMillis());
@@ -174,17 +174,17 @@ public final class Discovery {
         for (int i = 0; i < count; i++) {
             NodeId id = unknown.get(nextMember++ % unknown.size());
             unanswered.merge(id, 1, Integer::sum);
-            membershipOutbox.exchange(id, false);
+            out.exchange(id, false);
             String before = formerAddresses.get(id);
             if (before != null) {
-                membershipOutbox.contact(before, false);
+                out.contact(before, false);
             }
         }
     }
 
     private void contactSeeds(int count) {
         for (int i = 0; i < Math.min(count, seeds.size()); i++) {
-            membershipOutbox.contact(seeds.get(nextSeed++ % seeds.size()), false);
+            out.contact(seeds.get(nextSeed++ % seeds.size()), false);
         }
     }
 
@@ -201,7 +201,7 @@ public final class Discovery {
             if (retry != null) {
                 // If this one can't be sent either, {@link #undeliverable} schedules the next try.
                 retries.put(id, new Retry(retry.tries(), Long.MAX_VALUE));
-                membershipOutbox.exchange(id, false);
+                out.exchange(id, false);
             }
         }
     }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Sends the messages of the membership protocol, each with some rumours. */
 final class GossipSender implements DirectProbes.Actions {
     private final Members members;
-    private final MembershipOutbox membershipOutbox;
+    private final MembershipEffects out;
     private final boolean informsSuspects;
     private long ringHash;
     private long bucketsHash;
@@ -19,9 +19,9 @@ final class GossipSender implements DirectProbes.Actions {
     /**
      * @param informsSuspects whether every message to a suspect tells it about the suspicion (Lifeguard's buddy system)
      */
-    GossipSender(Members members, MembershipOutbox membershipOutbox, boolean informsSuspects) {
+    GossipSender(Members members, MembershipEffects out, boolean informsSuspects) {
         this.members = members;
-        this.membershipOutbox = membershipOutbox;
+        this.out = out;
         this.informsSuspects = informsSuspects;
     }
 
@@ -33,7 +33,7 @@ final class GossipSender implements DirectProbes.Actions {
     /** Sends fresh rumours to a few random members. */
     void spread(int fanout) {
         for (NodeId id : members.order().sample(fanout, members::isAlive)) {
-            membershipOutbox.send(id, new Message.Rumours(gossipFor(id)));
+            out.send(id, new Message.Rumours(gossipFor(id)));
         }
     }
 
@@ -72,27 +72,27 @@ final class GossipSender implements DirectProbes.Actions {
 
     @Override
     public void ping(NodeId to, long sequence) {
-        membershipOutbox.send(to, new Message.Ping(sequence, gossipFor(to)));
+        out.send(to, new Message.Ping(sequence, gossipFor(to)));
     }
 
     /** Sends a ping with this node's own record, to a node that may not know this one. */
     void pingUnknown(NodeId to, long sequence) {
-        membershipOutbox.send(to, new Message.Ping(sequence, introduction(to)));
+        out.send(to, new Message.Ping(sequence, introduction(to)));
     }
 
     @Override
     public void pingRequest(NodeId to, long sequence, NodeId target) {
-        membershipOutbox.send(to, new Message.PingRequest(sequence, target, gossipFor(to)));
+        out.send(to, new Message.PingRequest(sequence, target, gossipFor(to)));
     }
 
     @Override
     public void ack(NodeId to, long sequence) {
-        membershipOutbox.send(to, new Message.Ack(sequence, gossipFor(to)));
+        out.send(to, new Message.Ack(sequence, gossipFor(to)));
     }
 
     @Override
     public void nack(NodeId to, long sequence) {
-        membershipOutbox.send(to, new Message.Nack(sequence, gossipFor(to)));
+        out.send(to, new Message.Nack(sequence, gossipFor(to)));
     }
 
     @Override

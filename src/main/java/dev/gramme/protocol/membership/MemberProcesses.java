@@ -9,14 +9,13 @@ final class MemberProcesses implements DuplicateIdResolver.Outcome {
     private final Members members;
     private final DirectProbes directProbes;
     private final GossipSender gossipSender;
-    private final MembershipOutbox membershipOutbox;
+    private final MembershipEffects out;
 
-    MemberProcesses(
-            Members members, DirectProbes directProbes, GossipSender gossipSender, MembershipOutbox membershipOutbox) {
+    MemberProcesses(Members members, DirectProbes directProbes, GossipSender gossipSender, MembershipEffects out) {
         this.members = members;
         this.directProbes = directProbes;
         this.gossipSender = gossipSender;
-        this.membershipOutbox = membershipOutbox;
+        this.out = out;
     }
 
     /** Returns what is known about the process with run id {@code runId} that calls itself {@code from}. */
@@ -38,7 +37,7 @@ final class MemberProcesses implements DuplicateIdResolver.Outcome {
         members.learn(new Rumour.Alive(record));
         SenderKind senderKind = senderKind(record.id(), record.runId());
         if (senderKind == SenderKind.RIVAL) {
-            membershipOutbox.contact(record.bridge(), true);
+            out.contact(record.bridge(), true);
         }
         return senderKind;
     }
@@ -53,17 +52,17 @@ final class MemberProcesses implements DuplicateIdResolver.Outcome {
     @Override
     public void acceptRival(MemberRecord rival) {
         if (takePlace(rival) == SenderKind.MEMBER) {
-            membershipOutbox.exchange(rival.id(), true);
+            out.exchange(rival.id(), true);
         }
     }
 
     @Override
     public void requestRecord(NodeId id) {
-        membershipOutbox.exchange(id, false);
+        out.exchange(id, false);
     }
 
     @Override
     public void refuseRival(NodeId id, long rival) {
-        membershipOutbox.refuse(id, rival, Swim.ALREADY_RUNNING);
+        out.refuse(id, rival, Swim.ALREADY_RUNNING);
     }
 }

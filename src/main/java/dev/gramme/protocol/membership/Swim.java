@@ -49,7 +49,7 @@ public final class Swim {
     private static final long MIN_TICK_NANOS = 1_000_000L;
 
     private final Timings timings;
-    private final MembershipOutbox membershipOutbox;
+    private final MembershipEffects out;
     private final LocalHealth health;
     private final Members members;
     private final GossipSender gossipSender;
@@ -66,19 +66,18 @@ public final class Swim {
     private long nextForgetNanos;
 
     /** @param localRecord this node's record, with an incarnation above those of earlier runs */
-    public Swim(
-            MemberRecord localRecord, Timings timings, long seed, MembershipOutbox membershipOutbox, long nowNanos) {
+    public Swim(MemberRecord localRecord, Timings timings, long seed, MembershipEffects out, long nowNanos) {
         this.timings = timings;
-        this.membershipOutbox = membershipOutbox;
+        this.out = out;
         this.nowNanos = nowNanos;
         this.tickedNanos = nowNanos;
         SplittableRandom random = new SplittableRandom(seed);
         health = new LocalHealth(timings);
         members = new Members(localRecord, timings, health, random.split(), nowNanos);
-        gossipSender = new GossipSender(members, membershipOutbox, timings.lifeguard());
+        gossipSender = new GossipSender(members, out, timings.lifeguard());
         directProbes = new DirectProbes(timings, health, MembershipTable.mix(localRecord.runId()) >>> 24, gossipSender);
         pauseDetector = new PauseDetector(nowNanos);
-        memberProcesses = new MemberProcesses(members, directProbes, gossipSender, membershipOutbox);
+        memberProcesses = new MemberProcesses(members, directProbes, gossipSender, out);
         duplicateIdResolver = new DuplicateIdResolver(timings, memberProcesses);
         nextProbeNanos = nowNanos + random.nextLong(Timings.nanos(timings.periodMillis()));
         nextRetryNanos = nextProbeNanos;
@@ -163,7 +162,7 @@ public final class Swim {
                         members.downOrRestarting(),
                         id -> members.membershipTable().record(id) != null);
         if (away != null) {
-            membershipOutbox.exchange(away, false);
+            out.exchange(away, false);
         }
     }
 
@@ -308,14 +307,14 @@ public final class Swim {
         }
         if (wasDown && members.membershipTable().status(from) == MemberStatus.DOWN) {
             // The member does not know that this node takes it for down.
-            membershipOutbox.exchange(from, false);
+            out.exchange(from, false);
         } else if (gossip.membersHash() != membersHash()
                 && nowNanos >= nextExchangeNanos
                 && nowNanos - members.changedNanos() >= QUIET_NANOS) {
             // A member with the same digest does not delay this. Otherwise two halves of a cluster, each in agreement
             // with itself, would never tell each other.
             nextExchangeNanos = nowNanos + Timings.nanos(timings.exchangeMillis());
-            membershipOutbox.exchange(from, true);
+            out.exchange(from, true);
         }
     }
 
@@ -323,7 +322,7 @@ public final class Swim {
     public void receive(NodeId from, Message.Control message, Gossip gossip) {
         switch (senderKind(from, gossip.runId())) {
             case MEMBER -> handleGossip(from, gossip);
-            case UNKNOWN -> membershipOutbox.exchange(from, false);
+            case UNKNOWN -> out.exchange(from, false);
             case RIVAL -> {
                 boolean answers = message instanceof Message.Ack ack
                         && duplicateIdResolver.answered(from, gossip.runId(), ack.sequence());

@@ -5,7 +5,7 @@ import dev.gramme.model.version.Now;
 import dev.gramme.protocol.membership.CompatibilityCheck;
 import dev.gramme.protocol.membership.Discovery;
 import dev.gramme.protocol.membership.MemberWarnings;
-import dev.gramme.protocol.membership.MembershipOutbox;
+import dev.gramme.protocol.membership.MembershipEffects;
 import dev.gramme.protocol.membership.SenderKind;
 import dev.gramme.protocol.membership.StartupRefusal;
 import dev.gramme.protocol.membership.Swim;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * The control messages of this node: decides whose messages count, passes them to failure detection, discovery and the
  * exchange of tables, and collects what these send.
  */
-final class ControlMessageHandler implements MembershipOutbox {
+final class ControlMessageHandler implements MembershipEffects {
     /**
      * Replies to an exchange that begins without knowledge of what the receiver has: the receiver's answer, and then
      * what the first message left out.

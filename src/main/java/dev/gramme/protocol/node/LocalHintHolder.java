@@ -4,9 +4,9 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.core.OwnedStates;
 import dev.gramme.protocol.hints.HintDelivery;
 import dev.gramme.protocol.hints.Hints;
@@ -32,7 +32,7 @@ final class LocalHintHolder implements HintDelivery.Holder {
     }
 
     @Override
-    public boolean drop(Hints.Hint hint, Outbox out) {
+    public boolean drop(Hints.Hint hint, Effects out) {
         if (replica.hasJustWritten(hint.key())) {
             return false;
         }
@@ -41,7 +41,7 @@ final class LocalHintHolder implements HintDelivery.Holder {
     }
 
     @Override
-    public boolean reassign(Hints.Hint hint, List<NodeId> newOwners, ClusterState clusterState, Outbox out) {
+    public boolean reassign(Hints.Hint hint, List<NodeId> newOwners, ClusterState clusterState, Effects out) {
         if (!replica.isWritable() || replica.hasJustWritten(hint.key())) {
             return false;
         }

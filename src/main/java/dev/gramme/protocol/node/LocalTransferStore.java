@@ -5,8 +5,8 @@ import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.IncompletePartitions;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.core.StateComparison;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.replica.BackupRestore;
@@ -85,7 +85,7 @@ final class LocalTransferStore implements TransferStore {
 
     @Override
     public @Nullable List<Long> merge(
-            int partition, List<Message.KeyState> entries, ClusterState clusterState, Now now, Outbox out) {
+            int partition, List<Message.KeyState> entries, ClusterState clusterState, Now now, Effects out) {
         try {
             return partitionWriter.merge(partition, entries, clusterState, now, out);
         } catch (StoreBrokenException e) {
@@ -95,7 +95,7 @@ final class LocalTransferStore implements TransferStore {
 
     @Override
     public boolean storeHints(
-            List<Message.KeyState> entries, long fence, ClusterState clusterState, Now now, Outbox out) {
+            List<Message.KeyState> entries, long fence, ClusterState clusterState, Now now, Effects out) {
         try {
             backupRestore.restore(entries, fence, clusterState, now, out);
             return true;

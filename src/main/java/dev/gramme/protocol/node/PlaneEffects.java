@@ -6,10 +6,10 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.ExchangeReport;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.core.PurgeReport;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.WriteWaiter;
@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Collects the effects of a data plane's components while it handles one event. */
-public final class PlaneEffects implements Outbox {
+public final class PlaneEffects implements Effects {
     private static final Effect.Observed[] SINGLE = singleEvents();
 
     private final WriteWaiters waiters;

@@ -2,8 +2,8 @@ package dev.gramme.protocol.node;
 
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.Outbox;
 
 /**
  * Refuses puts for a moment after this process was paused (by SIGSTOP or a garbage collector).
@@ -45,7 +45,7 @@ final class StaleRequestGuard {
     }
 
     /** Returns whether to handle the event. Clients' writes get a refusal instead for a moment after a pause. */
-    boolean admits(Event event, Outbox out) {
+    boolean admits(Event event, Effects out) {
         if (!isRecovering()) {
             return true;
         }
@@ -60,7 +60,7 @@ final class StaleRequestGuard {
     }
 
     /** The answer to a put that comes too soon after a pause. */
-    PutOutcome.Failed refuse(Outbox out) {
+    PutOutcome.Failed refuse(Effects out) {
         out.count(MetricEvent.REQUEST_REFUSED_OVERLOADED);
         return new PutOutcome.Failed(
                 Failure.OVERLOADED, "this node was paused for a while: waiting requests are too old");

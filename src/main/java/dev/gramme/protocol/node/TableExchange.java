@@ -5,7 +5,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.membership.MemberWarnings;
-import dev.gramme.protocol.membership.MembershipOutbox;
+import dev.gramme.protocol.membership.MembershipEffects;
 import dev.gramme.protocol.membership.Swim;
 import dev.gramme.protocol.message.Gossip;
 import dev.gramme.protocol.message.MemberRecord;
@@ -48,7 +48,7 @@ final class TableExchange {
     private final ClusterJoin clusterJoin;
     private final Swim swim;
     private final MemberWarnings memberWarnings;
-    private final MembershipOutbox outbox;
+    private final MembershipEffects out;
     private final SortedMap<NodeId, Long> lastExchangeNanos = new TreeMap<>();
     private final SortedMap<NodeId, Conflict> conflicts = new TreeMap<>();
     private long pushedRingHash;
@@ -71,7 +71,7 @@ final class TableExchange {
             ClusterJoin clusterJoin,
             Swim swim,
             MemberWarnings memberWarnings,
-            MembershipOutbox outbox,
+            MembershipEffects out,
             long nowNanos) {
         this.settings = settings;
         this.buckets = buckets;
@@ -81,7 +81,7 @@ final class TableExchange {
         this.clusterJoin = clusterJoin;
         this.swim = swim;
         this.memberWarnings = memberWarnings;
-        this.outbox = outbox;
+        this.out = out;
         this.pushedRingHash = ring.tableHash();
         this.pushedBucketsHash = bucketsHash();
         this.lastPushNanos = nowNanos - EXCHANGE_INTERVAL_NANOS;
@@ -219,7 +219,7 @@ final class TableExchange {
         boolean bucketsDiffer = !hasSameBuckets(gossip) && !isOfAnotherRing(from, gossip);
         if (isDue && (ringsDiffer || bucketsDiffer)) {
             lastExchangeNanos.put(from, nowNanos);
-            outbox.send(from, message(from, false, gossip, 1));
+            out.send(from, message(from, false, gossip, 1));
         }
     }
 
@@ -271,7 +271,7 @@ final class TableExchange {
         if (!isKnownToAll || swim.someAlive(PUSH_FANOUT + 1).size() > PUSH_FANOUT) {
             Gossip before = new Gossip(0, pushedRingHash, pushedBucketsHash, 0, List.of());
             for (NodeId peer : swim.someAlive(PUSH_FANOUT)) {
-                outbox.send(peer, message(peer, false, before, 0));
+                out.send(peer, message(peer, false, before, 0));
             }
         }
         pushedRingHash = ringChanged ? ring.tableHash() : pushedRingHash;

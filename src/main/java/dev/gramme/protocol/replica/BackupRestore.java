@@ -5,9 +5,9 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
@@ -81,7 +81,7 @@ public final class BackupRestore {
      * @throws StoreBrokenException if a partition's store is needed and can't be read; then nothing was done
      */
     public Set<Long> restore(
-            List<Message.KeyState> records, long fence, ClusterState clusterState, Now now, Outbox out) {
+            List<Message.KeyState> records, long fence, ClusterState clusterState, Now now, Effects out) {
         List<Mutation> mutations = new ArrayList<>();
         Set<Long> pendingTokens = new LinkedHashSet<>();
         for (Message.KeyState entry : records) {
@@ -109,7 +109,7 @@ public final class BackupRestore {
             int partition,
             Message.KeyState entry,
             ClusterState clusterState,
-            Outbox out,
+            Effects out,
             List<Mutation> mutations,
             Set<Long> pendingTokens) {
         Key key = entry.key();
@@ -129,7 +129,7 @@ public final class BackupRestore {
             NodeId owner,
             boolean own,
             ClusterState clusterState,
-            Outbox out,
+            Effects out,
             List<Mutation> mutations,
             Set<Long> pendingTokens) {
         Key key = entry.key();

@@ -9,8 +9,8 @@ import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.core.WriteResult;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,7 @@ final class ExpiryRenewal {
             EventContext event) {
         ClusterState clusterState = event.cluster();
         Now now = event.now();
-        Outbox out = event.out();
+        Effects out = event.out();
         Key key = renewal.key();
         ConflictPolicy policy = clusterState.policy(key);
         int bucketTtlSeconds = clusterState.bucket(key.bucket()).ttlSeconds();

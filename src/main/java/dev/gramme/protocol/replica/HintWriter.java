@@ -5,9 +5,9 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.Outbox;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +64,7 @@ final class HintWriter {
             @Nullable NodeId hintFor,
             List<NodeId> unserved,
             ConflictPolicy policy,
-            Outbox out) {
+            Effects out) {
         Mutation own = hintFor == null
                 ? new Mutation.SetState(partition, key, state)
                 : setHint(partition, key, hintFor, state, false, policy);
@@ -90,7 +90,7 @@ final class HintWriter {
      * durable already.
      */
     @Nullable
-    Long merge(int partition, Key key, VersionSet state, NodeId owner, ClusterState clusterState, Outbox out) {
+    Long merge(int partition, Key key, VersionSet state, NodeId owner, ClusterState clusterState, Effects out) {
         ConflictPolicy policy = clusterState.policy(key);
         VersionSet existing = stateView.hint(partition, key, owner);
         VersionSet merged = hint(partition, key, owner, state, false, policy).applyPolicy(policy);
@@ -107,7 +107,7 @@ final class HintWriter {
      *
      * @return the token of the write
      */
-    long keep(int partition, Key key, NodeId owner, VersionSet state, ClusterState clusterState, Outbox out) {
+    long keep(int partition, Key key, NodeId owner, VersionSet state, ClusterState clusterState, Effects out) {
         boolean owned = clusterState.owns(self, partition);
         VersionSet hint = hint(partition, key, owner, state, owned, clusterState.policy(key));
         out.count(MetricEvent.HINT_STORED);
@@ -125,7 +125,7 @@ final class HintWriter {
             VersionSet hint,
             List<NodeId> recipients,
             ClusterState clusterState,
-            Outbox out) {
+            Effects out) {
         boolean pointer = hint.isEmpty();
         boolean owned = clusterState.owns(self, partition);
         VersionSet state = pointer ? stateView.owned(partition, key) : hint;

@@ -6,8 +6,8 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.IncompletePartitions;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -76,7 +76,7 @@ final class ListResponder {
     }
 
     /** Tells all members the last dots of this node, which has left the ring. */
-    void sayFarewell(ClusterView view, Outbox out) {
+    void sayFarewell(ClusterView view, Effects out) {
         ListReply.Dots last = new ListReply.Dots(ListReply.Dots.FAREWELL, ReplicaStatus.OK, lastDots());
         for (NodeId member : view.topology().members()) {
             if (view.understands(member, MessageCodec.FORMAT_OF_LAST_DOTS)) {

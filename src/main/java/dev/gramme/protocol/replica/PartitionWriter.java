@@ -5,8 +5,8 @@ import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.core.StateComparison;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ public final class PartitionWriter {
      * @throws StoreBrokenException if the partition's store can't be read; then nothing was done
      */
     public List<Long> merge(
-            int partition, List<Message.KeyState> entries, ClusterState clusterState, Now now, Outbox out) {
+            int partition, List<Message.KeyState> entries, ClusterState clusterState, Now now, Effects out) {
         return mergeAll(
                 entries.stream()
                         .filter(entry -> clusterState.partitionOf(entry.key()) == partition)
@@ -66,7 +66,7 @@ public final class PartitionWriter {
     }
 
     /** Like {@link #merge}, for keys of any partitions of this loop. */
-    public List<Long> mergeAll(List<Message.KeyState> entries, ClusterState clusterState, Now now, Outbox out) {
+    public List<Long> mergeAll(List<Message.KeyState> entries, ClusterState clusterState, Now now, Effects out) {
         List<Mutation> mutations = new ArrayList<>(entries.size());
         List<Long> pendingTokens = new ArrayList<>();
         for (Message.KeyState entry : entries) {

@@ -4,9 +4,9 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.ReadResult;
 import dev.gramme.protocol.core.WriteWaiter;
@@ -39,7 +39,7 @@ public final class PeerRequestHandler {
 
     public void answerGet(NodeId from, Message.ReplicaGet message, EventContext event) {
         ClusterState clusterState = event.cluster();
-        Outbox out = event.out();
+        Effects out = event.out();
         int partition = clusterState.partitionOf(message.key());
         ReadResult readResult = replica.read(partition, message.key(), clusterState);
         if (readResult == null) {
@@ -76,7 +76,7 @@ public final class PeerRequestHandler {
 
     public void answerPut(NodeId from, Message.ReplicaPut message, EventContext event) {
         ClusterState clusterState = event.cluster();
-        Outbox out = event.out();
+        Effects out = event.out();
         out.count(MetricEvent.REPLICA_WRITE);
         if (!replica.isWritable()) {
             out.send(from, new Message.ReplicaPutReply(message.id(), ReplicaStatus.STORAGE_FULL));

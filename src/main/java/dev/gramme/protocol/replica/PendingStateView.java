@@ -3,9 +3,9 @@ package dev.gramme.protocol.replica;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.HintedStates;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.Outbox;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -103,7 +103,7 @@ public final class PendingStateView {
     }
 
     /** @return the token of the write */
-    public long write(List<Mutation> mutations, Outbox out) {
+    public long write(List<Mutation> mutations, Effects out) {
         Long token = out.persist(mutations);
         List<Location> locations = new ArrayList<>(mutations.size());
         for (Mutation mutation : mutations) {

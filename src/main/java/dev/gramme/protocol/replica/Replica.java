@@ -10,13 +10,13 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.HintedStates;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.LocalReplica;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.ReadResult;
 import dev.gramme.protocol.core.WriteResult;
@@ -249,7 +249,7 @@ public final class Replica implements LocalReplica {
      * Goes on as a new actor, because versions of the current one were dropped. If this node has left the ring, the
      * members hear of its last dots.
      */
-    public void renewActor(ClusterState clusterState, Outbox out) {
+    public void renewActor(ClusterState clusterState, Effects out) {
         dots.renewActor();
         if (!clusterState.view().topology().members().contains(self)) {
             listResponder.sayFarewell(clusterState.view(), out);
@@ -272,7 +272,7 @@ public final class Replica implements LocalReplica {
     @Nullable
     Long merge(int partition, Key key, VersionSet state, @Nullable NodeId hintFor, EventContext event) {
         ClusterState clusterState = event.cluster();
-        Outbox out = event.out();
+        Effects out = event.out();
         stateMerger.observe(state, event.now());
         if (hintFor == null || hintFor.equals(self)) {
             return mergeOwned(partition, key, state, null, clusterState, out);
@@ -292,7 +292,7 @@ public final class Replica implements LocalReplica {
             VersionSet state,
             Mutation.@Nullable SetHint pointer,
             ClusterState clusterState,
-            Outbox out) {
+            Effects out) {
         VersionSet owned = stateView.owned(partition, key);
         VersionSet merged = stateMerger.absorb(owned, key, state, clusterState, out);
         if (owned.equals(merged) && pointer == null && stateView.isStored(key, null)) {
@@ -349,7 +349,7 @@ public final class Replica implements LocalReplica {
             VersionSet hint,
             List<NodeId> recipients,
             ClusterState clusterState,
-            Outbox out) {
+            Effects out) {
         hints.reassign(partition, key, owner, hint, recipients, clusterState, out);
     }
 

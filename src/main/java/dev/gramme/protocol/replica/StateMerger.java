@@ -6,8 +6,8 @@ import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.Outbox;
 
 /** Merges the states of other nodes into the state that this node holds as an owner. */
 final class StateMerger {
@@ -27,7 +27,7 @@ final class StateMerger {
     }
 
     /** Returns the merged state, under the bucket's conflict policy. */
-    VersionSet absorb(VersionSet owned, Key key, VersionSet state, ClusterState clusterState, Outbox out) {
+    VersionSet absorb(VersionSet owned, Key key, VersionSet state, ClusterState clusterState, Effects out) {
         long actor = dots.actor();
         // The context of a strong key names only its latest version.
         boolean isStrong = state.register() != null || owned.register() != null;

@@ -8,8 +8,8 @@ import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.Outbox;
 
 /** Gives each version its dot and its time. No other class mints dots for clients' writes. */
 final class VersionMinter {
@@ -54,7 +54,7 @@ final class VersionMinter {
      * @param before what this node holds
      * @param owned whether as an owner, or as hints
      */
-    Version mint(PutCommand command, VersionSet before, boolean owned, Now now, Outbox out) {
+    Version mint(PutCommand command, VersionSet before, boolean owned, Now now, Effects out) {
         long actor = owned ? dots.actor() : dots.hintActor();
         if (command.seen().counterOf(actor) > before.context().counterOf(actor)) {
             // The client has seen more of this actor's versions than this node holds. So this store has lost versions
@@ -79,7 +79,7 @@ final class VersionMinter {
         return Math.max(requestTime, 1 + Math.max(command.seenTime(), prompt ? before.latestTime() : 0));
     }
 
-    private void renew(boolean owned, Outbox out) {
+    private void renew(boolean owned, Effects out) {
         out.count(MetricEvent.ACTOR_RENEWED);
         if (owned) {
             dots.renewActor();

@@ -14,9 +14,9 @@ import dev.gramme.model.version.Now;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.core.WriteResult;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +56,7 @@ final class VersionWriter {
             long fence,
             EventContext event) {
         Key key = command.key();
-        Outbox out = event.out();
+        Effects out = event.out();
         BucketProperties bucket = event.cluster().bucket(key.bucket());
         ConflictPolicy policy = bucket.policy();
         if (policy == ConflictPolicy.MERGE || command.content().isOfDocument()) {
@@ -136,7 +136,7 @@ final class VersionWriter {
             List<NodeId> unserved,
             ConflictPolicy policy,
             long fence,
-            Outbox out) {
+            Effects out) {
         long token =
                 stateView.write(hints.withHints(partition, key, made.state(), hintFor, unserved, policy, out), out);
         return new WriteResult.Written(

@@ -9,11 +9,11 @@ import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.FenceTimestamps;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -136,7 +136,7 @@ public final class Acceptor {
         };
     }
 
-    private Cast grant(VoteRequest request, ReplicaStatus status, int partition, VersionSet held, Outbox out) {
+    private Cast grant(VoteRequest request, ReplicaStatus status, int partition, VersionSet held, Effects out) {
         Key key = request.key();
         VersionSet after = switch (request) {
             case VoteRequest.Look look -> held;

@@ -4,8 +4,8 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
@@ -209,7 +209,7 @@ final class FenceDiscovery {
      * Promises a fence that could not be promised when it was reported. Tries one partition per event, in turn, because
      * this reads all that the node still holds of it.
      */
-    private void promiseNextPartition(Outbox out) {
+    private void promiseNextPartition(Effects out) {
         for (int i = 0; i < firstFences.size(); i++) {
             Map.Entry<Integer, Long> after = firstFences.higherEntry(lastPromised);
             Map.Entry<Integer, Long> next = after == null ? firstFences.firstEntry() : after;
@@ -221,7 +221,7 @@ final class FenceDiscovery {
     }
 
     /** Returns whether the node's data was read, which is enough work for one event. */
-    private boolean promiseFirst(int partition, long fence, Outbox out) {
+    private boolean promiseFirst(int partition, long fence, Effects out) {
         if (journal.keepsAnything(partition)) {
             if (isAnyUnanswered(partition)) {
                 return false;
@@ -260,7 +260,7 @@ final class FenceDiscovery {
         }
     }
 
-    private long id(Question question, Outbox out) {
+    private long id(Question question, Effects out) {
         long known = unanswered.getOrDefault(question, NOT_ASKED);
         if (known != NOT_ASKED) {
             return known;
@@ -284,7 +284,7 @@ final class FenceDiscovery {
         return true;
     }
 
-    void replied(NodeId from, PurgeReply.Keys reply, Outbox out) {
+    void replied(NodeId from, PurgeReply.Keys reply, Effects out) {
         Question question = askedById.get(reply.id());
         if (question != null && question.owner().equals(from) && reply.status() == ReplicaStatus.OK) {
             askedById.remove(reply.id());

@@ -2,10 +2,10 @@ package dev.gramme.protocol.tombstone;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -87,7 +87,7 @@ final class FenceJournal {
     }
 
     /** Writes a promise for which {@code requester} waits. */
-    void promise(NodeId requester, long id, int partition, long fence, Outbox out) {
+    void promise(NodeId requester, long id, int partition, long fence, Effects out) {
         write(
                 List.of(new Mutation.PromiseFence(partition, fence)),
                 new PendingWrite(Kind.PROMISE, requester, id, partition, fence),
@@ -95,14 +95,14 @@ final class FenceJournal {
     }
 
     /** Writes a purge for which {@code requester} waits. */
-    void purge(NodeId requester, long id, int partition, long fence, List<KeyDigest> keys, Outbox out) {
+    void purge(NodeId requester, long id, int partition, long fence, List<KeyDigest> keys, Effects out) {
         write(
                 List.of(new Mutation.Purge(partition, fence, keys)),
                 new PendingWrite(Kind.PURGE, requester, id, partition, fence),
                 out);
     }
 
-    private void write(List<Mutation> record, PendingWrite write, Outbox out) {
+    private void write(List<Mutation> record, PendingWrite write, Effects out) {
         pending.put(write.partition, write);
         out.await(
                 out.persist(record),
@@ -267,7 +267,7 @@ final class FenceJournal {
      * Drops these hints first. The rest follows when their record is finished, because the promise must not reach the
      * disk without them.
      */
-    private void dropHintsFirst(int p, PurgeStore.HintDrops hints, Outbox out) {
+    private void dropHintsFirst(int p, PurgeStore.HintDrops hints, Effects out) {
         if (!hints.mutations().isEmpty()) {
             write(hints.mutations(), new PendingWrite(Kind.DROP_HINTS, null, 0, p, 0), out);
         }
@@ -285,7 +285,7 @@ final class FenceJournal {
      *
      * @return whether the node's data was read, which is enough work for one event
      */
-    boolean promiseFirst(int p, long fence, Outbox out) {
+    boolean promiseFirst(int p, long fence, Effects out) {
         if (!fences.acceptsNothing(p) || isWriting(p)) {
             return false;
         }
@@ -320,7 +320,7 @@ final class FenceJournal {
      *
      * @param gains whether this node gains the partition, so that the fence becomes its own purged fence
      */
-    boolean isStored(int partition, long purgedFence, boolean gains, Outbox out) {
+    boolean isStored(int partition, long purgedFence, boolean gains, Effects out) {
         if (fences.isUnpromised(partition, purgedFence)) {
             // This node has heard of it and is writing the promise.
             return false;

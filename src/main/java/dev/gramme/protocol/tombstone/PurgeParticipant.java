@@ -3,9 +3,9 @@ package dev.gramme.protocol.tombstone;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
@@ -164,7 +164,7 @@ final class PurgeParticipant {
     }
 
     /** Promises the fence once the promise holds, now or at a later tick. */
-    private void promise(Awaited asked, boolean owner, Outbox out) {
+    private void promise(Awaited asked, boolean owner, Effects out) {
         PurgeRequest.Raise raise = asked.raise;
         int partition = raise.partition();
         if (!fences.isUnpromised(partition, raise.fence())) {
@@ -199,7 +199,7 @@ final class PurgeParticipant {
         if (commit.fence() <= fences.purgedFence(partition)) {
             sender.send(from, new PurgeReply.Done(commit.id(), ReplicaStatus.OK, commit.fence(), true));
         } else if (purgeStore.isWritable()) {
-            Outbox out = event.out();
+            Effects out = event.out();
             commit.keys().forEach(key -> out.count(MetricEvent.KEY_COLLECTED));
             journal.purge(from, commit.id(), partition, commit.fence(), commit.keys(), out);
         }

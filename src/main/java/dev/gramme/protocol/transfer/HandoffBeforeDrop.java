@@ -3,7 +3,7 @@ package dev.gramme.protocol.transfer;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.core.ClusterState;
-import dev.gramme.protocol.core.Outbox;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.PurgeFences;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -57,7 +57,7 @@ final class HandoffBeforeDrop {
     }
 
     /** Creates hints for the next page. Returns false if that is impossible now. */
-    boolean handOffPage(int partition, ClusterState clusterState, Now now, Outbox out) {
+    boolean handOffPage(int partition, ClusterState clusterState, Now now, Effects out) {
         long promisedFence = clusterState.purgeFences().promisedFence(partition);
         if (promisedFence < clusterState.purgeFences().minimumHintFence(partition) || !transferStore.isWritable()) {
             return false;

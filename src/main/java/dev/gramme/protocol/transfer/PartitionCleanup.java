@@ -4,10 +4,10 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.BitSet;
@@ -30,7 +30,7 @@ public final class PartitionCleanup {
 
     /** Switches to a new actor for owned keys, because versions of the current one were dropped. */
     public interface ActorRenewal {
-        void renewActor(ClusterState clusterState, Outbox out);
+        void renewActor(ClusterState clusterState, Effects out);
     }
 
     private final NodeId self;
@@ -89,7 +89,7 @@ public final class PartitionCleanup {
                 && !topology.settled().owns(self, partition);
     }
 
-    public void tick(ClusterState clusterState, Now now, Outbox out) {
+    public void tick(ClusterState clusterState, Now now, Effects out) {
         if (toDrop.isEmpty() || (failed && now.nanos() - resumeNanos < 0)) {
             return;
         }

@@ -12,8 +12,8 @@ import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.DeferredRequests;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -65,7 +65,7 @@ public final class TransferSource {
     }
 
     /** Answers a request at once if background work may run now, else in one of the next {@link #tick}s. */
-    public void handle(NodeId from, Message.TransferRequest request, ClusterState clusterState, Now now, Outbox out) {
+    public void handle(NodeId from, Message.TransferRequest request, ClusterState clusterState, Now now, Effects out) {
         if (deferred.isEmpty() && backgroundBudget.isOpen(now.nanos())) {
             answer(from, request, clusterState, now, out);
         } else if (deferred.add(from, request, now.nanos())) {
@@ -75,7 +75,7 @@ public final class TransferSource {
         }
     }
 
-    public void tick(ClusterState clusterState, Now now, Outbox out) {
+    public void tick(ClusterState clusterState, Now now, Effects out) {
         while (!deferred.isEmpty() && backgroundBudget.isOpen(now.nanos())) {
             DeferredRequests.Deferred<Message.TransferRequest> next = deferred.removeFirst();
             answer(next.from(), next.request(), clusterState, now, out);
@@ -84,12 +84,12 @@ public final class TransferSource {
                 .forEach(expired -> postpone(expired.from(), expired.request(), out));
     }
 
-    private static void postpone(NodeId from, Message.TransferRequest request, Outbox out) {
+    private static void postpone(NodeId from, Message.TransferRequest request, Effects out) {
         out.count(MetricEvent.RANGE_PUT_OFF);
         out.send(from, refused(request.id(), ReplicaStatus.OVERLOADED));
     }
 
-    private void answer(NodeId from, Message.TransferRequest request, ClusterState clusterState, Now now, Outbox out) {
+    private void answer(NodeId from, Message.TransferRequest request, ClusterState clusterState, Now now, Effects out) {
         if (request instanceof Message.PullPartition pull) {
             clusterState.purgeFences().observe(pull.partition(), 0, pull.purgedFence());
             if (pull.digestsOnly()) {

@@ -17,14 +17,14 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.ExchangeReport;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.Outbox;
 import dev.gramme.protocol.core.OwnedStates;
-import dev.gramme.protocol.core.PartialOutbox;
+import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.PurgeReport;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.UnreadableException;
@@ -54,7 +54,7 @@ public final class TwoOwners {
     record Flight(Owner from, Owner to, Message message) {}
 
     /** One owner: its states, and both sides of exchanges about them. */
-    public final class Owner implements OwnedStates, PartialOutbox, MerkleTrees {
+    public final class Owner implements OwnedStates, PartialEffects, MerkleTrees {
         final NodeId id;
         public final KeptTrees trees;
         public final List<ExchangeReport> exchanged = new ArrayList<>();
@@ -141,7 +141,7 @@ public final class TwoOwners {
 
         @Override
         public List<Long> merge(
-                int partition, List<Message.KeyState> entries, ClusterState clusterState, Now now, Outbox out) {
+                int partition, List<Message.KeyState> entries, ClusterState clusterState, Now now, Effects out) {
             List<Mutation> mutations = new ArrayList<>();
             for (Message.KeyState entry : entries) {
                 VersionSet own = ownState(partition, entry.key());

@@ -22,7 +22,7 @@ class WriteWaitersTest {
                             Claim.first(1, 1, List.of(new RingMember(new NodeId("a"), "z", 100))), new TreeMap<>()),
                     new TreeMap<>()),
             new Now(0, 0),
-            new PartialOutbox() {});
+            new PartialEffects() {});
 
     private final WriteWaiters waiters = new WriteWaiters();
     private final List<String> told = new ArrayList<>();

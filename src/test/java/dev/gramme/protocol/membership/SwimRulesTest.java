@@ -25,10 +25,10 @@ class SwimRulesTest {
     private final List<String> refusals = new ArrayList<>();
     private final List<String> contacts = new ArrayList<>();
     private final Swim swim =
-            new Swim(MembershipTableTest.record("me", 1, 10), Timings.DEFAULT, 1, new RecordingOutbox(), 0);
+            new Swim(MembershipTableTest.record("me", 1, 10), Timings.DEFAULT, 1, new RecordingEffects(), 0);
     private long millis;
 
-    private final class RecordingOutbox implements MembershipOutbox {
+    private final class RecordingEffects implements MembershipEffects {
         @Override
         public void send(NodeId to, Message message) {
             sent.add(new Sent(to, message));

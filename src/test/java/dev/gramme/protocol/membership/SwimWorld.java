@@ -49,7 +49,7 @@ final class SwimWorld {
     private record Scheduled(long nanos, long number, Runnable action) {}
 
     /** One member. */
-    final class Node implements MembershipOutbox {
+    final class Node implements MembershipEffects {
         final int number;
         final NodeId id;
         final Swim swim;

@@ -13,12 +13,12 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.HintedStates;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.Outbox;
-import dev.gramme.protocol.core.PartialOutbox;
+import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.WriteResult;
@@ -68,7 +68,7 @@ class QuarantinePlannerTest {
         return new Replica(self, disk, hinted, disk, disk.losses);
     }
 
-    private final Outbox out = new PartialOutbox() {
+    private final Effects out = new PartialEffects() {
         private long last;
 
         @Override

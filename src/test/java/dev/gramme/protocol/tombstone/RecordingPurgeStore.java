@@ -5,7 +5,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.ExchangeReport;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.PartialOutbox;
+import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.PurgeReport;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.WriteWaiter;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * A node's storage and network as the purge protocol sees them. Tests set what it answers and read what was written and
  * sent.
  */
-final class RecordingPurgeStore implements PurgeStore, PartialOutbox {
+final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     final List<List<Mutation>> records = new ArrayList<>();
     final List<Message> sent = new ArrayList<>();
     final List<PurgeReport> reports = new ArrayList<>();

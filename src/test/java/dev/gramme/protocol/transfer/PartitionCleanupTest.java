@@ -15,12 +15,12 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.Outbox;
-import dev.gramme.protocol.core.PartialOutbox;
+import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.StateComparison;
@@ -161,7 +161,7 @@ class PartitionCleanupTest {
     }
 
     /** A node that holds one partition until it drops it, and no hints. */
-    private static final class Disk implements TransferStore, Hints, PartialOutbox {
+    private static final class Disk implements TransferStore, Hints, PartialEffects {
         @Override
         public IncompletePartitions incompletePartitions() {
             return IncompletePartitions.ALL_COMPLETE;
@@ -237,13 +237,14 @@ class PartitionCleanupTest {
         }
 
         @Override
-        public List<Long> merge(int p, List<Message.KeyState> entries, ClusterState clusterState, Now now, Outbox out) {
+        public List<Long> merge(
+                int p, List<Message.KeyState> entries, ClusterState clusterState, Now now, Effects out) {
             throw unexpected();
         }
 
         @Override
         public boolean storeHints(
-                List<Message.KeyState> entries, long fence, ClusterState clusterState, Now now, Outbox out) {
+                List<Message.KeyState> entries, long fence, ClusterState clusterState, Now now, Effects out) {
             throw unexpected();
         }
 

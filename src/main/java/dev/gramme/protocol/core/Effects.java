@@ -11,7 +11,7 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.List;
 
 /** Collects the effects that a state machine asks for. They are carried out after it has handled its event. */
-public interface Outbox {
+public interface Effects {
     /** Sends a message, which may be lost. */
     void send(NodeId to, Message message);
 

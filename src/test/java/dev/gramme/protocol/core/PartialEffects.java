@@ -11,9 +11,9 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.List;
 
 /**
- * An outbox for the test of one state machine. The test overrides the effects that it expects; any other one fails it.
+ * The effects in the test of one state machine. The test overrides the effects that it expects; any other one fails it.
  */
-public interface PartialOutbox extends Outbox {
+public interface PartialEffects extends Effects {
     private static UnsupportedOperationException unexpected(String effect) {
         return new UnsupportedOperationException("this test expects no " + effect);
     }

@@ -7,7 +7,7 @@ import dev.gramme.protocol.message.Message;
  * Sends the messages of the membership protocol. Implementations must not deliver anything before the calling method
  * has returned.
  */
-public interface MembershipOutbox {
+public interface MembershipEffects {
     /** Sends one message, which may be lost. */
     void send(NodeId to, Message message);
 
