@@ -159,8 +159,6 @@
           <!-- Tests read damaged files as a node does, which runs without H2's own assertions. -->
           <argLine>@{argLine} -da:org.h2...</argLine>
           <systemPropertyVariables>
-            <!-- 1 or 2. Maven would replace the variable alone with nothing, before Surefire knows the number. -->
-            <gramme.it.fork>0${surefire.forkNumber}</gramme.it.fork>
             <native.image.path>${project.build.directory}/${project.build.finalName}-runner</native.image.path>
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
           </systemPropertyVariables>
@@ -247,27 +245,6 @@
               </execution>
             </executions>
           </plugin>
-          <plugin>
-            <groupId>${quarkus.platform.group-id}</groupId>
-            <artifactId>quarkus-maven-plugin</artifactId>
-            <executions>
-              <!-- What native-image would be given, in target/native-sources: takes no GraalVM, and shows that Quarkus can
-                   make it. After the tests: Quarkus notes the last build as the one that they are to start. -->
-              <execution>
-                <id>native-sources</id>
-                <phase>post-integration-test</phase>
-                <goals><goal>build</goal></goals>
-                <configuration>
-                  <properties>
-                    <quarkus.native.enabled>true</quarkus.native.enabled>
-                    <quarkus.native.sources-only>true</quarkus.native.sources-only>
-                    <quarkus.package.jar.enabled>false</quarkus.package.jar.enabled>
-                    <quarkus.native.additional-build-args>${native.build-args}</quarkus.native.additional-build-args>
-                  </properties>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
         </plugins>
       </build>
     </profile>
@@ -297,6 +274,28 @@
                 <configuration><includes><include>dev/gramme/http/**/*Test.java</include></includes></configuration>
               </execution>
             </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- ./gramme test: leaves out the tests that are tagged "slow", draws fewer seeds, and starts one real cluster. -->
+    <profile>
+      <id>short</id>
+      <properties>
+        <excludedGroups>slow</excludedGroups>
+        <it.test>SmokeIT</it.test>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <simulation.seeds>30</simulation.seeds>
+                <document.seeds>100</document.seeds>
+              </systemPropertyVariables>
+            </configuration>
           </plugin>
         </plugins>
       </build>
@@ -404,6 +403,27 @@
                     <loadfile property="package.seconds" srcFile="${project.build.directory}/package-seconds"><filterchain><striplinebreaks/></filterchain></loadfile>
                   </target>
                   <exportAntProperties>true</exportAntProperties>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>${quarkus.platform.group-id}</groupId>
+            <artifactId>quarkus-maven-plugin</artifactId>
+            <executions>
+              <!-- What native-image would be given, in target/native-sources: takes no GraalVM, and shows that Quarkus can
+                   make it. After the tests: Quarkus notes the last build as the one that they are to start. -->
+              <execution>
+                <id>native-sources</id>
+                <phase>post-integration-test</phase>
+                <goals><goal>build</goal></goals>
+                <configuration>
+                  <properties>
+                    <quarkus.native.enabled>true</quarkus.native.enabled>
+                    <quarkus.native.sources-only>true</quarkus.native.sources-only>
+                    <quarkus.package.jar.enabled>false</quarkus.package.jar.enabled>
+                    <quarkus.native.additional-build-args>${native.build-args}</quarkus.native.additional-build-args>
+                  </properties>
                 </configuration>
               </execution>
             </executions>

@@ -117,6 +117,26 @@ class ClusterRefusalsIT {
     }
 
     @Test
+    void a_second_node_with_the_same_id_refuses_to_start_and_the_first_keeps_serving() throws Exception {
+        Place place = Place.onLoopback();
+        String members = String.join(
+                ",",
+                "n1=" + place.bridge(),
+                cluster.node(2).member(),
+                cluster.node(3).member());
+        List<String> flags = List.of("--members", members, "--cluster-key-file", key.toString());
+
+        try (TestNode twin =
+                new TestNode("n1", place, directory.resolve("twin"), directory.resolve("twin.log"), flags)) {
+            assertThat(twin.start().awaitEnd()).isEqualTo(REFUSED);
+            assertThat(twin.log()).contains("n1");
+        }
+
+        cluster.awaitReady();
+        Members.awaitAllUp(cluster);
+    }
+
+    @Test
     void unreachable_seeds_are_reported_and_retried() {
         String unusedAddress = "127.0.0.1:" + TestCluster.freePorts(1).get(0);
         try (TestNode node = node("e", "--seeds", unusedAddress).start()) {

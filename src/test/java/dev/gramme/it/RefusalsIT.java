@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose flags contradict its data or its cluster ends with an explanation, and harms neither. */
+/** A node whose flags contradict its data or another process ends with an explanation, and harms neither. */
 class RefusalsIT {
     private static final int REFUSED = 3;
 
@@ -60,36 +60,9 @@ class RefusalsIT {
         }
     }
 
-    @Test
-    void a_second_node_with_the_same_id_refuses_to_start_and_the_first_keeps_serving() throws Exception {
-        try (TestCluster cluster = TestCluster.start(directory, 3)) {
-            List<Integer> ports = TestCluster.freePorts(2);
-            String members = "n1=127.0.0.1:" + ports.get(1) + "," + peers(cluster);
-            List<String> flags = List.of(
-                    "--bridge",
-                    "127.0.0.1:" + ports.get(1),
-                    "--data",
-                    directory.resolve("twin").toString(),
-                    "--members",
-                    members);
-            Path logs = Files.createDirectories(directory.resolve("twin-log"));
-            try (TestNode twin = new TestNode("n1", ports.get(0), logs, flags)) {
-                twin.start();
-                assertThat(twin.awaitEnd()).isEqualTo(REFUSED);
-                assertThat(twin.log()).contains("n1");
-            }
-            cluster.awaitReady();
-            assertThat(cluster.node(1).put("/v1/kv/b/k", "v").statusCode()).isEqualTo(204);
-        }
-    }
-
     /** Returns the flags of a cluster with one node and one copy of each key. */
     private List<String> singleNode(String bridge, String data) {
         return List.of("--bridge", bridge, "--data", directory.resolve(data).toString(), "--replicas", "1");
-    }
-
-    private static String peers(TestCluster cluster) {
-        return cluster.node(2).member() + "," + cluster.node(3).member();
     }
 
     /** Returns the output of a node that must refuse to start. */

@@ -58,8 +58,7 @@ class TlsIT {
             load.period("moving to TLS and keys");
             for (TestNode node : List.copyOf(cluster.nodes())) {
                 // The clients of the load stay with the plain port.
-                List<String> flags = new ArrayList<>(
-                        List.of("--tls", tls, "--first-key-file", firstKey, "--plain-http-port", plainPort(node)));
+                List<String> flags = new ArrayList<>(List.of("--tls", tls, "--first-key-file", firstKey));
                 flags.addAll(List.of("--client-ca", ca));
                 // When the last node restarts, none without TLS is left, so it takes both steps of the manual at once.
                 boolean isLast = node.id().equals("n5");
@@ -67,8 +66,7 @@ class TlsIT {
                         isLast
                                 ? List.of("--cluster-key-file", tls + "/cluster.key,derived")
                                 : List.of("--plain-bridge", "accept"));
-                Place place = new Place(
-                        List.of(), "127.0.0.1:" + TestCluster.freePorts(1).getFirst(), node.bridge(), node.url());
+                Place place = new Place(List.of(), node.http(), node.bridge(), node.url()).withTls();
                 restart(cluster, node.moveTo(place).with(flags.toArray(String[]::new)));
             }
             TestNode closed = cluster.node("n5");
@@ -189,10 +187,6 @@ class TlsIT {
         try (Socket socket = tls.getSocketFactory().createSocket("127.0.0.1", port)) {
             assertThatThrownBy(() -> socket.getInputStream().read()).isInstanceOf(SSLException.class);
         }
-    }
-
-    private static String plainPort(TestNode node) {
-        return node.url().substring(node.url().lastIndexOf(':') + 1);
     }
 
     private static void restart(TestCluster cluster, TestNode node) throws InterruptedException {

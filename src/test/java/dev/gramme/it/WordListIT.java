@@ -2,8 +2,7 @@ package dev.gramme.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.gramme.it.harness.Members;
 import dev.gramme.it.harness.Program;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
@@ -40,7 +39,6 @@ class WordListIT {
     private static final int STEP = 10;
 
     private static final int READERS = 48;
-    private static final ObjectMapper JSON = new ObjectMapper();
 
     @TempDir
     private Path directory;
@@ -72,7 +70,8 @@ class WordListIT {
             assertThat(done.status()).as(done.err()).isZero();
             assertThat(done.err()).startsWith("continuing after record ");
             cluster.awaitReady();
-            awaitNoHints(cluster);
+            Members.awaitAllUp(cluster);
+            Members.awaitNoHints(cluster);
             readBack(cluster, Files.readAllLines(words));
         }
     }
@@ -104,25 +103,6 @@ class WordListIT {
                     }
                     String[] fields = Files.readString(progress).strip().split(" ");
                     return fields.length > 1 && Long.parseLong(fields[1]) >= share * total;
-                });
-    }
-
-    private static void awaitNoHints(TestCluster cluster) {
-        Awaitility.await("all hints are delivered")
-                .atMost(Duration.ofMinutes(2))
-                .untilAsserted(() -> {
-                    for (TestNode node : cluster.nodes()) {
-                        JsonNode members = JSON.readTree(
-                                        node.get("/v1/cluster/members").body())
-                                .path("members");
-                        assertThat(members.size()).isEqualTo(5);
-                        for (JsonNode member : members) {
-                            assertThat(member.path("hints").asLong())
-                                    .as("%s at %s", member, node.id())
-                                    .isZero();
-                            assertThat(member.path("liveness").asText()).isEqualTo("up");
-                        }
-                    }
                 });
     }
 

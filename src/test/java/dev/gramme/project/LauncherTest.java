@@ -2,6 +2,7 @@ package dev.gramme.project;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -373,11 +374,69 @@ class LauncherTest {
     }
 
     @Test
-    void test_runs_what_ci_runs() throws Exception {
-        Run run = gramme("test", "-Dtest=One");
+    void test_runs_the_short_suite_unless_all_tests_are_asked_for() throws Exception {
+        assertEquals(0, gramme("test", "-Dtest=One").status);
+        assertEquals(0, gramme("test", "--all").status);
 
-        assertEquals(0, run.status, run.errors);
-        assertEquals(List.of(jdk + ": mvn -B verify -Dtest=One"), Files.readAllLines(temporary.resolve("maven-calls")));
+        assertEquals(List.of("verify -Pshort,!packages -Dtest=One", "verify"), mavenArguments());
+    }
+
+    @Test
+    void test_refuses_an_unknown_option() throws Exception {
+        Run run = gramme("test", "--everything");
+
+        assertEquals(4, run.status);
+        assertTrue(run.errors.contains("'--everything' is not expected"), run.errors);
+    }
+
+    @Test
+    void test_ends_with_a_summary_and_with_the_status_of_maven() throws Exception {
+        script(tools.resolve("mvn"), """
+            mkdir -p target/surefire-reports && cd target/surefire-reports
+            echo '<testsuite name="a.Good" tests="3" errors="0" skipped="1" failures="0">' > TEST-a.Good.xml
+            echo '<testsuite name="a.Bad" tests="4" errors="1" skipped="0" failures="1">' > TEST-a.Bad.xml
+            exit 1
+            """);
+
+        Run run = gramme("test");
+
+        assertEquals(1, run.status);
+        assertLinesMatch(
+                List.of("", "Tests in one JVM: 4 passed, 2 failed, 1 skipped", "  failed: a.Bad", "FAILED in 0 min .*"),
+                run.lines());
+    }
+
+    @Test
+    void native_tests_build_the_executable_only_if_it_is_not_up_to_date() throws Exception {
+        script(tools.resolve("native-image"), "");
+        gramme("test", "--native");
+        age();
+        script(checkout.resolve("target/gramme-runner"), "");
+        gramme("test", "--native");
+
+        assertLinesMatch(
+                List.of(
+                        ".* package -DskipTests -Dquick",
+                        "package -DskipTests -Dquick -Pnative",
+                        ".* failsafe:verify -Dquick -Dgramme.it.native=true",
+                        ".* failsafe:verify -Dquick -Dgramme.it.native=true"),
+                mavenArguments());
+    }
+
+    @Test
+    void a_native_build_without_graalvm_says_what_to_install() throws Exception {
+        variables.put("GRAALVM_HOME", temporary.toString());
+
+        Run run = gramme("native");
+
+        assertEquals(4, run.status);
+        assertTrue(run.errors.contains("Install GraalVM or Mandrel"), run.errors);
+    }
+
+    private List<String> mavenArguments() throws IOException {
+        return Files.readAllLines(temporary.resolve("maven-calls")).stream()
+                .map(call -> call.replaceFirst(".*--no-transfer-progress ", ""))
+                .toList();
     }
 
     @Test

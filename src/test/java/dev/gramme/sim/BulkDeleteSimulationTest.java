@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Deletes many keys in the background while faults happen and clients go on writing. */
+@Tag("slow")
 class BulkDeleteSimulationTest {
     @ParameterizedTest
     @CsvSource({

@@ -3,11 +3,13 @@ package dev.gramme.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.protocol.core.MetricEvent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("slow")
 class IndexSimulationTest {
-    private static final int SEEDS = Integer.getInteger("simulation.seeds", 3);
+    private static final int SEEDS = Integer.getInteger("simulation.indexes.seeds", 3);
 
     @ParameterizedTest
     @ValueSource(

@@ -7,9 +7,11 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs each of {@link MemberScenarios} with one seed. */
+@Tag("slow")
 class MemberScenariosTest {
     @Test
     void no_promise_depends_on_who_the_members_are() {

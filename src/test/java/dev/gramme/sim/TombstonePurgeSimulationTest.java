@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.gramme.protocol.core.MetricEvent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Checks that the purge scenarios do purge tombstones and take the rare paths around it. Otherwise their seeds would
  * prove nothing.
  */
+@Tag("slow")
 class TombstonePurgeSimulationTest {
     private static final int MAX_SEEDS = 20;
 

@@ -3,10 +3,12 @@ package dev.gramme.sim;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.sim.mutants.AntiEntropyMutants;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that anti-entropy alone makes owners equal, even if no read repairs anything. */
+@Tag("slow")
 class WithoutReadRepairTest {
     private static final int SEEDS = 2;
 

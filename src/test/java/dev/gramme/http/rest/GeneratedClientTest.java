@@ -18,6 +18,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
  * document.
  */
 @QuarkusTest
+@Tag("slow")
 class GeneratedClientTest {
     private static final Path SOURCES = Path.of("src/test/openapi");
     private static final Path BUILT = Path.of("target/openapi-client");

@@ -9,10 +9,21 @@ import java.util.List;
  * @param http the address on which its REST API listens, host:port
  * @param bridge the address of its bridge, host:port
  * @param url the URL at which the test reaches its REST API
+ * @param flags further flags that a node needs there
  */
-public record Place(List<String> prefix, String http, String bridge, String url) {
+public record Place(List<String> prefix, String http, String bridge, String url, List<String> flags) {
     public Place {
         prefix = List.copyOf(prefix);
+    }
+
+    public Place(List<String> prefix, String http, String bridge, String url) {
+        this(prefix, http, bridge, url, List.of());
+    }
+
+    /** Returns this place for a node with TLS: HTTPS gets a new port, and the test keeps using the plain one. */
+    public Place withTls() {
+        List<String> plain = List.of("--plain-http-port", http.substring(http.lastIndexOf(':') + 1));
+        return new Place(prefix, "127.0.0.1:" + TestCluster.freePorts(1).getFirst(), bridge, url, plain);
     }
 
     /** Chooses a place for each node. */

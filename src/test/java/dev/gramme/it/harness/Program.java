@@ -40,9 +40,13 @@ public final class Program {
 
     private Program() {}
 
-    /** Whether this build is a single executable, without a jar and libraries. */
+    /** Whether the latest build is the native executable. */
     public static boolean isNative() {
-        return isOfThisBuild(BINARY, OWN.jar());
+        boolean isNative = isOfThisBuild(BINARY, OWN.jar());
+        if (!isNative && Boolean.getBoolean("gramme.it.native")) {
+            throw new AssertionError(BINARY + " is missing, or older than the jar: run ./gramme native");
+        }
+        return isNative;
     }
 
     /** An executable that is older than the jar is of an earlier build. */

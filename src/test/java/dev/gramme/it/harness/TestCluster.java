@@ -17,9 +17,6 @@ import java.util.stream.Collectors;
 public final class TestCluster implements AutoCloseable {
     private static final Set<Integer> RETURNED_PORTS = ConcurrentHashMap.newKeySet();
 
-    /** The number of this process among those that run tests at once. Each uses other ports. */
-    private static final int FORK = Integer.getInteger("gramme.it.fork", 0);
-
     /** The nodes that clients know, in the order in which they were added. */
     private final List<TestNode> nodes = new CopyOnWriteArrayList<>();
 
@@ -126,9 +123,7 @@ public final class TestCluster implements AutoCloseable {
             while (ports.size() < count) {
                 ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 sockets.add(socket);
-                // The kernel prefers odd ports or even ones here, so the next bit decides.
-                boolean isOwn = socket.getLocalPort() / 2 % 2 == FORK % 2;
-                if (isOwn && RETURNED_PORTS.add(socket.getLocalPort())) {
+                if (RETURNED_PORTS.add(socket.getLocalPort())) {
                     ports.add(socket.getLocalPort());
                 }
             }

@@ -120,6 +120,7 @@ public final class TestNode implements AutoCloseable {
         command.addAll(
                 Program.command(build, "server", "--node-id", id, "--http", place.http(), "--bridge", place.bridge()));
         command.addAll(List.of("--data", data.toString()));
+        command.addAll(place.flags());
         command.addAll(flags);
         command.addAll(moreFlags);
         if (moved) {

@@ -11,9 +11,11 @@ import java.util.Collection;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each rule of the transition is needed: without it the checks of {@link RingAgreementTest} fail. */
+@Tag("slow")
 class RingMutantsTest {
     private static final int MOST_SEEDS = Integer.getInteger("gramme.ring.mutant.seeds", 400);
     private static final int ROUNDS = 60;
