@@ -186,7 +186,7 @@ class PowerFailureTest {
                     }
                 }
                 case COMPACTION -> compact();
-                case FULL_DISK -> disk.isFull = !disk.isFull;
+                case FULL_DISK -> disk.free.updateAndGet(bytes -> bytes == 0 ? Long.MAX_VALUE : 0);
                 case FAILED_FORCE -> failNextForce();
             }
         }
@@ -254,7 +254,7 @@ class PowerFailureTest {
             try {
                 storage.compact();
             } catch (IOException | RuntimeException failure) {
-                assertTrue(disk.isFull || disk.left.get() < 0 || hasFailed.get(), failure::toString);
+                assertTrue(disk.free.get() == 0 || disk.left.get() < 0 || hasFailed.get(), failure::toString);
             }
         }
 
@@ -274,7 +274,7 @@ class PowerFailureTest {
                 storage.crash();
             }
             disk.left.set(Long.MAX_VALUE);
-            disk.isFull = false;
+            disk.free.set(Long.MAX_VALUE);
             disk.forcing = name -> null;
             // Otherwise only the process was killed, and the system still has what it wrote.
             if (random.nextInt(4) > 0) {

@@ -21,9 +21,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A disk that fails on request, for the log and, through a file scheme of H2, for the stores. H2's schemes are global,
- * so only one such disk can be in use.
+ * so only one such disk can be in use. {@link PowerFailureDisk} also loses what was not forced.
  */
-public final class FaultyDisk implements Disk {
+public sealed class FaultyDisk implements Disk permits PowerFailureDisk {
+    private static final String SCHEME = "faulty";
+
+    private static volatile FaultyDisk current;
+
     /** How many writes and forces still succeed. After that nothing reaches the disk, as if the process were dead. */
     public final AtomicLong left = new AtomicLong(Long.MAX_VALUE);
     /** Free bytes. A larger write stores what fits, and fails. */
@@ -46,33 +50,49 @@ public final class FaultyDisk implements Disk {
 
     private final Set<Path> names = ConcurrentHashMap.newKeySet();
 
-    private static volatile FaultyDisk current = new FaultyDisk(null);
-
-    private FaultyDisk(FaultyDisk none) {}
-
     public FaultyDisk() {
         current = this;
         FilePath.register(new FaultyPath());
     }
 
+    /** Sees each change of one file before the real file does, and decides what a force does. */
+    interface PageCache {
+        default void write(ByteBuffer source, long position) {}
+
+        default void truncate(long size) {}
+
+        default void force(Fsync real) throws IOException {
+            real.run();
+        }
+    }
+
+    interface Fsync {
+        void run() throws IOException;
+    }
+
+    /** Returns the cache of a file that has just been opened. */
+    PageCache cacheOf(Path file, boolean isNew) throws IOException {
+        return new PageCache() {};
+    }
+
     @Override
     public LogFile create(Path file) throws IOException {
-        operate();
-        IOException refusal = creating.get();
-        if (refusal != null) {
-            throw refusal;
-        }
-        return new FaultyFile(REAL.create(file));
+        checkLogMayOpen();
+        return new FaultyFile(REAL.create(file), cacheOf(file, true));
     }
 
     @Override
     public LogFile open(Path file) throws IOException {
+        checkLogMayOpen();
+        return new FaultyFile(REAL.open(file), cacheOf(file, false));
+    }
+
+    private void checkLogMayOpen() throws IOException {
         operate();
         IOException refusal = creating.get();
         if (refusal != null) {
             throw refusal;
         }
-        return new FaultyFile(REAL.open(file));
     }
 
     @Override
@@ -111,7 +131,8 @@ public final class FaultyDisk implements Disk {
         return (int) Math.min(wanted, before);
     }
 
-    private void operate() throws IOException {
+    /** Counts one operation against {@link #left}. */
+    final void operate() throws IOException {
         if (left.decrementAndGet() < 0) {
             throw new IOException("the process is dead");
         }
@@ -124,28 +145,31 @@ public final class FaultyDisk implements Disk {
 
     @Override
     public String storeName(Path file) {
-        return "faulty:" + file.toAbsolutePath();
+        return SCHEME + ":" + file.toAbsolutePath();
     }
 
     private final class FaultyFile implements LogFile {
         private final LogFile real;
+        private final PageCache cache;
 
-        FaultyFile(LogFile real) {
+        FaultyFile(LogFile real, PageCache cache) {
             this.real = real;
+            this.cache = cache;
         }
 
         @Override
         public void write(ByteBuffer source, long position) throws IOException {
             operate();
-            int fits = take(source.remaining());
-            if (fits < source.remaining()) {
-                int limit = source.limit();
-                source.limit(source.position() + fits);
-                real.write(source, position);
-                source.limit(limit);
+            int wanted = source.remaining();
+            int fits = take(wanted);
+            ByteBuffer stored = fits < wanted ? source.slice(source.position(), fits) : source;
+            if (fits > 0) {
+                cache.write(stored, position);
+                real.write(stored, position);
+            }
+            if (fits < wanted) {
                 throw new IOException("No space left on device");
             }
-            real.write(source, position);
         }
 
         @Override
@@ -154,12 +178,13 @@ public final class FaultyDisk implements Disk {
             if (forceFails) {
                 throw new IOException("Input/output error");
             }
-            real.force();
+            cache.force(real::force);
         }
 
         @Override
         public void truncate(long size) throws IOException {
             operate();
+            cache.truncate(size);
             real.truncate(size);
         }
 
@@ -173,16 +198,19 @@ public final class FaultyDisk implements Disk {
     public static final class FaultyPath extends FilePathWrapper {
         @Override
         public String getScheme() {
-            return "faulty";
+            return SCHEME;
         }
 
         @Override
         public FileChannel open(String mode) throws IOException {
-            IOException refusal = current.opening.apply(getName());
+            FaultyDisk disk = current;
+            IOException refusal = disk.opening.apply(getName());
             if (refusal != null) {
                 throw refusal;
             }
-            return new FaultyChannel(super.open(mode), current, getName());
+            Path path = Path.of(getBase().toString());
+            boolean isNew = Files.notExists(path);
+            return new FaultyChannel(super.open(mode), disk, disk.cacheOf(path, isNew), getName());
         }
 
         @Override
@@ -194,11 +222,13 @@ public final class FaultyDisk implements Disk {
     private static final class FaultyChannel extends FileBase {
         private final FileChannel real;
         private final FaultyDisk disk;
+        private final PageCache cache;
         private final String file;
 
-        FaultyChannel(FileChannel real, FaultyDisk disk, String file) {
+        FaultyChannel(FileChannel real, FaultyDisk disk, PageCache cache, String file) {
             this.real = real;
             this.disk = disk;
+            this.cache = cache;
             this.file = file;
             disk.open.incrementAndGet();
         }
@@ -219,24 +249,25 @@ public final class FaultyDisk implements Disk {
 
         @Override
         public int write(ByteBuffer source) throws IOException {
-            check(source.remaining());
+            admit(source, real.position());
             return real.write(source);
         }
 
         @Override
         public int write(ByteBuffer source, long position) throws IOException {
-            check(source.remaining());
+            admit(source, position);
             return real.write(source, position);
         }
 
-        private void check(int bytes) throws IOException {
+        private void admit(ByteBuffer source, long position) throws IOException {
             disk.operate();
             if (disk.writingTakesTooMuchMemory.test(file)) {
                 throw new OutOfMemoryError("Java heap space");
             }
-            if (disk.take(bytes) < bytes) {
+            if (disk.take(source.remaining()) < source.remaining()) {
                 throw new IOException("No space left on device");
             }
+            cache.write(source, position);
         }
 
         @Override
@@ -245,7 +276,7 @@ public final class FaultyDisk implements Disk {
             if (disk.storesFail) {
                 throw new IOException("Input/output error");
             }
-            real.force(metadata);
+            cache.force(() -> real.force(metadata));
         }
 
         @Override
@@ -267,6 +298,7 @@ public final class FaultyDisk implements Disk {
         @Override
         public FileChannel truncate(long size) throws IOException {
             disk.operate();
+            cache.truncate(size);
             real.truncate(size);
             return this;
         }
