@@ -43,6 +43,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,6 +113,19 @@ public final class SimCluster {
                         || workload.equals(Workload.STRONG)
                         || random.fork("collecting").chance(0.4));
         this.bulkDeleter = scenario.hasBackgroundDeletes() ? new BulkDeleter(this) : null;
+    }
+
+    /**
+     * Returns a cluster of four nodes, not yet started, that has no faults and no clients of its own. It purges
+     * tombstones after five seconds, and keeps hints within the default limits.
+     */
+    public static SimCluster forScript(Tampering tampering) {
+        Scenario scenario = Scenario.of("a script").withNodes(4, 4).with(Workload.STRONG);
+        return LongStream.iterate(1, seed -> seed + 1)
+                .mapToObj(seed -> new SimCluster(scenario, seed, tampering, new Trace(null)))
+                .filter(cluster -> cluster.hintLimits.equals(HintLimits.DEFAULT))
+                .findFirst()
+                .orElseThrow();
     }
 
     public Scenario scenario() {

@@ -2,6 +2,8 @@
  * Hinted handoff: when an owner is down, a fallback keeps its writes as hints and delivers them once the owner is back
  * (DeCandia et al. 2007, 4.6).
  *
+ * <p>The script {@code src/test/resources/scripts/hinted-handoff.txt} shows an example, message by message.
+ *
  * <p><b>Hints.</b> A hint is the whole state of one key, stored apart from the node's own data. If the node owns the
  * key too, the hint is only a pointer: "send this owner what I hold".
  *

@@ -6,6 +6,9 @@
  * proposes, {@code Acceptor} votes, and {@code StrongRead} reads. {@code LocalProposer} is the coordinator's way in.
  * The tests' package {@code strong.model} shows that none of the rules can be left out.
  *
+ * <p>The script {@code src/test/resources/scripts/strong-write-with-rival.txt} shows two proposers that compete for a
+ * key, message by message.
+ *
  * <h2>One register for each key</h2>
  *
  * <p>The protocol is CASPaxos (Rystsov 2018). An owner that carries out a write is its <em>proposer</em>. It asks all

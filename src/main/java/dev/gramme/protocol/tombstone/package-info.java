@@ -2,6 +2,8 @@
  * Purges tombstones once no older copy of their keys can come back. A purge never lets a deleted value return and never
  * loses an acknowledged write, whatever crashes, gets lost or is late. The exceptions are listed at the end.
  *
+ * <p>The script {@code src/test/resources/scripts/purge.txt} shows an example, message by message.
+ *
  * <h2>The problem</h2>
  *
  * <p>A delete writes a tombstone. A replica that has the tombstone discards older copies of the value. A replica that
