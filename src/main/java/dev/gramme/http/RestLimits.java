@@ -17,7 +17,7 @@ public final class RestLimits {
     private final NodeConfig config;
     private final RingAdmin ring;
 
-    RestLimits(NodeConfig config, RingAdmin ring) {
+    public RestLimits(NodeConfig config, RingAdmin ring) {
         this.config = config;
         this.ring = ring;
     }

@@ -5,6 +5,7 @@ import static dev.gramme.it.harness.DynamoDb.n;
 import static dev.gramme.it.harness.DynamoDb.s;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.http.dynamodb.RawClient;
 import dev.gramme.it.harness.DynamoDb;
 import dev.gramme.it.harness.Members;
 import dev.gramme.it.harness.Retries;
@@ -13,6 +14,7 @@ import dev.gramme.it.harness.TestNode;
 import dev.gramme.testing.JavaScript;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,10 +23,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -36,13 +39,20 @@ import software.amazon.awssdk.enhanced.dynamodb.DynamoDbTable;
 import software.amazon.awssdk.enhanced.dynamodb.TableMetadata;
 import software.amazon.awssdk.enhanced.dynamodb.TableSchema;
 import software.amazon.awssdk.enhanced.dynamodb.document.EnhancedDocument;
-import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.BillingMode;
+import software.amazon.awssdk.services.dynamodb.model.KeysAndAttributes;
+import software.amazon.awssdk.services.dynamodb.model.ProjectionType;
+import software.amazon.awssdk.services.dynamodb.model.PutItemRequest;
+import software.amazon.awssdk.services.dynamodb.model.ReturnValue;
 import software.amazon.awssdk.services.dynamodb.model.Tag;
+import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
 
-/** DynamoDB's API with AWS's own SDKs, at three nodes that ask for access keys. */
+/**
+ * DynamoDB's API with AWS's own SDKs, at three nodes that ask for access keys: each family of operations once, and
+ * everything that takes several nodes. The tests in {@code dev.gramme.http.dynamodb} cover the details in-process.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DynamoDbIT {
     private static final Map<String, AttributeValue> ANN = Map.of("id", s("ann"));
@@ -78,16 +88,73 @@ class DynamoDbIT {
                 .body());
     }
 
-    @Nested
-    class Items extends DynamoDbItemRequests {
-        Items() {
-            super(first, second);
-        }
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_item_that_is_written_at_one_node_is_updated_and_deleted_at_another(boolean isAlwaysWritable) {
+        String table = "items-" + isAlwaysWritable;
+        first.createTable(DynamoDb.simpleTable(table, isAlwaysWritable));
+        // Escaped, this is about the largest value that the nodes send each other for an item.
+        AttributeValue note = s("\1".repeat(isAlwaysWritable ? 170_000 : 400_000));
+        Consumer<PutItemRequest.Builder> create = put -> put.tableName(table)
+                .item(Map.of("id", s("ann"), "note", note, "visits", n(1)))
+                .conditionExpression("attribute_not_exists(id)");
+
+        first.putItem(create);
+        assertRefused(() -> second.putItem(create), "ConditionalCheckFailedException", "request failed");
+        Map<String, AttributeValue> updated = second.updateItem(update -> update.tableName(table)
+                        .key(ANN)
+                        .updateExpression("ADD visits :two")
+                        .conditionExpression("visits < :two")
+                        .expressionAttributeValues(Map.of(":two", n(2)))
+                        .returnValues(ReturnValue.ALL_NEW))
+                .attributes();
+
+        assertThat(updated).isEqualTo(Map.of("id", s("ann"), "note", note, "visits", n(3)));
+        assertThat(first.getItem(get -> get.tableName(table).key(ANN)).item()).isEqualTo(updated);
+        second.deleteItem(delete -> delete.tableName(table).key(ANN));
+        assertThat(first.getItem(get -> get.tableName(table).key(ANN)).hasItem())
+                .isFalse();
     }
 
-    @Test
-    void requests_are_answered_and_refused_in_the_words_of_aws() throws IOException {
-        DynamoDbConversation.holdWith(cluster.node(1), "shop", secret);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_batch_is_read_in_pages_at_another_node_from_the_table_and_a_new_index(boolean isAlwaysWritable) {
+        String table = "orders-" + isAlwaysWritable;
+        first.createTable(DynamoDb.simpleTable(table, isAlwaysWritable).toBuilder()
+                .keySchema(DynamoDb.key("id", "nr"))
+                .attributeDefinitions(DynamoDb.definitions("id:S", "nr:N"))
+                .build());
+        AttributeValue longestId = s("i".repeat(2_048));
+        List<Map<String, AttributeValue>> all = IntStream.range(-2, 8)
+                .mapToObj(i -> Map.of("id", longestId, "nr", n(i)))
+                .toList();
+        List<WriteRequest> puts = all.stream()
+                .map(item ->
+                        WriteRequest.builder().putRequest(put -> put.item(item)).build())
+                .toList();
+        first.batchWriteItem(batch -> batch.requestItems(Map.of(table, puts)));
+        first.updateTable(update -> update.tableName(table)
+                .attributeDefinitions(DynamoDb.definitions("nr:N"))
+                .globalSecondaryIndexUpdates(change -> change.create(index -> index.indexName("byNr")
+                        .keySchema(DynamoDb.key("nr"))
+                        .projection(whole -> whole.projectionType(ProjectionType.ALL)))));
+
+        KeysAndAttributes keys = KeysAndAttributes.builder().keys(all).build();
+        assertThat(second.batchGetItem(batch -> batch.requestItems(Map.of(table, keys)))
+                        .responses()
+                        .get(table))
+                .containsExactlyInAnyOrderElementsOf(all);
+        assertThat(second.queryPaginator(query -> query.tableName(table)
+                                .keyConditionExpression("id = :i")
+                                .expressionAttributeValues(Map.of(":i", longestId))
+                                .limit(3))
+                        .items())
+                .containsExactlyElementsOf(all);
+        // The index refuses reads until it is built.
+        DynamoDb.insist(() -> assertThat(second.scanPaginator(
+                                scan -> scan.tableName(table).indexName("byNr").limit(3))
+                        .items())
+                .containsExactlyInAnyOrderElementsOf(all));
     }
 
     @Test
@@ -129,15 +196,15 @@ class DynamoDbIT {
         String table = "retries-" + isAlwaysWritable;
         first.createTable(DynamoDb.simpleTable(table, isAlwaysWritable));
         String add =
-                "{'TableName':'%s','Key':{'id':{'S':'ann'}},'UpdateExpression':'ADD hits :n','ExpressionAttributeValues':{':n':{'N':'1'}}}"
-                        .formatted(table)
-                        .replace('\'', '"');
+                "{TableName:'%s', Key:{id:{S:'ann'}}, UpdateExpression:'ADD hits :n', ExpressionAttributeValues:{':n':{N:'1'}}}";
         List<UUID> calls = List.of(UUID.randomUUID(), UUID.randomUUID());
-        for (TestNode node : cluster.nodes()) {
-            for (UUID call : calls) {
-                assertThat(DynamoDbConversation.send(
-                                node, AwsCredentialsIdentity.create("shop", secret), "UpdateItem", add, call))
-                        .isEqualTo("{}");
+        try (HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            for (int attempt = 1; attempt <= 3; attempt++) {
+                RawClient client = new RawClient(http, cluster.node(attempt).url(), "shop", secret);
+                for (UUID call : calls) {
+                    client.attempt(call, attempt, "UpdateItem", add, table).is("{}");
+                }
             }
         }
         assertThat(second.getItem(get -> get.tableName(table).key(ANN).consistentRead(true))
@@ -167,7 +234,7 @@ class DynamoDbIT {
     }
 
     @Test
-    void only_a_key_for_this_api_signs_and_only_within_its_rights() {
+    void a_key_that_is_added_rotated_and_removed_at_one_node_counts_at_another() {
         first.createTable(DynamoDb.simpleTable("guarded").build());
         DynamoDbClient reader = DynamoDb.at(
                 cluster.node(3),
@@ -184,22 +251,10 @@ class DynamoDbIT {
                 "AccessDeniedException",
                 "lacks the right write");
         assertRefused(plain::listTables, "UnrecognizedClientException", "security token");
-        assertRefused(
-                DynamoDb.at(cluster.node(3), "shop", secret + "x")::listTables,
-                "InvalidSignatureException",
-                "does not match");
         cluster.node(1).post("/v1/keys/reader/rotate", "{\"keepSeconds\":0}");
         assertRefused(reader::listTables, "InvalidSignatureException", "does not match");
         cluster.node(1).send("/v1/keys/reader", HttpRequest.Builder::DELETE);
         assertRefused(reader::listTables, "UnrecognizedClientException", "security token");
-        assertRefused(
-                () -> first.executeStatement(statement -> statement.statement("SELECT 1")),
-                "UnknownOperationException",
-                "ExecuteStatement");
-        assertRefused(
-                () -> first.getItem(get -> get.tableName("guarded").key(Map.of("id", n(1)))),
-                "ValidationException",
-                "The provided key element does not match the schema");
     }
 
     @Test

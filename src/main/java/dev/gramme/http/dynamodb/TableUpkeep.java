@@ -119,7 +119,7 @@ class TableUpkeep {
                 .last();
     }
 
-    private Uni<?> emptyDeletedTables() {
+    Uni<?> emptyDeletedTables() {
         List<BucketProperties> deleted = buckets.all().values().stream()
                 .filter(bucket -> TableDefinition.DELETED_WITH_ITEMS.equals(bucket.table()))
                 .sorted(Comparator.comparingLong(BucketProperties::time))
@@ -144,7 +144,7 @@ class TableUpkeep {
                         : Uni.createFrom().nullItem());
     }
 
-    private Uni<?> deleteExpiredItems() {
+    Uni<?> deleteExpiredItems() {
         return forEach(
                 tables.all().values().stream()
                         .filter(stored -> stored.table().timeToLive() != null)

@@ -25,7 +25,7 @@ public final class LoadMeters {
 
     private final MeterRegistry registry;
 
-    LoadMeters(MeterRegistry registry) {
+    public LoadMeters(MeterRegistry registry) {
         this.registry = registry;
     }
 

@@ -1,19 +1,19 @@
-package dev.gramme.it;
+package dev.gramme.http.dynamodb;
 
+import static dev.gramme.http.dynamodb.DynamoDbServer.eventually;
 import static dev.gramme.it.harness.DynamoDb.assertRefused;
 import static dev.gramme.it.harness.DynamoDb.n;
 import static dev.gramme.it.harness.DynamoDb.s;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.it.harness.DynamoDb;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.core.SdkBytes;
@@ -34,23 +34,20 @@ import software.amazon.awssdk.services.dynamodb.model.ReturnValue;
 import software.amazon.awssdk.services.dynamodb.model.UpdateItemResponse;
 import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
 
-/** The tests of items, expressions and pages. {@link DynamoDbIT} runs them with clients of two of its nodes. */
-abstract class DynamoDbItemRequests {
+/** Items, expressions and pages as AWS's SDK for Java sends and reads them. */
+class JavaSdkTest {
+    @RegisterExtension
+    static final DynamoDbServer dynamo = new DynamoDbServer().withAccessKeys();
+
     private static final Map<String, AttributeValue> ANN = Map.of("id", s("ann"));
 
-    private final DynamoDbClient first;
-    private final DynamoDbClient second;
-
-    DynamoDbItemRequests(DynamoDbClient first, DynamoDbClient second) {
-        this.first = first;
-        this.second = second;
-    }
+    private final DynamoDbClient sdk = dynamo.sdk();
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void items_are_written_under_conditions_and_updated(boolean isAlwaysWritable) {
         String table = "items-" + isAlwaysWritable;
-        first.createTable(DynamoDb.simpleTable(table, isAlwaysWritable));
+        sdk.createTable(DynamoDb.simpleTable(table, isAlwaysWritable));
         Map<String, AttributeValue> item = Map.of(
                 "id",
                 s("ann"),
@@ -69,13 +66,12 @@ abstract class DynamoDbItemRequests {
         Consumer<PutItemRequest.Builder> create =
                 put -> put.tableName(table).item(item).conditionExpression("attribute_not_exists(id)");
 
-        first.putItem(create);
-        assertRefused(
-                () -> second.putItem(create), "ConditionalCheckFailedException", "The conditional request failed");
-        assertThat(second.getItem(get -> get.tableName(table).key(ANN).consistentRead(true))
+        sdk.putItem(create);
+        assertRefused(() -> sdk.putItem(create), "ConditionalCheckFailedException", "The conditional request failed");
+        assertThat(sdk.getItem(get -> get.tableName(table).key(ANN).consistentRead(true))
                         .item())
                 .isEqualTo(item);
-        UpdateItemResponse updated = second.updateItem(update -> update.tableName(table)
+        UpdateItemResponse updated = sdk.updateItem(update -> update.tableName(table)
                 .key(ANN)
                 .updateExpression("SET home.city = :c, #p[0] = :c ADD visits :two, tags :b REMOVE big")
                 .conditionExpression("visits < :two AND contains(tags, :a)")
@@ -86,9 +82,9 @@ abstract class DynamoDbItemRequests {
                 .returnConsumedCapacity(ReturnConsumedCapacity.TOTAL));
         assertThat(updated.attributes()).containsEntry("visits", n(3)).doesNotContainKey("big");
         assertThat(updated.consumedCapacity().capacityUnits()).isEqualTo(1);
-        assertThat(first.getItem(get -> get.tableName(table).key(ANN)).item()).isEqualTo(updated.attributes());
+        assertThat(sdk.getItem(get -> get.tableName(table).key(ANN)).item()).isEqualTo(updated.attributes());
 
-        first.updateItem(update -> update.tableName(table)
+        sdk.updateItem(update -> update.tableName(table)
                 .key(ANN)
                 .attributeUpdates(Map.of(
                         "visits",
@@ -98,19 +94,18 @@ abstract class DynamoDbItemRequests {
                                 .build()))
                 .expected(Map.of(
                         "visits", ExpectedAttributeValue.builder().value(n(3)).build())));
-        assertThat(first.getItem(get -> get.tableName(table).key(ANN).attributesToGet("visits"))
+        assertThat(sdk.getItem(get -> get.tableName(table).key(ANN).attributesToGet("visits"))
                         .item())
                 .isEqualTo(Map.of("visits", n(2)));
-        assertThat(second.deleteItem(delete -> delete.tableName(table).key(ANN).returnValues(ReturnValue.ALL_OLD))
+        assertThat(sdk.deleteItem(delete -> delete.tableName(table).key(ANN).returnValues(ReturnValue.ALL_OLD))
                         .attributes())
                 .containsKey("home");
-        assertThat(first.getItem(get -> get.tableName(table).key(ANN)).hasItem())
-                .isFalse();
+        assertThat(sdk.getItem(get -> get.tableName(table).key(ANN)).hasItem()).isFalse();
     }
 
     @Test
     void queries_and_scans_come_in_pages_from_the_table_and_its_indexes() {
-        first.createTable(DynamoDb.simpleTable("orders")
+        sdk.createTable(DynamoDb.simpleTable("orders")
                 .keySchema(DynamoDb.key("id", "nr"))
                 .attributeDefinitions(DynamoDb.definitions("id:S", "nr:N", "code:S"))
                 .localSecondaryIndexes(index -> index.indexName("byCode")
@@ -121,7 +116,7 @@ abstract class DynamoDbItemRequests {
                 .mapToObj(i -> Map.of(
                         "id", s("ann"), "nr", n(i), "code", s("c" + (50 - i)), "city", s(i % 2 == 0 ? "Rome" : "Oslo")))
                 .toList();
-        first.batchWriteItem(batch -> batch.requestItems(Map.of(
+        sdk.batchWriteItem(batch -> batch.requestItems(Map.of(
                 "orders",
                 all.stream()
                         .map(item -> WriteRequest.builder()
@@ -141,19 +136,17 @@ abstract class DynamoDbItemRequests {
                             .expressionAttributeValues(Map.of(":i", s("ann"), ":c", s("c5")))))
                     .isEqualTo("0 -1 -2 -3 -4 -5");
         }
-        first.updateTable(update -> update.tableName("orders")
+        sdk.updateTable(update -> update.tableName("orders")
                 .attributeDefinitions(DynamoDb.definitions("city:S"))
                 .globalSecondaryIndexUpdates(change -> change.create(index -> index.indexName("byCity")
                         .keySchema(DynamoDb.key("city", "nr"))
                         .projection(whole -> whole.projectionType(ProjectionType.ALL)))));
-        Awaitility.await()
-                .atMost(Duration.ofMinutes(1))
-                .until(() -> first.describeTable(describe -> describe.tableName("orders"))
-                                .table()
-                                .globalSecondaryIndexes()
-                                .getFirst()
-                                .indexStatus()
-                        == IndexStatus.ACTIVE);
+        eventually(() -> assertThat(sdk.describeTable(describe -> describe.tableName("orders"))
+                        .table()
+                        .globalSecondaryIndexes()
+                        .getFirst()
+                        .indexStatus())
+                .isEqualTo(IndexStatus.ACTIVE));
         assertThat(numbers(query -> query.indexName("byCity")
                         .keyConditions(Map.of(
                                 "city",
@@ -167,13 +160,13 @@ abstract class DynamoDbItemRequests {
                                                 .attributeValueList(n(6))
                                                 .build()))))
                 .isEqualTo("8 10 12 14");
-        assertThat(second.scanPaginator(scan ->
+        assertThat(sdk.scanPaginator(scan ->
                                 scan.tableName("orders").indexName("byCity").limit(3))
                         .items())
                 .containsExactlyInAnyOrderElementsOf(all);
         assertThat(IntStream.range(0, 3)
                         .boxed()
-                        .flatMap(part -> second
+                        .flatMap(part -> sdk
                                 .scanPaginator(scan -> scan.tableName("orders")
                                         .totalSegments(3)
                                         .segment(part)
@@ -185,14 +178,14 @@ abstract class DynamoDbItemRequests {
                 .keys(List.of(Map.of("id", s("ann"), "nr", n("1.0")), Map.of("id", s("bob"), "nr", n(1))))
                 .projectionExpression("code")
                 .build();
-        assertThat(second.batchGetItem(batch -> batch.requestItems(Map.of("orders", keys)))
+        assertThat(sdk.batchGetItem(batch -> batch.requestItems(Map.of("orders", keys)))
                         .responses()
                         .get("orders"))
                 .containsExactly(Map.of("code", s("c49")));
     }
 
     private String numbers(Consumer<QueryRequest.Builder> query) {
-        return first
+        return sdk
                 .queryPaginator(query.andThen(pages -> pages.tableName("orders").limit(3)))
                 .items()
                 .stream()
@@ -204,9 +197,9 @@ abstract class DynamoDbItemRequests {
     @ValueSource(booleans = {false, true})
     void each_function_of_expressions_works(boolean isAlwaysWritable) {
         String table = "functions-" + isAlwaysWritable;
-        first.createTable(DynamoDb.simpleTable(table, isAlwaysWritable));
+        sdk.createTable(DynamoDb.simpleTable(table, isAlwaysWritable));
         for (int round = 0; round < 2; round++) {
-            first.updateItem(update -> update.tableName(table)
+            sdk.updateItem(update -> update.tableName(table)
                     .key(ANN)
                     .updateExpression(
                             "SET visits = if_not_exists(visits, :ten) - :one, trail = list_append(if_not_exists(trail, :step), :step), city = :city ADD tags :tags")
@@ -222,7 +215,7 @@ abstract class DynamoDbItemRequests {
                             ":tags",
                             AttributeValue.fromNs(List.of("1", "2")))));
         }
-        first.updateItem(update -> update.tableName(table)
+        sdk.updateItem(update -> update.tableName(table)
                 .key(ANN)
                 .updateExpression("DELETE tags :tag")
                 .expressionAttributeValues(Map.of(":tag", AttributeValue.fromNs(List.of("2.0")))));
@@ -242,7 +235,7 @@ abstract class DynamoDbItemRequests {
 
     private void assertHolds(String table, String condition, AttributeValue holds, AttributeValue fails) {
         for (AttributeValue value : List.of(holds, fails)) {
-            assertThat(second.scan(scan -> scan.tableName(table)
+            assertThat(sdk.scan(scan -> scan.tableName(table)
                                     .consistentRead(true)
                                     .filterExpression(condition)
                                     .expressionAttributeValues(Map.of(":v", value)))
@@ -256,7 +249,7 @@ abstract class DynamoDbItemRequests {
     @ValueSource(booleans = {false, true})
     void the_largest_keys_and_items_are_stored_and_a_page_ends_after_a_megabyte(boolean isAlwaysWritable) {
         String table = "large-" + isAlwaysWritable + "x".repeat(240);
-        first.createTable(DynamoDb.simpleTable(table, isAlwaysWritable).toBuilder()
+        sdk.createTable(DynamoDb.simpleTable(table, isAlwaysWritable).toBuilder()
                 .keySchema(DynamoDb.key("id", "nr"))
                 .attributeDefinitions(DynamoDb.definitions("id:S", "nr:S"))
                 .globalSecondaryIndexes(index -> index.indexName("turned")
@@ -267,27 +260,25 @@ abstract class DynamoDbItemRequests {
         AttributeValue photo = AttributeValue.fromB(SdkBytes.fromByteArray(new byte[400_000]));
         for (int i = 0; i < 4; i++) {
             Map<String, AttributeValue> item = Map.of("id", id, "nr", s("n".repeat(1_023) + i), "photo", photo);
-            first.putItem(put -> put.tableName(table).item(item));
+            sdk.putItem(put -> put.tableName(table).item(item));
         }
-        assertThat(second.queryPaginator(query -> query.tableName(table)
+        assertThat(sdk.queryPaginator(query -> query.tableName(table)
                         .keyConditionExpression("id = :i")
                         .expressionAttributeValues(Map.of(":i", id))))
                 .map(QueryResponse::count)
                 .containsExactly(3, 1);
-        Awaitility.await()
-                .untilAsserted(() -> assertThat(
-                                second.scan(scan -> scan.tableName(table).indexName("turned"))
-                                        .count())
-                        .isEqualTo(4));
+        eventually(() -> assertThat(sdk.scan(scan -> scan.tableName(table).indexName("turned"))
+                        .count())
+                .isEqualTo(4));
 
         Map<String, AttributeValue> escaped =
                 Map.of("id", s("ann"), "nr", s("1"), "note", s("\1".repeat(isAlwaysWritable ? 170_000 : 400_000)));
-        first.putItem(put -> put.tableName(table).item(escaped));
-        assertThat(second.getItem(get -> get.tableName(table).key(Map.of("id", s("ann"), "nr", s("1"))))
+        sdk.putItem(put -> put.tableName(table).item(escaped));
+        assertThat(sdk.getItem(get -> get.tableName(table).key(Map.of("id", s("ann"), "nr", s("1"))))
                         .item())
                 .isEqualTo(escaped);
         assertRefused(
-                () -> first.putItem(put ->
+                () -> sdk.putItem(put ->
                         put.tableName(table).item(Map.of("id", id, "nr", s("1"), "note", s("x".repeat(409_600))))),
                 "ValidationException",
                 "Item size has exceeded");

@@ -1,0 +1,132 @@
+package dev.gramme.http.dynamodb;
+
+import static dev.gramme.http.dynamodb.DynamoDbServer.eventually;
+import static dev.gramme.http.dynamodb.TableSpec.table;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Local and global indexes. A node shows its own writes in them at once, so these tests need not wait. */
+class SecondaryIndexesTest {
+    @RegisterExtension
+    static final DynamoDbServer dynamo = new DynamoDbServer();
+
+    private static final String ROME =
+            "{id:{S:'ann'}, nr:{N:'1'}, code:{B:'/w=='}, city:{S:'Rome'}, a:{N:'1'}, b:{N:'2'}}";
+    private static final String OSLO = "{id:{S:'ann'}, nr:{N:'2'}, code:{B:'AA=='}, city:{S:'Oslo'}}";
+    private static final String BY_CODE =
+            "IndexName:'byCode', KeyConditionExpression:'id = :i', ExpressionAttributeValues:{':i':{S:'ann'}}";
+    private static final String CREATE_BY_A =
+            "AttributeDefinitions:[{AttributeName:'a', AttributeType:'N'}], GlobalSecondaryIndexUpdates:[{Create:{IndexName:'%s', KeySchema:[{AttributeName:'a', KeyType:'HASH'}], Projection:{ProjectionType:'ALL'}}}]";
+
+    @ParameterizedTest
+    @EnumSource
+    void a_global_index_returns_only_what_it_projects(TableKind kind) {
+        fill(kind);
+
+        inCity("Rome", "").has("/Items", "[{id:{S:'ann'}, nr:{N:'1'}, city:{S:'Rome'}, a:{N:'1'}}]");
+        inCity("Rome", ", ProjectionExpression:'b'").isInvalid("does not project [b]");
+        inCity("Rome", ", Select:'ALL_ATTRIBUTES'").isInvalid("its projection type is not ALL");
+        inCity("Rome", ", ConsistentRead:true")
+                .isInvalid("Consistent reads are not supported on global secondary indexes");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void an_index_follows_updates_and_deletes(TableKind kind) {
+        fill(kind);
+        String key = "TableName:'shop', Key:{id:{S:'ann'}, nr:{N:'%d'}}";
+
+        dynamo.send("UpdateItem", "{" + key + ", AttributeUpdates:{city:{Value:{S:'Oslo'}}}}", 1)
+                .isOk();
+        inCity("Rome", "").has("/Items", "[]");
+        assertThat(inCity("Oslo", "").column("nr")).containsExactlyInAnyOrder("1", "2");
+
+        dynamo.send("UpdateItem", "{" + key + ", UpdateExpression:'REMOVE city'}", 1)
+                .isOk();
+        dynamo.send("DeleteItem", "{" + key + "}", 2).isOk();
+        inCity("Oslo", "").has("/Items", "[]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_local_index_is_read_in_its_own_order_in_pages(boolean isConsistent) {
+        fill(TableKind.STRONG);
+        String pages = BY_CODE + ", Limit:1, ConsistentRead:" + isConsistent;
+        String first = "{id:{S:'ann'}, nr:{N:'2'}, code:{B:'AA=='}}";
+
+        query(pages).has("/Items", "[" + first + "]").has("/LastEvaluatedKey", first);
+        assertThat(query(pages + ", ExclusiveStartKey:" + first).column("nr")).containsExactly("1");
+        assertThat(query(pages + ", ScanIndexForward:false").column("nr")).containsExactly("1");
+    }
+
+    @Test
+    void a_local_index_fetches_other_attributes_from_the_table() {
+        fill(TableKind.STRONG);
+
+        query(
+                        "IndexName:'byCode', Select:'ALL_ATTRIBUTES', KeyConditionExpression:'id = :i AND begins_with(code, :c)', ExpressionAttributeValues:{':i':{S:'ann'}, ':c':{B:'/w=='}}")
+                .has("/Items", "[" + ROME + "]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_scan_of_an_index_leaves_out_items_without_its_key(boolean isConsistent) {
+        fill(TableKind.STRONG);
+
+        dynamo.send("Scan", "{TableName:'shop', IndexName:'byCode', Select:'COUNT', ConsistentRead:%b}", isConsistent)
+                .is("{Count:2, ScannedCount:2}");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_new_index_takes_in_the_existing_items(TableKind kind) {
+        fill(kind);
+
+        updateTable(CREATE_BY_A.formatted("byA")).isOk();
+        eventually(() -> dynamo.send("DescribeTable", "{TableName:'shop'}")
+                .has("/Table/GlobalSecondaryIndexes/1/IndexStatus", "'ACTIVE'"));
+
+        dynamo.send("Scan", "{TableName:'shop', IndexName:'byA'}").has("/Items", "[" + ROME + "]");
+    }
+
+    @Test
+    void a_deleted_index_frees_its_name_and_its_attribute() {
+        fill(TableKind.STRONG);
+        String delete = "GlobalSecondaryIndexUpdates:[{Delete:{IndexName:'byCity'}}]";
+        updateTable(CREATE_BY_A.formatted("byCity")).isInvalid("Attempting to create an index which already exists");
+
+        updateTable(delete).isOk();
+
+        updateTable(delete).isRefused("ResourceNotFoundException");
+        inCity("Rome", "").isInvalid("The table does not have the specified index: byCity");
+        dynamo.put("shop", "{id:{S:'eve'}, nr:{N:'1'}, city:{N:'7'}}");
+        updateTable(CREATE_BY_A.formatted("byCity")).isOk();
+    }
+
+    private static void fill(TableKind kind) {
+        dynamo.create(table("shop", "id:S", "nr:N")
+                .kind(kind)
+                .local("byCode", TableSpec.KEYS_ONLY, "id:S", "code:B")
+                .global("byCity", "{ProjectionType:'INCLUDE', NonKeyAttributes:['a']}", "city:S"));
+        dynamo.put("shop", ROME, OSLO, "{id:{S:'ann'}, nr:{N:'3'}}");
+    }
+
+    private static Answer inCity(String city, String more) {
+        return query(
+                "IndexName:'byCity', KeyConditionExpression:'city = :c', ExpressionAttributeValues:{':c':{S:'%s'}}%s"
+                        .formatted(city, more));
+    }
+
+    private static Answer query(String parameters) {
+        return dynamo.send("Query", "{TableName:'shop', %s}", parameters);
+    }
+
+    private static Answer updateTable(String parameters) {
+        return dynamo.send("UpdateTable", "{TableName:'shop', %s}", parameters);
+    }
+}

@@ -1,0 +1,175 @@
+package dev.gramme.http.dynamodb;
+
+import static dev.gramme.http.dynamodb.DynamoDbServer.eventually;
+import static dev.gramme.http.dynamodb.TableSpec.table;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.access.AccessKeyChange;
+import dev.gramme.model.access.Grant;
+import dev.gramme.model.access.Right;
+import dev.gramme.model.access.SecretText;
+import java.net.http.HttpClient;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Signatures and permissions in a cluster that asks for access keys. */
+class SignedAccessTest {
+    @RegisterExtension
+    static final DynamoDbServer dynamo = new DynamoDbServer().withAccessKeys();
+
+    private static final String ANN = "{TableName:'shop', Key:{id:{S:'ann'}}}";
+    private static final String DENIED = "AccessDeniedException";
+    private static final String INVALID = "InvalidSignatureException";
+    private static final String UNKNOWN = "UnrecognizedClientException";
+
+    private final RawClient owner = dynamo.client();
+
+    @Test
+    void a_request_needs_a_whole_signature() {
+        Map<String, String> headers = owner.sign("ListTables", "{}");
+        owner.post(headers, "{}").isOk();
+
+        headers.remove("X-Amz-Date");
+        owner.post(headers, "{}").isRefused("IncompleteSignatureException", "X-Amz-Date");
+        headers.put("Authorization", "Bearer " + owner.secret());
+        owner.post(headers, "{}").isRefused("IncompleteSignatureException", "AWS4-HMAC-SHA256");
+        headers.remove("Authorization");
+        owner.post(headers, "{}").isRefused("MissingAuthenticationTokenException");
+    }
+
+    @Test
+    void the_signature_covers_the_body_and_the_operation() {
+        Map<String, String> headers = owner.sign("ListTables", "{}");
+
+        owner.post(headers, "{\"Limit\":1}").isRefused(INVALID, "does not match");
+        headers.put("X-Amz-Target", "DynamoDB_20120810.DeleteTable");
+        owner.post(headers, "{}").isRefused(INVALID, "does not match");
+        headers.compute("Authorization", (name, value) -> value.replace(";x-amz-target", ""));
+        owner.post(headers, "{}").isRefused("IncompleteSignatureException", "must be a 'SignedHeader'");
+    }
+
+    @Test
+    void a_signature_is_for_this_service_and_within_15_minutes_of_now() {
+        signedFor("dynamodb", -14).isOk();
+        signedFor("dynamodb", 14).isOk();
+        signedFor("dynamodb", -16).isRefused(INVALID, "Signature expired");
+        signedFor("dynamodb", 16).isRefused(INVALID, "Signature not yet current");
+        signedFor("s3", 0).isRefused(INVALID, "correct service");
+    }
+
+    @Test
+    void a_signature_is_verified_over_http_2_which_has_no_host_header() {
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            RawClient client = new RawClient(http, owner.url(), owner.keyName(), owner.secret());
+            listTables(client).isOk(); // The first request upgrades the connection.
+
+            assertThat(listTables(client).isOk().response().version()).isEqualTo(HttpClient.Version.HTTP_2);
+        }
+    }
+
+    @Test
+    void only_the_signing_secret_of_a_key_for_this_api_signs() {
+        listTables(dynamo.addKey(new Grant("plain", List.of(Right.READ), List.of(Grant.ALL))))
+                .isRefused(UNKNOWN, "security token");
+        listTables(owner.as("nobody", owner.secret())).isRefused(UNKNOWN, "security token");
+        listTables(owner.as("owner", owner.secret() + "x")).isRefused(INVALID, "does not match");
+    }
+
+    @Test
+    void a_secret_is_rotated_and_revoked_with_its_key() {
+        RawClient first = dynamo.addKey("rotating", Grant.ALL, Right.READ);
+        RawClient third = first.as("rotating", "third");
+
+        dynamo.changeKeys(new AccessKeyChange.Rotate("rotating", SecretText.hash("2"), 600_000, "second"));
+        listTables(first).isOk();
+        listTables(first.as("rotating", "second")).isOk();
+
+        dynamo.changeKeys(new AccessKeyChange.Rotate("rotating", SecretText.hash("3"), 0, "third"));
+        listTables(first).isRefused(INVALID, "does not match");
+        listTables(third).isOk();
+
+        dynamo.changeKeys(new AccessKeyChange.Remove("rotating"));
+        listTables(third).isRefused(UNKNOWN, "security token");
+    }
+
+    @Test
+    void a_reader_sees_only_its_tables_and_changes_nothing() {
+        dynamo.create(table("shop", "id:S"));
+        dynamo.create(table("other", "id:S"));
+        RawClient reader = dynamo.addKey("reader", "sho*", Right.READ);
+
+        listTables(reader).is("{TableNames:['shop']}");
+        reader.send("GetItem", ANN).is("{}");
+        reader.send("DescribeTable", "{TableName:'other'}").isRefused(DENIED);
+        reader.send("Scan", "{TableName:'gone'}").isRefused(DENIED);
+        reader.send("PutItem", "{TableName:'shop', Item:{id:{S:'ann'}}}").isRefused(DENIED, "lacks the right write");
+        reader.send("DeleteTable", "{TableName:'shop'}").isRefused(DENIED, "lacks the right admin");
+    }
+
+    @Test
+    void a_write_that_reveals_the_item_needs_the_permission_to_read() {
+        dynamo.create(table("shop", "id:S"));
+        RawClient writer = dynamo.addKey("writer", "shop", Right.WRITE);
+        String put = "{TableName:'shop', Item:{id:{S:'ann'}}, %s}";
+
+        writer.send("PutItem", put, "ReturnValues:'NONE'").is("{}");
+        writer.send("PutItem", put, "ReturnValues:'ALL_OLD'").isRefused(DENIED, "lacks the right read");
+        writer.send("PutItem", put, "ConditionExpression:'attribute_exists(a)'")
+                .isRefused(DENIED, "lacks the right read");
+    }
+
+    @Test
+    void a_prefix_limits_a_key_to_some_partition_keys() {
+        dynamo.create(table("shop", "id:S"));
+        RawClient tenant = dynamo.addKey("tenant", "shop/an*", Right.READ);
+        String query =
+                "{TableName:'shop', KeyConditionExpression:'id = :i', ExpressionAttributeValues:{':i':{S:'%s'}}}";
+
+        tenant.send("GetItem", ANN).isOk();
+        tenant.send("Query", query, "ann").isOk();
+        tenant.send("GetItem", ANN.replace("ann", "bob")).isRefused(DENIED);
+        tenant.send("Query", query, "bob").isRefused(DENIED);
+        tenant.send("BatchGetItem", "{RequestItems:{shop:{Keys:[{id:{S:'ann'}}, {id:{S:'bob'}}]}}}")
+                .isRefused(DENIED);
+        tenant.send("Scan", "{TableName:'shop'}").isRefused(DENIED);
+    }
+
+    @Test
+    void each_item_of_a_batch_counts_toward_the_rate_limit_of_a_key() {
+        dynamo.create(table("shop", "id:N"));
+        RawClient slow = dynamo.addKey(
+                new Grant("slow", new TreeSet<>(List.of(Right.READ)), List.of(Grant.ALL), Grant.NEVER, 1, 0, "", true));
+        List<String> keys =
+                IntStream.range(0, 100).mapToObj("{id:{N:'%d'}}"::formatted).toList();
+
+        slow.send("BatchGetItem", "{RequestItems:{shop:{Keys:%s}}}", keys).isOk();
+        listTables(slow).isRefused("ThrottlingException");
+    }
+
+    @Test
+    void changes_of_tables_and_denied_requests_are_audited() {
+        dynamo.create(table("audited", "id:S"));
+        dynamo.addKey("guest", "shop", Right.READ)
+                .send("Scan", "{TableName:'audited'}")
+                .isRefused(DENIED);
+
+        eventually(() -> assertThat(dynamo.auditLog().latest())
+                .anyMatch(line -> "owner".equals(line.who())
+                        && Map.of("operation", "CreateTable", "table", "audited")
+                                .equals(line.detail()))
+                .anyMatch(line -> "guest".equals(line.who()) && line.why().contains("lacks the right read")));
+    }
+
+    private Answer signedFor(String service, int minutesAhead) {
+        return owner.post(owner.sign("ListTables", "{}", service, Duration.ofMinutes(minutesAhead)), "{}");
+    }
+
+    private static Answer listTables(RawClient client) {
+        return client.send("ListTables", "{}");
+    }
+}

@@ -1,0 +1,91 @@
+package dev.gramme.http.dynamodb;
+
+import static dev.gramme.http.dynamodb.DynamoDbServer.eventually;
+import static dev.gramme.http.dynamodb.TableSpec.table;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.table.WireItems;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Time to live, and the removal of the items of deleted tables. */
+class TableUpkeepTest {
+    @RegisterExtension
+    static final DynamoDbServer dynamo = new DynamoDbServer();
+
+    @Test
+    void time_to_live_is_enabled_for_one_attribute_and_disabled() {
+        dynamo.create(table("sessions", "id:S"));
+        setTimeToLive(false, "ends").isInvalid("TimeToLive is already disabled");
+
+        setTimeToLive(true, "ends").is("{TimeToLiveSpecification:{Enabled:true, AttributeName:'ends'}}");
+        describeTimeToLive().is("{TimeToLiveDescription:{TimeToLiveStatus:'ENABLED', AttributeName:'ends'}}");
+        setTimeToLive(true, "ends").isInvalid("TimeToLive is already enabled");
+        setTimeToLive(true, "other").isInvalid("TimeToLive is active on a different AttributeName");
+
+        setTimeToLive(false, "ends").isOk();
+        describeTimeToLive().is("{TimeToLiveDescription:{TimeToLiveStatus:'DISABLED'}}");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void only_items_with_a_number_of_the_last_five_years_expire(TableKind kind) {
+        long now = System.currentTimeMillis() / 1_000;
+        dynamo.create(table("sessions", "id:S").kind(kind));
+        dynamo.put(
+                "sessions",
+                "{id:{S:'expired'}, ends:{N:'%d'}}".formatted(now - 9),
+                "{id:{S:'future'}, ends:{N:'%d'}}".formatted(now + 999),
+                "{id:{S:'text'}, ends:{S:'%d'}}".formatted(now - 9),
+                "{id:{S:'ancient'}, ends:{N:'1'}}",
+                "{id:{S:'endless'}}");
+        dynamo.runUpkeep();
+        assertThat(ids()).contains("expired");
+
+        setTimeToLive(true, "ends").isOk();
+        dynamo.runUpkeep();
+
+        assertThat(ids()).containsExactlyInAnyOrder("future", "text", "ancient", "endless");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void the_items_of_a_deleted_table_are_deleted_in_the_background(TableKind kind) {
+        dynamo.create(table("doomed", "id:S").kind(kind));
+        dynamo.put("doomed", "{id:{S:'ann'}}");
+        StoredTable stored = dynamo.stored("doomed");
+        Key key = stored.keyOf(WireItems.item(Answer.parse("{id:{S:'ann'}}")));
+        dynamo.send("DeleteTable", "{TableName:'doomed'}").isOk();
+        ItemStore items = new ItemStore(dynamo.node().coordinator());
+        assertThat(DynamoDbServer.await(items.get(stored, key, true))).isPresent();
+
+        eventually(() -> {
+            dynamo.runUpkeep();
+            assertThat(dynamo.node().buckets().properties(key.bucket()).table()).isEqualTo(TableDefinition.DELETED);
+        });
+
+        assertThat(DynamoDbServer.await(items.get(stored, key, true))).isEmpty();
+    }
+
+    private static Answer setTimeToLive(boolean isEnabled, String attribute) {
+        return dynamo.send(
+                "UpdateTimeToLive",
+                "{TableName:'sessions', TimeToLiveSpecification:{Enabled:%b, AttributeName:'%s'}}",
+                isEnabled,
+                attribute);
+    }
+
+    private static Answer describeTimeToLive() {
+        return dynamo.send("DescribeTimeToLive", "{TableName:'sessions'}");
+    }
+
+    private static List<String> ids() {
+        return dynamo.send("Scan", "{TableName:'sessions', ConsistentRead:true}")
+                .column("id");
+    }
+}

@@ -1,0 +1,111 @@
+package dev.gramme.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.runtime.beans.AccessKeys;
+import dev.gramme.runtime.beans.Buckets;
+import dev.gramme.runtime.beans.BulkDeletes;
+import dev.gramme.runtime.beans.LocalNode;
+import dev.gramme.runtime.beans.RequestCoordinator;
+import dev.gramme.runtime.beans.RingAdmin;
+import dev.gramme.runtime.metrics.LoadMeters;
+import dev.gramme.runtime.metrics.NodeMetrics;
+import dev.gramme.runtime.security.NodeCertificates;
+import dev.gramme.runtime.settings.NodeConfig;
+import dev.gramme.runtime.settings.Settings;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.vertx.core.Vertx;
+import java.time.Duration;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+
+/** A real node in the test's JVM, without Quarkus. It offers the parts that {@link NodeBeans} offers in a server. */
+public final class InProcessNode implements LocalNode, AutoCloseable {
+    private final NodeConfig config;
+    private final RunningNode node;
+    private final long startedNanos = System.nanoTime();
+    private final List<String> stopReasons = new CopyOnWriteArrayList<>();
+
+    /** @param http the address that the node announces for its HTTP API, host:port */
+    public InProcessNode(NodeConfig config, String http, Vertx vertx, MeterRegistry meters) {
+        this.config = config;
+        node = RunningNode.start(
+                ServerSettings.of(config, http),
+                http,
+                new NodeCertificates(config),
+                vertx,
+                new NodeMetrics(meters),
+                new LoadMeters(meters),
+                (reason, cause) -> stopReasons.add(reason + ": " + cause));
+    }
+
+    /** Waits until the node serves every partition. */
+    public void awaitReady() {
+        Awaitility.await()
+                .pollInSameThread()
+                .pollInterval(Duration.ofMillis(5))
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> state().recovered() && node.antiEntropy().partitionsIncomplete() == 0);
+    }
+
+    public RequestCoordinator coordinator() {
+        return node.loops();
+    }
+
+    public RingAdmin ring() {
+        return node.control();
+    }
+
+    public Buckets buckets() {
+        return node.buckets();
+    }
+
+    public AccessKeys accessKeys() {
+        return node.accessKeys();
+    }
+
+    public BulkDeletes bulkDeletes() {
+        return node.bulkDeletes();
+    }
+
+    @Override
+    public NodeId id() {
+        return node.id();
+    }
+
+    @Override
+    public String clusterName() {
+        return config.get(Settings.CLUSTER);
+    }
+
+    @Override
+    public NodeState state() {
+        return node.state();
+    }
+
+    @Override
+    public long uptimeNanos() {
+        return System.nanoTime() - startedNanos;
+    }
+
+    @Override
+    public List<String> problems() {
+        return node.problems();
+    }
+
+    @Override
+    public SortedMap<NodeId, Long> hints() {
+        return node.hints();
+    }
+
+    /** Stops the node, and fails if it met an error that would have stopped a server. */
+    @Override
+    public void close() {
+        node.drainAndClose(System.nanoTime() + TimeUnit.SECONDS.toNanos(5));
+        assertThat(stopReasons).as("errors that stop the node").isEmpty();
+    }
+}
