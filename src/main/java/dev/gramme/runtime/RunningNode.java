@@ -187,7 +187,7 @@ final class RunningNode {
                     storage.store(),
                     storage.merkleTrees(),
                     storage.hints(),
-                    storage.debts(),
+                    storage.outboxStore(),
                     storage.dots(),
                     storage.incompletePartitions(),
                     background);

@@ -35,7 +35,7 @@ final class StorageMetrics {
                 "gramme.index.debts",
                 "Changes of index entries that this node has yet to deliver",
                 storage,
-                s -> s.debts().count());
+                s -> s.outboxStore().count());
         metrics.gauge(
                 "gramme.hints.bytes",
                 "Approximate size of the hints that this node keeps",

@@ -1,9 +1,9 @@
 package dev.gramme.storage;
 
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.storage.hint.DebtStore;
 import dev.gramme.storage.hint.HintStore;
 import dev.gramme.storage.hint.ReappearingHints;
+import dev.gramme.storage.hint.StoredOutbox;
 import dev.gramme.storage.partition.PartitionMemtable;
 import dev.gramme.storage.partition.StateStore;
 import java.util.List;
@@ -49,8 +49,8 @@ record MutationApplier(StateStore states, HintStore hints) {
             case Mutation.SetState set -> states.set(set.partition(), set.key(), set.state());
             case Mutation.SetHint hint -> hints.set(hint.partition(), hint.key(), hint.owner(), hint.state());
             case Mutation.DropHint drop -> hints.drop(drop.partition(), drop.key(), drop.owner());
-            case Mutation.SetDebt debt -> new DebtStore(hints).set(debt);
-            case Mutation.DropDebt debt -> new DebtStore(hints).drop(debt);
+            case Mutation.SetPendingUpdate update -> new StoredOutbox(hints).set(update);
+            case Mutation.DropPendingUpdate update -> new StoredOutbox(hints).drop(update);
             case Mutation.DropPartition drop -> {
                 return resolving(drop.partition(), states.drop(drop.partition()), done);
             }

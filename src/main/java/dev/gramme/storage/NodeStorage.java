@@ -3,9 +3,9 @@ package dev.gramme.storage;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.core.BackgroundBudgets;
 import dev.gramme.protocol.core.BackgroundWork;
-import dev.gramme.protocol.core.Debts;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.OutboxStore;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.ReplicaStore;
@@ -13,7 +13,7 @@ import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.DataDirectoryException;
 import dev.gramme.storage.directory.Disk;
-import dev.gramme.storage.hint.DebtStore;
+import dev.gramme.storage.hint.StoredOutbox;
 import dev.gramme.storage.scrub.Scrub;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -110,8 +110,8 @@ public final class NodeStorage implements AutoCloseable {
         return engine.stateAndHintStores.hints();
     }
 
-    public Debts debts() {
-        return new DebtStore(engine.stateAndHintStores.hints());
+    public OutboxStore outboxStore() {
+        return new StoredOutbox(engine.stateAndHintStores.hints());
     }
 
     public DotSource dots() {

@@ -21,7 +21,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Indexes among real processes: their build, their debts through kills, a restore into another ring, and a drop. */
+/** Indexes among real processes: their build, their outboxes through kills, a restore into another ring, and a drop. */
 class IndexesIT {
     private static final String JSON = "application/json";
     private static final int ORDERS = 600;
@@ -47,7 +47,7 @@ class IndexesIT {
             answersQueries(cluster);
             refusesBadRequests(first);
 
-            // Only the first node has these writes, and it can't pay a majority.
+            // Only the first node has these writes, and it can't deliver their updates to a majority.
             cluster.node(2).kill9();
             cluster.node(3).kill9();
             write(first, number -> number % 3 == 0 ? "Rome" : "Lima");

@@ -33,8 +33,8 @@ import dev.gramme.protocol.node.background.BackgroundAdmission;
 import dev.gramme.protocol.node.background.BackgroundController;
 import dev.gramme.protocol.node.background.BackgroundPace;
 import dev.gramme.sim.clients.BulkDeleter;
-import dev.gramme.sim.disk.SimDebts;
 import dev.gramme.sim.disk.SimHints;
+import dev.gramme.sim.disk.SimOutboxStore;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.faults.BusySpells;
 import dev.gramme.sim.history.Bucket;
@@ -109,7 +109,7 @@ public final class NodeProcess {
                     tampering.store(node.id(), new SimStore(node)),
                     tampering.trees(node.id(), new SimStore(node), cluster.partitions()),
                     tampering.hints(node.id(), new SimHints(node.disk())),
-                    tampering.debts(new SimDebts(node.disk())),
+                    tampering.outboxStore(new SimOutboxStore(node.disk())),
                     new RecordingDotSource(cluster, node.id(), tampering.dots(node.id(), node.dots())),
                     incompletePartitions,
                     background));

@@ -389,8 +389,8 @@ public final class SimCluster {
             case Mutation.DropPartition drop -> readability.dropping(node, drop.partition());
             case Mutation.QuarantinePartition ignored -> {}
             case Mutation.Barrier ignored -> {}
-            case Mutation.SetDebt ignored -> {}
-            case Mutation.DropDebt ignored -> {}
+            case Mutation.SetPendingUpdate ignored -> {}
+            case Mutation.DropPendingUpdate ignored -> {}
             case Mutation.Purge purge -> recordPurge(node, purge, nowNanos);
             case Mutation.PromiseFence ignored -> {}
         }

@@ -2,8 +2,8 @@ package dev.gramme.sim;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.antientropy.MerkleTrees;
-import dev.gramme.protocol.core.Debts;
 import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.OutboxStore;
 import dev.gramme.protocol.deletion.LocalClient;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.node.Effect;
@@ -36,8 +36,8 @@ public interface Tampering {
         return hints;
     }
 
-    default Debts debts(Debts debts) {
-        return debts;
+    default OutboxStore outboxStore(OutboxStore outboxStore) {
+        return outboxStore;
     }
 
     /** Whether a node does not see all its hints. Then it can't tell which events may wait for the disk. */

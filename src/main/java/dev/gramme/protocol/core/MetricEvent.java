@@ -87,9 +87,9 @@ public enum MetricEvent {
     KEY_COLLECTED,
     /** Heard of a purge that this node has not promised: its disk is another one, or an older one. */
     COLLECTION_UNKNOWN_HERE,
-    /** The owners of an entry have stored what this node owed to it. */
+    /** The owners of an entry have stored an update from the outbox. Metrics call a pending update a debt. */
     INDEX_DEBT_PAID,
-    /** A debt has to wait, because owners of its entry did not store it. */
+    /** A pending update has to wait, because owners of its entry did not store it. */
     INDEX_DEBT_PUT_OFF,
     /** An entry said something else than its value, as a read has confirmed, and was written anew. */
     INDEX_ENTRY_OVERRIDDEN,

@@ -31,14 +31,14 @@ public sealed interface Mutation {
     record DropHint(int partition, Key key, NodeId owner) implements KeyMutation {}
 
     /**
-     * Notes a state that this node must bring to an entry of an index, in place of an earlier one ({@link Debts}).
+     * Adds an update of an index entry to the outbox, in place of an earlier one ({@link OutboxStore}).
      *
      * @param partition of the value, not of the entry
      */
-    record SetDebt(int partition, Key entry, VersionSet state) implements Mutation {}
+    record SetPendingUpdate(int partition, Key entry, VersionSet state) implements Mutation {}
 
-    /** Removes a debt that was paid. */
-    record DropDebt(int partition, Key entry) implements Mutation {}
+    /** Removes a delivered update from the outbox. */
+    record DropPendingUpdate(int partition, Key entry) implements Mutation {}
 
     /** Removes all that this node holds of the partition as an owner, because it no longer owns it. Hints stay. */
     record DropPartition(int partition) implements Mutation {}

@@ -32,10 +32,10 @@ final class EntryResponder implements WriteWaiter {
     }
 
     static void answer(
-            NodeId from, IndexRequest request, NodeId self, IndexStore store, Ledger ledger, EventContext event) {
+            NodeId from, IndexRequest request, NodeId self, IndexStore store, Outbox outbox, EventContext event) {
         EntryResponder responder = new EntryResponder(from, request);
         List<Message.KeyState> states = new ArrayList<>();
-        Ledger.Notes doubts = ledger.notes();
+        Outbox.Additions doubts = outbox.additions();
         try {
             for (IndexRequest.Item item : request.items()) {
                 boolean isOwner = store.isWritable() && responder.accepts(item, self, event.cluster());
@@ -68,7 +68,7 @@ final class EntryResponder implements WriteWaiter {
             return false;
         }
         Key owned = item.state().isEmpty() ? Entries.valueOf(item.entry(), partitions) : item.entry();
-        // A debt is news of any age. But a new owner merges nothing before it knows the fences.
+        // An update from an outbox is news of any age. But a new owner merges nothing before it knows the fences.
         return cluster.partitionOf(owned) == item.partition()
                 && cluster.owns(self, item.partition())
                 && cluster.purgeFences().minimumMergeFence(item.partition()) < PurgeFences.HIGHEST;
@@ -76,7 +76,7 @@ final class EntryResponder implements WriteWaiter {
 
     /**
      * Whether the item may be a late copy of a message that would bring back an entry whose removal was purged. Its
-     * sender learns the fence from the answer, and sends it again if it still owes it.
+     * sender learns the fence from the answer, and sends it again if it is still pending.
      */
     private static boolean mayUndoPurge(IndexRequest.Item item, long fence) {
         EntryState state = EntryState.of(item.state());
@@ -91,7 +91,7 @@ final class EntryResponder implements WriteWaiter {
     }
 
     private static void doubtUnlessTrue(
-            IndexRequest.Item item, IndexStore store, Ledger.Notes doubts, ClusterState cluster) {
+            IndexRequest.Item item, IndexStore store, Outbox.Additions doubts, ClusterState cluster) {
         Key key = Entries.valueOf(item.entry(), cluster.view().ring().partitions());
         List<Index> indexes = cluster.bucket(key.bucket()).indexes().all();
         boolean isKnown = indexes.stream()
@@ -100,7 +100,7 @@ final class EntryResponder implements WriteWaiter {
         if (isKnown
                 && !Entries.ofStored(key, store.read(item.partition(), key), indexes, cluster)
                         .containsKey(item.entry())) {
-            doubts.owe(item.partition(), item.entry(), EntryState.DOUBTED, null);
+            doubts.add(item.partition(), item.entry(), EntryState.DOUBTED, null);
         }
     }
 

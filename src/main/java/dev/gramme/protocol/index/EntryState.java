@@ -16,7 +16,7 @@ import java.util.List;
  * @param expiresMillis when the value expires; 0 for never, and for an absent entry
  */
 public record EntryState(long time, boolean isPresent, long expiresMillis) {
-    /** Loses to every other state. So the debtor reads the value before anything changes. */
+    /** Loses to every other state. So its sender reads the value before anything changes. */
     static final EntryState DOUBTED = absent(1);
 
     private static final long ACTOR = 1;

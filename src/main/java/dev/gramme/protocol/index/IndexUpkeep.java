@@ -7,9 +7,9 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.ClusterState;
-import dev.gramme.protocol.core.Debts;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.OutboxStore;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
@@ -25,9 +25,9 @@ public final class IndexUpkeep {
     private final NodeId self;
     private final IndexStore store;
     private final BackgroundBudget budget;
-    private final Ledger ledger;
+    private final Outbox outbox;
     private final EntryRequests requests = new EntryRequests();
-    private final Payments payments;
+    private final OutboxDelivery delivery;
     private final Passes passes;
 
     /** The states of indexed values that the current event has written, which the store does not show yet. */
@@ -37,13 +37,19 @@ public final class IndexUpkeep {
 
     /** @param partitions Q */
     public IndexUpkeep(
-            NodeId self, int loop, int loops, int partitions, IndexStore store, Debts debts, BackgroundBudget budget) {
+            NodeId self,
+            int loop,
+            int loops,
+            int partitions,
+            IndexStore store,
+            OutboxStore outboxStore,
+            BackgroundBudget budget) {
         this.self = self;
         this.store = store;
         this.budget = budget;
-        this.ledger = new Ledger(debts, loop, loops, partitions);
-        this.payments = new Payments(self, store, ledger, requests);
-        this.passes = new Passes(self, loop, loops, partitions, store, ledger, requests);
+        this.outbox = new Outbox(outboxStore, loop, loops, partitions);
+        this.delivery = new OutboxDelivery(self, store, outbox, requests);
+        this.passes = new Passes(self, loop, loops, partitions, store, outbox, requests);
     }
 
     /** Whether any bucket has ever had an index. If not, there is nothing to do. */
@@ -52,51 +58,51 @@ public final class IndexUpkeep {
     }
 
     public boolean isBusy() {
-        return !ledger.isEmpty() || ledger.isSearching() || passes.isBusy();
+        return !outbox.isEmpty() || outbox.isSearching() || passes.isBusy();
     }
 
     /** Must be called with each new view and each change of the buckets. */
     public void clusterChanged(ClusterState cluster) {
         isInUse = cluster.buckets().values().stream()
                 .anyMatch(bucket -> bucket.indexes().wereAny());
-        ledger.searchAgain();
+        outbox.searchAgain();
         passes.lookAgain();
     }
 
     /**
-     * Returns a record of the log with the debts that its states cause. Must be called for each record of an event in
-     * turn, at the event's end, and then {@link #eventEnded}.
+     * Returns a log record with the pending updates that its states cause. Must be called for each record of an event
+     * in turn, at the event's end, and then {@link #eventEnded}.
      */
-    public List<Mutation> withDebts(long token, List<Mutation> record, EventContext event) {
-        Ledger.Notes notes = ledger.notes();
+    public List<Mutation> withPendingUpdates(long token, List<Mutation> record, EventContext event) {
+        Outbox.Additions added = outbox.additions();
         for (Mutation mutation : record) {
             if (mutation instanceof Mutation.SetState set) {
                 BucketProperties bucket =
                         event.cluster().buckets().get(set.key().bucket());
                 if (bucket != null && !bucket.indexes().isEmpty()) {
-                    owe(set, bucket.indexes().all(), notes, event.cluster());
+                    addUpdates(set, bucket.indexes().all(), added, event.cluster());
                 }
             }
         }
-        if (notes.mutations().isEmpty()) {
+        if (added.mutations().isEmpty()) {
             return record;
         }
-        event.out().await(token, notes);
-        return Stream.concat(record.stream(), notes.mutations().stream()).toList();
+        event.out().await(token, added);
+        return Stream.concat(record.stream(), added.mutations().stream()).toList();
     }
 
-    private void owe(Mutation.SetState set, List<Index> indexes, Ledger.Notes notes, ClusterState cluster) {
+    private void addUpdates(Mutation.SetState set, List<Index> indexes, Outbox.Additions added, ClusterState cluster) {
         VersionSet before = before(set);
         if (before.siblings().equals(set.state().siblings())) {
             return;
         }
         // Also the entries that stay: another owner may have seen a state between the two, and lose its disk.
-        Map<Key, EntryState> owed = Entries.ofStored(set.key(), set.state(), indexes, cluster);
+        Map<Key, EntryState> updates = Entries.ofStored(set.key(), set.state(), indexes, cluster);
         EntryState absent = EntryState.absent(set.state().latestTime());
         Entries.ofStored(set.key(), before, indexes, cluster)
                 .keySet()
-                .forEach(entry -> owed.putIfAbsent(entry, absent));
-        owed.forEach((entry, state) -> notes.owe(set.partition(), entry, state, null));
+                .forEach(entry -> updates.putIfAbsent(entry, absent));
+        updates.forEach((entry, state) -> added.add(set.partition(), entry, state, null));
     }
 
     private VersionSet before(Mutation.SetState set) {
@@ -119,11 +125,11 @@ public final class IndexUpkeep {
             return;
         }
         requests.giveUpOverdue(event);
-        ledger.search(budget, event);
-        payments.tick(event);
+        outbox.search(budget, event);
+        delivery.tick(event);
         passes.tick(budget, event);
         requests.sendAll(event);
-        payments.readContradicted(event);
+        delivery.readContradicted(event);
     }
 
     /** Compares the indexes with their values now. {@code bucket} is null for all. */
@@ -132,7 +138,7 @@ public final class IndexUpkeep {
     }
 
     public void asked(NodeId from, IndexRequest request, EventContext event) {
-        EntryResponder.answer(from, request, self, store, ledger, event);
+        EntryResponder.answer(from, request, self, store, outbox, event);
     }
 
     public void replied(NodeId from, Message.KeyReply reply, EventContext event) {

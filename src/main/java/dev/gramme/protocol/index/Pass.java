@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Walks through ranges of one partition, and does something for the index about each name in them. It reads the next
  * page when all that is done, and the same page again if something has failed.
  */
-final class Pass implements Debt.Watcher, EntryRequests.Asker {
+final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     private static final int MAX_PAGE = 128;
     private static final int RETRY_MILLIS = 1_000;
 
@@ -32,7 +32,7 @@ final class Pass implements Debt.Watcher, EntryRequests.Asker {
 
     sealed interface Step {}
 
-    /** Owes all entries of the values in the range. */
+    /** Adds all entries of the values in the range to the outbox. */
     record Values(KeyRange range, List<Index> indexes) implements Step {}
 
     /** Asks an owner of each entry's value whether it is still right. */
@@ -47,7 +47,7 @@ final class Pass implements Debt.Watcher, EntryRequests.Asker {
     final int partition;
 
     private final IndexStore store;
-    private final Ledger ledger;
+    private final Outbox outbox;
     private final EntryRequests requests;
     private final ArrayDeque<Step> steps;
 
@@ -62,11 +62,11 @@ final class Pass implements Debt.Watcher, EntryRequests.Asker {
     private boolean hasFailed;
     private long nextNanos = Long.MIN_VALUE;
 
-    Pass(int partition, List<Step> steps, IndexStore store, Ledger ledger, EntryRequests requests) {
+    Pass(int partition, List<Step> steps, IndexStore store, Outbox outbox, EntryRequests requests) {
         this.partition = partition;
         this.steps = new ArrayDeque<>(steps);
         this.store = store;
-        this.ledger = ledger;
+        this.outbox = outbox;
         this.requests = requests;
     }
 
@@ -83,13 +83,13 @@ final class Pass implements Debt.Watcher, EntryRequests.Asker {
             endPage(event);
         }
         if (!steps.isEmpty() && event.nanos() >= nextNanos && budget.isOpen(event.nanos())) {
-            Ledger.Notes notes = ledger.notes();
+            Outbox.Additions added = outbox.additions();
             try {
                 long read = beginPage(
-                        Math.max(1, budget.sliceBytes(MAX_PAGE * ENTRY_COST_BYTES) / ENTRY_COST_BYTES), notes, event);
+                        Math.max(1, budget.sliceBytes(MAX_PAGE * ENTRY_COST_BYTES) / ENTRY_COST_BYTES), added, event);
                 budget.used(read + (long) waiting * ENTRY_COST_BYTES, event.nanos());
             } finally {
-                notes.persist(event.out());
+                added.persist(event.out());
             }
         }
     }
@@ -108,7 +108,7 @@ final class Pass implements Debt.Watcher, EntryRequests.Asker {
     }
 
     /** Returns how many bytes it has read. */
-    private long beginPage(int size, Ledger.Notes notes, EventContext event) {
+    private long beginPage(int size, Outbox.Additions added, EventContext event) {
         hasPage = true;
         last = null;
         long bytes = BackgroundBudget.KEY_COST_BYTES;
@@ -118,25 +118,25 @@ final class Pass implements Debt.Watcher, EntryRequests.Asker {
                     VersionSet state = store.read(partition, key);
                     bytes += BackgroundBudget.KEY_COST_BYTES + StateCodec.sizeHint(state);
                     Entries.ofStored(key, state, values.indexes, event.cluster())
-                            .forEach((entry, present) -> owe(entry, present, notes));
+                            .forEach((entry, present) -> addUpdate(entry, present, added));
                 }
             }
             case Doubts doubts -> page(doubts.range, size, event).forEach(entry -> doubt(entry, event));
             case Removal removal -> {
                 for (Key entry : page(removal.range, size, event)) {
                     if (Entries.isDropped(PassMarks.indexOf(entry), event.cluster())) {
-                        owe(
+                        addUpdate(
                                 entry,
                                 EntryState.DOUBTED.after(
                                         store.read(partition, entry).latestTime()),
-                                notes);
+                                added);
                     }
                 }
             }
             case Mark mark -> {
                 EntryState now =
                         new EntryState(HybridLogicalClock.firstOf(event.now().wallMillis()), true, 0);
-                owe(mark.mark, now.after(store.read(partition, mark.mark).latestTime()), notes);
+                addUpdate(mark.mark, now.after(store.read(partition, mark.mark).latestTime()), added);
             }
         }
         return bytes;
@@ -155,9 +155,9 @@ final class Pass implements Debt.Watcher, EntryRequests.Asker {
                 .toList();
     }
 
-    private void owe(Key entry, EntryState state, Ledger.Notes notes) {
+    private void addUpdate(Key entry, EntryState state, Outbox.Additions added) {
         waiting++;
-        notes.owe(partition, entry, state, this);
+        added.add(partition, entry, state, this);
     }
 
     private void doubt(Key entry, EventContext event) {

@@ -44,7 +44,7 @@ final class Passes {
     private final int loops;
     private final int partitions;
     private final IndexStore store;
-    private final Ledger ledger;
+    private final Outbox outbox;
     private final EntryRequests requests;
     private final ArrayDeque<Pass> running = new ArrayDeque<>();
 
@@ -59,13 +59,13 @@ final class Passes {
     private int next = Integer.MAX_VALUE;
 
     /** @param partitions Q */
-    Passes(NodeId self, int loop, int loops, int partitions, IndexStore store, Ledger ledger, EntryRequests requests) {
+    Passes(NodeId self, int loop, int loops, int partitions, IndexStore store, Outbox outbox, EntryRequests requests) {
         this.self = self;
         this.loop = loop;
         this.loops = loops;
         this.partitions = partitions;
         this.store = store;
-        this.ledger = ledger;
+        this.outbox = outbox;
         this.requests = requests;
     }
 
@@ -145,7 +145,7 @@ final class Passes {
             addRemovals(partition, steps, event);
             repairs.remove(partition);
             if (!steps.isEmpty()) {
-                running.add(new Pass(partition, steps, store, ledger, requests));
+                running.add(new Pass(partition, steps, store, outbox, requests));
             }
         } catch (UnreadableException e) {
             lookAgainSoon(event);

@@ -8,10 +8,10 @@ import dev.gramme.protocol.coordinator.CoordinatorLimits;
 import dev.gramme.protocol.core.BackgroundBudgets;
 import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.ClusterState;
-import dev.gramme.protocol.core.Debts;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.OutboxStore;
 import dev.gramme.protocol.core.WriteWaiters;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.index.IndexUpkeep;
@@ -81,7 +81,7 @@ public final class DataPlane {
             ReplicaStore store,
             MerkleTrees merkleTrees,
             Hints hints,
-            Debts debts,
+            OutboxStore outbox,
             DotSource dots,
             IncompletePartitions incompletePartitions,
             BackgroundAdmission control) {
@@ -147,9 +147,9 @@ public final class DataPlane {
                 settings.loops(),
                 partitions,
                 new LocalIndexStore(replica, store, coordinator, incompletePartitions),
-                debts,
+                outbox,
                 backgroundBudgets.of(BackgroundWork.INDEXES));
-        this.diskWaits = new DiskWaits(settings.self(), store, hints, debts, dots, coordinator, writeWaiters, bundles);
+        this.diskWaits = new DiskWaits(settings.self(), store, hints, outbox, dots, coordinator, writeWaiters, bundles);
         this.messages = new DataMessageHandler(
                 ringAccess,
                 staleRequestGuard,
@@ -263,15 +263,15 @@ public final class DataPlane {
         foreground.eventEnds(done, context.nanos());
         nextTick.eventEnded(event, done.isEmpty(), isBusy(), context.nanos());
         List<Effect> bundled = bundles.bundle(done, isBundle);
-        return indexes.isInUse() ? withDebts(bundled, context) : bundled;
+        return indexes.isInUse() ? withPendingUpdates(bundled, context) : bundled;
     }
 
-    private List<Effect> withDebts(List<Effect> done, EventContext context) {
+    private List<Effect> withPendingUpdates(List<Effect> done, EventContext context) {
         List<Effect> all = new ArrayList<>(done.size());
         for (Effect effect : done) {
             all.add(
                     effect instanceof Effect.Persist(long token, List<Mutation> record)
-                            ? new Effect.Persist(token, indexes.withDebts(token, record, context))
+                            ? new Effect.Persist(token, indexes.withPendingUpdates(token, record, context))
                             : effect);
         }
         indexes.eventEnded();

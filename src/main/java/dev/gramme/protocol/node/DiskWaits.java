@@ -4,7 +4,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.coordinator.Coordinator;
 import dev.gramme.protocol.core.ClusterState;
-import dev.gramme.protocol.core.Debts;
+import dev.gramme.protocol.core.OutboxStore;
 import dev.gramme.protocol.core.WriteWaiters;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.Message;
@@ -21,7 +21,7 @@ record DiskWaits(
         NodeId self,
         ReplicaStore store,
         Hints hints,
-        Debts debts,
+        OutboxStore outbox,
         DotSource dots,
         Coordinator coordinator,
         WriteWaiters writeWaiters,
@@ -61,12 +61,12 @@ record DiskWaits(
         int partition = clusterState.partitionOf(key);
         boolean isOwner = clusterState.owns(self, partition);
         return hints.hasAny(partition)
-                || mayReadDebts(key, partition, clusterState)
+                || mayReadOutbox(key, partition, clusterState)
                 || (isOwner && !store.isInMemory(partition, key));
     }
 
-    private boolean mayReadDebts(Key key, int partition, ClusterState clusterState) {
-        return debts.hasAny(partition)
+    private boolean mayReadOutbox(Key key, int partition, ClusterState clusterState) {
+        return outbox.hasAny(partition)
                 && !clusterState.bucket(key.bucket()).indexes().isEmpty();
     }
 

@@ -46,7 +46,7 @@ public final class HintStore implements Hints {
 
     private final ConcurrentSkipListMap<NodeId, AtomicIntegerArray> counts = new ConcurrentSkipListMap<>();
 
-    /** Without those of the {@link DebtStore}. */
+    /** Without those of the {@link StoredOutbox}. */
     private final SortedMap<NodeId, AtomicIntegerArray> countsOfNodes = counts.tailMap(NodeId.NOBODY, false);
     /**
      * By owner and partition, a place before which no hint is left. Delivered hints stay in the file until a

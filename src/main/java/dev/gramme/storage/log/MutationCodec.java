@@ -26,8 +26,8 @@ public final class MutationCodec {
     private static final int BARRIER = 7;
     private static final int PROMISE = 8;
     private static final int QUARANTINE_PARTITION = 9;
-    private static final int SET_DEBT = 10;
-    private static final int DROP_DEBT = 11;
+    private static final int SET_UPDATE = 10;
+    private static final int DROP_UPDATE = 11;
     /** An empty bucket, an empty name and a digest. */
     private static final int LEAST_PURGED_BYTES = 10;
 
@@ -54,8 +54,8 @@ public final class MutationCodec {
             case Mutation.SetState set -> set.key().sizeBytes() + StateCodec.sizeHint(set.state());
             case Mutation.SetHint hint -> hint.key().sizeBytes() + StateCodec.sizeHint(hint.state());
             case Mutation.DropHint drop -> drop.key().sizeBytes();
-            case Mutation.SetDebt debt -> debt.entry().sizeBytes() + StateCodec.sizeHint(debt.state());
-            case Mutation.DropDebt debt -> debt.entry().sizeBytes();
+            case Mutation.SetPendingUpdate update -> update.entry().sizeBytes() + StateCodec.sizeHint(update.state());
+            case Mutation.DropPendingUpdate update -> update.entry().sizeBytes();
             case Mutation.DropPartition drop -> 0;
             case Mutation.QuarantinePartition quarantine -> 0;
             case Mutation.Barrier barrier -> 0;
@@ -82,10 +82,12 @@ public final class MutationCodec {
                 start(out, DROP_HINT, drop);
                 out.text(drop.owner().name());
             }
-            case Mutation.SetDebt debt ->
+            case Mutation.SetPendingUpdate update ->
                 StateCodec.write(
-                        FieldCodec.writeKey(out.u8(SET_DEBT).count(debt.partition()), debt.entry()), debt.state());
-            case Mutation.DropDebt debt -> FieldCodec.writeKey(out.u8(DROP_DEBT).count(debt.partition()), debt.entry());
+                        FieldCodec.writeKey(out.u8(SET_UPDATE).count(update.partition()), update.entry()),
+                        update.state());
+            case Mutation.DropPendingUpdate drop ->
+                FieldCodec.writeKey(out.u8(DROP_UPDATE).count(drop.partition()), drop.entry());
             case Mutation.DropPartition drop -> out.u8(DROP_PARTITION).count(drop.partition());
             case Mutation.QuarantinePartition quarantine ->
                 out.u8(QUARANTINE_PARTITION).count(quarantine.partition()).varint(quarantine.purgedFence());
@@ -137,11 +139,11 @@ public final class MutationCodec {
         if (kind == DROP_HINT) {
             return new Mutation.DropHint(partition, key, owner(in));
         }
-        if (kind == SET_DEBT) {
-            return new Mutation.SetDebt(partition, key, StateCodec.read(in));
+        if (kind == SET_UPDATE) {
+            return new Mutation.SetPendingUpdate(partition, key, StateCodec.read(in));
         }
-        if (kind == DROP_DEBT) {
-            return new Mutation.DropDebt(partition, key);
+        if (kind == DROP_UPDATE) {
+            return new Mutation.DropPendingUpdate(partition, key);
         }
         throw in.malformed("no mutation is of kind " + kind);
     }

@@ -43,7 +43,7 @@ class IndexMeasurement {
     @Test
     void measure_writes_and_a_build() throws Exception {
         try (TestCluster cluster = TestCluster.start(Program.deployed(""), directory, id -> Place.onLoopback(), 3);
-                RequestBlocks blocks = new RequestBlocks(cluster, REQUESTS, PAIRS, () -> awaitNoDebts(cluster))) {
+                RequestBlocks blocks = new RequestBlocks(cluster, REQUESTS, PAIRS, () -> awaitEmptyOutboxes(cluster))) {
             Members.awaitAllUp(cluster);
             blocks.prepare(RequestBlocks.putJson("/v1/buckets/plain", PLAIN));
             blocks.prepare(RequestBlocks.putJson("/v1/buckets/large", PLAIN));
@@ -133,7 +133,7 @@ class IndexMeasurement {
                 });
     }
 
-    private static void awaitNoDebts(TestCluster cluster) {
+    private static void awaitEmptyOutboxes(TestCluster cluster) {
         for (TestNode node : cluster.nodes()) {
             Awaitility.await()
                     .pollDelay(Duration.ZERO)

@@ -109,7 +109,7 @@ class FailedPersistTest {
                 disk,
                 disk.trees(8),
                 disk.hints(),
-                new NoDebts(),
+                new EmptyOutboxStore(),
                 disk,
                 disk.losses,
                 new BackgroundController(BackgroundPace.ADAPTIVE));

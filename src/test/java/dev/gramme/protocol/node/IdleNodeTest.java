@@ -87,7 +87,7 @@ class IdleNodeTest {
                 disk,
                 disk.trees(8),
                 disk.hints(),
-                new NoDebts(),
+                new EmptyOutboxStore(),
                 disk,
                 disk.losses,
                 new BackgroundController(BackgroundPace.ADAPTIVE));

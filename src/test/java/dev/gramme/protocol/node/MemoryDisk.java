@@ -66,8 +66,10 @@ public final class MemoryDisk implements ReplicaStore, DotSource {
                 epochs.put(quarantine.partition(), epoch);
             }
             case Mutation.Barrier ignored -> {}
-            case Mutation.SetDebt debt -> throw new UnsupportedOperationException("indexes need the simulator");
-            case Mutation.DropDebt debt -> throw new UnsupportedOperationException("indexes need the simulator");
+            case Mutation.SetPendingUpdate update ->
+                throw new UnsupportedOperationException("indexes need the simulator");
+            case Mutation.DropPendingUpdate update ->
+                throw new UnsupportedOperationException("indexes need the simulator");
             case Mutation.Purge purge -> {
                 SortedMap<Key, VersionSet> keys = partition(purge.partition());
                 for (KeyDigest named : purge.keys()) {

@@ -139,7 +139,7 @@ public final class MiniCluster {
                         disk,
                         disk.trees(ring.partitions()),
                         disk.hints(),
-                        new NoDebts(),
+                        new EmptyOutboxStore(),
                         disk,
                         disk.losses,
                         control.apply(id)));

@@ -97,7 +97,7 @@ class StaleRequestGuardTest {
                 disk,
                 disk.trees(8),
                 disk.hints(),
-                new NoDebts(),
+                new EmptyOutboxStore(),
                 disk,
                 disk.losses,
                 new BackgroundController(BackgroundPace.ADAPTIVE));

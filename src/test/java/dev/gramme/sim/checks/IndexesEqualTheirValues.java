@@ -32,8 +32,8 @@ import java.util.TreeSet;
 
 /**
  * Checks that each index of a healed cluster is built, and lists exactly the values that have its fields, in their
- * order, at every owner. Nothing may be left of a dropped index. Debts alone must achieve that, unless a node has lost
- * data or given a partition away: only then does the checker ask for a repair.
+ * order, at every owner. Nothing may be left of a dropped index. Outboxes alone must achieve that, unless a node has
+ * lost data or given a partition away: only then does the checker ask for a repair.
  */
 public final class IndexesEqualTheirValues {
     private static final long LIMIT_NANOS = 60 * Timeline.SECOND;
@@ -56,14 +56,14 @@ public final class IndexesEqualTheirValues {
         if (buckets.isEmpty()) {
             return List.of();
         }
-        if (!remainingAfter(BEFORE_REPAIR_NANOS).isEmpty() && mayHaveLostDebts()) {
+        if (!remainingAfter(BEFORE_REPAIR_NANOS).isEmpty() && mayHaveLostUpdates()) {
 
             cluster.serving().forEach(process -> process.postToDataPlanes(new Event.RepairNow(null)));
         }
         return remainingAfter(LIMIT_NANOS);
     }
 
-    private boolean mayHaveLostDebts() {
+    private boolean mayHaveLostUpdates() {
         return cluster.history().anyDiskLost()
                 || cluster.history().maxUnforcedNanos() > 0
                 || cluster.rings().settled().version() > 1
@@ -103,9 +103,9 @@ public final class IndexesEqualTheirValues {
             }
         }
         for (SimNode member : members) {
-            if (member.disk().visible().debtCount() > 0) {
-                remaining.add(
-                        member.id() + " still has " + member.disk().visible().debtCount() + " debts");
+            if (member.disk().visible().pendingUpdateCount() > 0) {
+                remaining.add(member.id() + " still has "
+                        + member.disk().visible().pendingUpdateCount() + " pending updates");
             }
         }
         states.forEach((key, state) -> {

@@ -175,8 +175,8 @@ public final class RingChangesFollowRules extends LiveChecker {
                     case Mutation.DropPartition ignored -> false;
                     case Mutation.QuarantinePartition ignored -> false;
                     case Mutation.Barrier ignored -> false;
-                    case Mutation.SetDebt ignored -> false;
-                    case Mutation.DropDebt ignored -> false;
+                    case Mutation.SetPendingUpdate ignored -> false;
+                    case Mutation.DropPendingUpdate ignored -> false;
                     case Mutation.Purge ignored -> false;
                     case Mutation.PromiseFence ignored -> false;
                 })

@@ -42,8 +42,8 @@ public final class CorruptRecords {
             case Mutation.DropPartition drop -> removePartition(drop.partition());
             case Mutation.QuarantinePartition quarantine -> removePartition(quarantine.partition());
             case Mutation.Barrier ignored -> {}
-            case Mutation.SetDebt ignored -> {}
-            case Mutation.DropDebt ignored -> {}
+            case Mutation.SetPendingUpdate ignored -> {}
+            case Mutation.DropPendingUpdate ignored -> {}
             case Mutation.Purge purge -> purge.keys().forEach(purged -> byKey.remove(purged.key()));
             case Mutation.SetHint ignored -> {}
             case Mutation.DropHint ignored -> {}

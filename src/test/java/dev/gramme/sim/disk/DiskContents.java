@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 public final class DiskContents {
     private static final class Partition {
         final SortedMap<Key, VersionSet> states = new TreeMap<>();
-        final SortedMap<Key, VersionSet> debts = new TreeMap<>();
+        final SortedMap<Key, VersionSet> outbox = new TreeMap<>();
         final SortedMap<Key, SortedMap<NodeId, Hint>> hints = new TreeMap<>();
         long purgedFence;
         long promisedFence;
@@ -45,7 +45,7 @@ public final class DiskContents {
             Partition from = at(number);
             Partition to = copy.at(number);
             to.states.putAll(from.states);
-            to.debts.putAll(from.debts);
+            to.outbox.putAll(from.outbox);
             from.hints.values().forEach(byOwner -> byOwner.values().forEach(copy::set));
             to.purgedFence = from.purgedFence;
             to.promisedFence = from.promisedFence;
@@ -70,8 +70,8 @@ public final class DiskContents {
             case Mutation.DropPartition ignored -> dropStates(partition, 0);
             case Mutation.QuarantinePartition quarantine ->
                 dropStates(partition, Math.max(quarantine.purgedFence(), partition.purgedFence));
-            case Mutation.SetDebt debt -> partition.debts.put(debt.entry(), debt.state());
-            case Mutation.DropDebt debt -> partition.debts.remove(debt.entry());
+            case Mutation.SetPendingUpdate update -> partition.outbox.put(update.entry(), update.state());
+            case Mutation.DropPendingUpdate update -> partition.outbox.remove(update.entry());
             case Mutation.Barrier ignored -> {}
             case Mutation.Purge purge -> {
                 for (KeyDigest purged : purge.keys()) {
@@ -120,17 +120,17 @@ public final class DiskContents {
         hintCounts.clear();
         for (Partition partition : partitions) {
             partition.hints.clear();
-            partition.debts.clear();
+            partition.outbox.clear();
         }
     }
 
-    SortedMap<Key, VersionSet> debts(int partition) {
-        return at(partition).debts;
+    SortedMap<Key, VersionSet> outbox(int partition) {
+        return at(partition).outbox;
     }
 
-    public long debtCount() {
+    public long pendingUpdateCount() {
         return partitions.stream()
-                .mapToLong(partition -> partition.debts.size())
+                .mapToLong(partition -> partition.outbox.size())
                 .sum();
     }
 

@@ -35,8 +35,8 @@ final class IndexMutants {
                 .toList();
     }
 
-    /** Debts are only in memory. */
-    static final class KeepsNoDebts implements Tampering {
+    /** The outbox is only in memory. */
+    static final class KeepsOutboxInMemory implements Tampering {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
@@ -44,14 +44,14 @@ final class IndexMutants {
                             ? new Effect.Persist(
                                     token,
                                     record.stream()
-                                            .filter(each -> !(each instanceof Mutation.SetDebt))
+                                            .filter(each -> !(each instanceof Mutation.SetPendingUpdate))
                                             .toList())
                             : effect)
                     .toList();
         }
     }
 
-    /** A debt counts as paid although the entry's owners hold a later state that says the opposite. */
+    /** An update counts as delivered although the entry's owners hold a later state that says the opposite. */
     static final class IgnoresContradictions implements Tampering {
         @Override
         public Event event(NodeId self, Event event) {

@@ -41,7 +41,8 @@ import java.util.function.Supplier;
 enum Mutant {
     ACKNOWLEDGES_BEFORE_FORCE(
             "all nodes crash at once", AcknowledgedWritesSurvive.class, DiskMutants.AcknowledgesBeforeForce::new),
-    KEEPS_NO_DEBTS("indexes beside isolated nodes", IndexesEqualTheirValues.class, IndexMutants.KeepsNoDebts::new),
+    KEEPS_OUTBOX_IN_MEMORY(
+            "indexes beside isolated nodes", IndexesEqualTheirValues.class, IndexMutants.KeepsOutboxInMemory::new),
     IGNORES_CONTRADICTIONS(
             "indexes beside isolated nodes", IndexesEqualTheirValues.class, IndexMutants.IgnoresContradictions::new),
     REMOVES_NO_ENTRIES("indexes", IndexesEqualTheirValues.class, IndexMutants.RemovesNoEntries::new),

@@ -22,9 +22,9 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.DataPlane;
 import dev.gramme.protocol.node.DataPlaneSettings;
 import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.EmptyOutboxStore;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.node.MemoryDisk;
-import dev.gramme.protocol.node.NoDebts;
 import dev.gramme.protocol.node.background.BackgroundController;
 import dev.gramme.protocol.node.background.BackgroundPace;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ class WriteQuorumCountingTest {
             disk,
             disk.trees(8),
             disk.hints(),
-            new NoDebts(),
+            new EmptyOutboxStore(),
             disk,
             disk.losses,
             new BackgroundController(BackgroundPace.ADAPTIVE));

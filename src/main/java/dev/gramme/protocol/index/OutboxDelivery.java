@@ -17,41 +17,41 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** Pays the debts of one loop, and settles those that an entry's owner contradicts. */
-final class Payments {
+/** Delivers the updates in one loop's outbox, and settles those that an entry's owner contradicts. */
+final class OutboxDelivery {
     /** The least time between two rounds of batches. Larger batches cost less for each entry. */
     private static final int PAUSE_MILLIS = 20;
 
     private static final int MAX_UNDER_WAY = 4_096;
     private static final int MAX_READS = 16;
 
-    /** Mostly this node is only a moment behind, and soon owes something else. */
+    /** Mostly this node is only a moment behind, and soon has a newer update. */
     private static final int READ_AFTER_MILLIS = 200;
 
     private final NodeId self;
     private final IndexStore store;
-    private final Ledger ledger;
+    private final Outbox outbox;
     private final EntryRequests requests;
 
     private final ArrayDeque<Attempt> contradicted = new ArrayDeque<>();
 
-    /** Contradicted debts that a read has confirmed. */
+    /** Contradicted updates that a read has confirmed. */
     private final List<Attempt> confirmed = new ArrayList<>();
 
     private long nextNanos = Long.MIN_VALUE;
     private int underWay;
     private int reads;
 
-    Payments(NodeId self, IndexStore store, Ledger ledger, EntryRequests requests) {
+    OutboxDelivery(NodeId self, IndexStore store, Outbox outbox, EntryRequests requests) {
         this.self = self;
         this.store = store;
-        this.ledger = ledger;
+        this.outbox = outbox;
         this.requests = requests;
     }
 
     /** Brings one state to the owners of its entry. */
     private final class Attempt implements EntryRequests.Asker {
-        private final Debt debt;
+        private final PendingUpdate update;
         private final EntryState state;
         private final ClusterView view;
         private int waiting;
@@ -64,8 +64,8 @@ final class Payments {
         private long contradictedAt;
         private long readNanos;
 
-        Attempt(Debt debt, EntryState state, ClusterView view) {
-            this.debt = debt;
+        Attempt(PendingUpdate update, EntryState state, ClusterView view) {
+            this.update = update;
             this.view = view;
             this.state = state;
         }
@@ -84,28 +84,28 @@ final class Payments {
 
     /** Call this before any other write of the event. */
     void tick(EventContext event) {
-        if (event.nanos() < nextNanos || ledger.isEmpty()) {
+        if (event.nanos() < nextNanos || outbox.isEmpty()) {
             return;
         }
         nextNanos = event.nanosIn(PAUSE_MILLIS);
         overrideConfirmed(event);
-        ledger.dropPaid(event.out());
+        outbox.dropDelivered(event.out());
         while (underWay < MAX_UNDER_WAY) {
-            Debt debt = ledger.next();
-            if (debt == null) {
+            PendingUpdate update = outbox.next();
+            if (update == null) {
                 break;
             }
-            send(debt, event);
+            send(update, event);
         }
     }
 
-    private void send(Debt debt, EventContext event) {
+    private void send(PendingUpdate update, EventContext event) {
         ClusterView view = event.cluster().view();
-        Attempt attempt = new Attempt(debt, Objects.requireNonNull(debt.unsent), view);
-        debt.unsent = null;
-        Key entry = debt.id.entry();
+        Attempt attempt = new Attempt(update, Objects.requireNonNull(update.unsent), view);
+        update.unsent = null;
+        Key entry = update.id.entry();
         if (attempt.state.isPresent() && Entries.isDropped(PassMarks.indexOf(entry), event.cluster())) {
-            ledger.settled(debt, attempt.state);
+            outbox.settled(update, attempt.state);
             return;
         }
         int partition = event.cluster().partitionOf(entry);
@@ -125,46 +125,47 @@ final class Payments {
     }
 
     private void ended(Attempt attempt, EventContext event) {
-        Debt debt = attempt.debt;
-        Key entry = debt.id.entry();
+        PendingUpdate update = attempt.update;
+        Key entry = update.id.entry();
         if (attempt.hasFailed || !attempt.hasMajority) {
             event.out().count(MetricEvent.INDEX_DEBT_PUT_OFF);
-            // The view may have changed meanwhile, and the search after that has passed over this debt.
-            ledger.putOff(debt, attempt.hasFailed || !event.cluster().view().equals(attempt.view));
+            // The view may have changed meanwhile, and the search after that has passed over this update.
+            outbox.putOff(update, attempt.hasFailed || !event.cluster().view().equals(attempt.view));
         } else if (attempt.hasMissedPurge) {
             // At once, because the next purge may come before a later attempt, and so a pass would never end.
-            debt.unsent = debt.unsent == null ? attempt.state : debt.unsent;
-            ledger.release(debt);
+            update.unsent = update.unsent == null ? attempt.state : update.unsent;
+            outbox.release(update);
         } else if (attempt.contradictedAt == 0
                 || PassMarks.isMark(entry)
                 || Entries.isDropped(entry.bucket(), event.cluster())) {
             event.out().count(MetricEvent.INDEX_DEBT_PAID);
-            ledger.settled(debt, attempt.state);
+            outbox.settled(update, attempt.state);
         } else {
             attempt.readNanos = event.nanosIn(READ_AFTER_MILLIS);
             contradicted.add(attempt);
         }
     }
 
-    /** Reads the values of contradicted debts. Call this after all other work on debts: a read may repair a state. */
+    /** Reads the values of contradicted updates. Call this after all other outbox work: a read may repair a state. */
     void readContradicted(EventContext event) {
         while (reads < MAX_READS && !contradicted.isEmpty() && event.nanos() >= contradicted.peek().readNanos) {
             Attempt attempt = contradicted.remove();
             // An owner that has given the partition away would not learn of a later change, so it overrides nothing.
-            if (attempt.debt.owed.equals(attempt.state) && event.cluster().owns(self, attempt.debt.id.partition())) {
+            if (attempt.update.latest.equals(attempt.state)
+                    && event.cluster().owns(self, attempt.update.id.partition())) {
                 read(attempt, event);
             } else {
-                ledger.settled(attempt.debt, attempt.state);
+                outbox.settled(attempt.update, attempt.state);
             }
         }
     }
 
     private void read(Attempt attempt, EventContext event) {
         Ring ring = event.cluster().view().ring();
-        Key entry = attempt.debt.id.entry();
+        Key entry = attempt.update.id.entry();
         Key key = Entries.valueOf(entry, ring.partitions());
         List<Index> indexes = event.cluster().bucket(key.bucket()).indexes().all();
-        int majority = ring.owners(attempt.debt.id.partition()).size() / 2 + 1;
+        int majority = ring.owners(attempt.update.id.partition()).size() / 2 + 1;
         RequestOptions strict = new RequestOptions(majority, 0, true, RequestOptions.DEFAULT_TIMEOUT_MILLIS, null);
         reads++;
         store.get(
@@ -172,29 +173,29 @@ final class Payments {
                 outcome -> {
                     reads--;
                     if (!(outcome instanceof GetOutcome.Read read)) {
-                        ledger.putOff(attempt.debt, true);
+                        outbox.putOff(attempt.update, true);
                     } else if (Entries.of(key, read.versions(), indexes, ring.partitions())
                             .getOrDefault(entry, EntryState.DOUBTED)
                             .agreesWith(attempt.state)) {
                         confirmed.add(attempt);
                     } else {
-                        ledger.settled(attempt.debt, attempt.state);
+                        outbox.settled(attempt.update, attempt.state);
                     }
                 },
                 event);
     }
 
     private void overrideConfirmed(EventContext event) {
-        Ledger.Notes notes = ledger.notes();
+        Outbox.Additions added = outbox.additions();
         for (Attempt attempt : confirmed) {
-            Debt debt = attempt.debt;
-            if (debt.owed.equals(attempt.state)) {
+            PendingUpdate update = attempt.update;
+            if (update.latest.equals(attempt.state)) {
                 event.out().count(MetricEvent.INDEX_ENTRY_OVERRIDDEN);
-                notes.owe(debt.id.partition(), debt.id.entry(), attempt.state.after(attempt.contradictedAt), null);
+                added.add(update.id.partition(), update.id.entry(), attempt.state.after(attempt.contradictedAt), null);
             }
-            ledger.release(debt);
+            outbox.release(update);
         }
         confirmed.clear();
-        notes.persist(event.out());
+        added.persist(event.out());
     }
 }

@@ -2,28 +2,28 @@ package dev.gramme.sim.disk;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.core.Debts;
+import dev.gramme.protocol.core.OutboxStore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The debts on a node's simulated disk, as the production node reads them. */
-public record SimDebts(SimDisk disk) implements Debts {
+/** The outbox on a node's simulated disk, as the production node reads it. */
+public record SimOutboxStore(SimDisk disk) implements OutboxStore {
     @Override
     public boolean hasAny(int partition) {
-        return !disk.visible().debts(partition).isEmpty();
+        return !disk.visible().outbox(partition).isEmpty();
     }
 
     @Override
     public @Nullable VersionSet read(int partition, Key entry) {
         if (disk.quickEvents().isHandled() && hasAny(partition)) {
-            disk.quickEvents().diskUsed("reads debts of partition " + partition);
+            disk.quickEvents().diskUsed("reads the outbox of partition " + partition);
         }
-        return disk.visible().debts(partition).get(entry);
+        return disk.visible().outbox(partition).get(entry);
     }
 
     @Override
     public List<Key> list(int partition, @Nullable Key after, int limit) {
-        return disk.visible().debts(partition).keySet().stream()
+        return disk.visible().outbox(partition).keySet().stream()
                 .filter(entry -> after == null || entry.compareTo(after) > 0)
                 .limit(limit)
                 .toList();
@@ -31,6 +31,6 @@ public record SimDebts(SimDisk disk) implements Debts {
 
     @Override
     public long count() {
-        return disk.visible().debtCount();
+        return disk.visible().pendingUpdateCount();
     }
 }

@@ -2,12 +2,12 @@ package dev.gramme.protocol.node;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.core.Debts;
+import dev.gramme.protocol.core.OutboxStore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** For nodes without indexes. */
-public record NoDebts() implements Debts {
+public record EmptyOutboxStore() implements OutboxStore {
     @Override
     public boolean hasAny(int partition) {
         return false;

@@ -3,19 +3,19 @@ package dev.gramme.storage.hint;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.core.Debts;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.OutboxStore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The debts of indexes. They lie among the hints, under an owner that no node can be. */
-public record DebtStore(HintStore hints) implements Debts {
-    public void set(Mutation.SetDebt debt) {
-        hints.set(debt.partition(), debt.entry(), NodeId.NOBODY, debt.state());
+/** The outbox on disk. Its updates lie among the hints, under an owner that no node can be. */
+public record StoredOutbox(HintStore hints) implements OutboxStore {
+    public void set(Mutation.SetPendingUpdate update) {
+        hints.set(update.partition(), update.entry(), NodeId.NOBODY, update.state());
     }
 
-    public void drop(Mutation.DropDebt debt) {
-        hints.drop(debt.partition(), debt.entry(), NodeId.NOBODY);
+    public void drop(Mutation.DropPendingUpdate update) {
+        hints.drop(update.partition(), update.entry(), NodeId.NOBODY);
     }
 
     @Override

@@ -3,20 +3,20 @@ package dev.gramme.protocol.index;
 import dev.gramme.model.ring.Key;
 import org.jspecify.annotations.Nullable;
 
-/** A debt while its loop tries to pay it. The disk has it too, unless it is not durable yet. */
-final class Debt {
+/** An update in the {@link Outbox} that its loop is delivering. The disk has it too, unless it is not durable yet. */
+final class PendingUpdate {
     /** @param partition of the value */
     record Id(int partition, Key entry) {}
 
-    /** Hears how the next attempt to pay ends. */
+    /** Hears how the next attempt to deliver it ends. */
     interface Watcher {
         void ended(boolean isDelivered);
     }
 
     final Id id;
 
-    /** The state that is owed now. */
-    EntryState owed;
+    /** The newest state that the entry must receive. */
+    EntryState latest;
 
     /** The latest state that is durable here and was not sent yet. */
     @Nullable
@@ -24,17 +24,17 @@ final class Debt {
 
     /** The last state that the entry needs no longer. */
     @Nullable
-    EntryState paid;
+    EntryState delivered;
 
-    /** Whether the debt waits in a queue, for answers or for a read. Its next attempt begins after that. */
+    /** Whether the update waits in a queue, for answers or for a read. Its next attempt begins after that. */
     boolean isBusy;
 
     @Nullable
     Watcher watcher;
 
-    Debt(Id id, EntryState owed) {
+    PendingUpdate(Id id, EntryState latest) {
         this.id = id;
-        this.owed = owed;
+        this.latest = latest;
     }
 
     void tellWatcher(boolean isDelivered) {
