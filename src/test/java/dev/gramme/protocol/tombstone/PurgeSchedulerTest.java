@@ -118,7 +118,7 @@ class PurgeSchedulerTest {
                 leader.event());
 
         assertEquals(List.of(notPurging), store.reports.getLast().waitedFor());
-        leader.pass(PurgeScheduler.NOT_PURGING_PAUSE_MILLIS - 2_000);
+        leader.pass(PurgePass.NOT_PURGING_PAUSE_MILLIS - 2_000);
         assertEquals(request, leader.lastRoundRequest());
         leader.pass(3_000);
         assertNotEquals(request, leader.lastRoundRequest());

@@ -1,0 +1,130 @@
+package dev.gramme.protocol.tombstone;
+
+import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.EventContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds keys to purge by reading all data of the partitions that one loop leads, page by page. It pauses between pages
+ * unless there is much to purge, and between passes. {@link PurgeScheduler} leads the rounds. Not thread-safe.
+ */
+final class PurgePass {
+    /** Pause after a member has said that it does not purge, which only a restart with another setting changes. */
+    static final int NOT_PURGING_PAUSE_MILLIS = 60_000;
+
+    /** Bytes of states that one step of a pass reads. */
+    private static final int PAGE_BYTES = 64 << 10;
+    /** The assumed size of a partition's last page, which may be empty. */
+    private static final int LAST_PAGE_BYTES = 8 << 10;
+
+    /** After so many pages without a key to purge, a pass goes on at its normal pace. */
+    private static final int QUIET_PAGES = 64;
+    /** The most pages in one event, so that requests need not wait long. */
+    private static final int PAGES_PER_TICK = 4;
+
+    private final int loop;
+    private final int loops;
+    private final PurgeLimits limits;
+    private final PurgeStore purgeStore;
+    private final BackgroundBudget backgroundBudget;
+
+    /** The next partition of this pass. */
+    private int partition;
+    /** The pages read since the last one with keys to purge. */
+    private int pagesWithoutKeys = QUIET_PAGES;
+
+    private long nextScanNanos;
+    private boolean started;
+
+    PurgePass(int loop, int loops, PurgeLimits limits, PurgeStore purgeStore, BackgroundBudget backgroundBudget) {
+        this.loop = loop;
+        this.loops = loops;
+        this.limits = limits;
+        this.purgeStore = purgeStore;
+        this.backgroundBudget = backgroundBudget;
+        this.partition = loop;
+    }
+
+    void tick(PurgeScheduler rounds, EventContext event) {
+        if (!started) {
+            started = true;
+            nextScanNanos = event.nanosIn(limits.pageGapMillis());
+        }
+        for (int i = 0; i < PAGES_PER_TICK && isDue(event); i++) {
+            if (!scan(rounds, event)) {
+                return;
+            }
+        }
+    }
+
+    boolean isDue(EventContext event) {
+        return event.nanos() - nextScanNanos >= 0;
+    }
+
+    /** Whether there is much to purge. Then pages are read without a pause, so that purges keep pace with deletes. */
+    boolean isFindingKeys() {
+        return pagesWithoutKeys < QUIET_PAGES;
+    }
+
+    void slowDown() {
+        pagesWithoutKeys = QUIET_PAGES;
+    }
+
+    /** Pauses the pass, which then goes back to the first partition that was refused. */
+    void pause(int first, EventContext event) {
+        nextScanNanos = event.nanosIn(Math.min(NOT_PURGING_PAUSE_MILLIS, limits.passGapMillis()));
+        pagesWithoutKeys = QUIET_PAGES;
+        partition = Math.min(partition, first);
+    }
+
+    /** Reads the next page. Returns whether there may be another one to read in this event. */
+    private boolean scan(PurgeScheduler rounds, EventContext event) {
+        if (!rounds.canLead(event.cluster().view())) {
+            pagesWithoutKeys = QUIET_PAGES;
+            nextScanNanos = event.nanosIn(limits.pageGapMillis());
+            return false;
+        }
+        Ring settled = event.cluster().view().topology().settled();
+        PartitionPurge next = next(rounds, settled);
+        if (next == null) {
+            if (partition >= settled.partitions() && rounds.areAllRead()) {
+                partition = loop;
+                pagesWithoutKeys = QUIET_PAGES;
+                nextScanNanos = event.nanosIn(limits.passGapMillis());
+            }
+            return false;
+        }
+        if (!backgroundBudget.isOpen(event.nanos())) {
+            return false;
+        }
+        rounds.add(read(next, event), next, event);
+        nextScanNanos = isFindingKeys() ? event.nanos() : event.nanosIn(limits.pageGapMillis());
+        return true;
+    }
+
+    /** The partition to read from: one that waits for no round, or else a new one. Null if there is none now. */
+    private @Nullable PartitionPurge next(PurgeScheduler rounds, Ring settled) {
+        PartitionPurge begun = rounds.awaitingPage(settled);
+        if (begun != null) {
+            return begun;
+        }
+        while (partition < settled.partitions() && !rounds.leads(partition, settled)) {
+            partition += loops;
+        }
+        PartitionPurge next = partition < settled.partitions() ? rounds.begin(partition) : null;
+        partition += next == null ? 0 : loops;
+        return next;
+    }
+
+    private PurgeStore.@Nullable Page read(PartitionPurge from, EventContext event) {
+        int pageBytes = backgroundBudget.sliceBytes(PAGE_BYTES);
+        PurgeStore.Page page = purgeStore.purgeableKeys(
+                from.partition, from.lastKey(), pageBytes, event.now().wallMillis(), limits.ageMillis());
+        backgroundBudget.used(page == null || page.last() == null ? LAST_PAGE_BYTES : pageBytes, event.nanos());
+        if (page != null) {
+            pagesWithoutKeys = page.keys().isEmpty() ? Math.min(QUIET_PAGES, pagesWithoutKeys + 1) : 0;
+        }
+        return page;
+    }
+}
