@@ -2,6 +2,7 @@ package dev.gramme.storage;
 
 import dev.gramme.model.version.ActorLine;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Invariants;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.DataDirectory;
@@ -28,6 +29,7 @@ final class ActorCounters implements DotSource {
     private final AtomicBoolean reserving = new AtomicBoolean();
     private volatile Counter owner;
     private volatile Counter hint;
+    private volatile boolean isClosed;
 
     private static final class Counter {
         final long actor;
@@ -83,6 +85,7 @@ final class ActorCounters implements DotSource {
     /** @throws StoreBrokenException if the block is used up and the next one can't be reserved now */
     private Dot mint(Counter counter) {
         long next = counter.last.incrementAndGet();
+        Invariants.check(!isClosed, "no dot is minted after the last counters were saved for the next run");
         while (next > counter.reserved) {
             reserveNow();
         }
@@ -154,6 +157,7 @@ final class ActorCounters implements DotSource {
 
     /** Saves the last counters for the next run. No dot may be minted after that. */
     synchronized void close() throws IOException {
+        isClosed = true;
         renewHintIfNeeded();
         directory.saveActors(owner.actor, owner.last.get(), hint.actor, hint.last.get());
     }

@@ -1,6 +1,7 @@
 package dev.gramme.storage;
 
 import static dev.gramme.storage.Fixture.settings;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
@@ -28,6 +29,16 @@ class ActorCountersTest {
             assertEquals(next, counters.mintForHint().actor());
             counters.renewHintActor();
             assertNotEquals(next, counters.mintForHint().actor());
+        }
+    }
+
+    @Test
+    void a_dot_after_the_last_counters_were_saved_violates_an_invariant() throws IOException {
+        try (DataDirectory opened = DataDirectory.open(settings(directory), Disk.REAL)) {
+            ActorCounters counters = new ActorCounters(opened, Runnable::run, new UnavailableFiles());
+            counters.close();
+
+            assertThatIllegalStateException().isThrownBy(counters::mint).withMessageContaining("no dot is minted");
         }
     }
 }

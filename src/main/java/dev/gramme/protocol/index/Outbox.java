@@ -1,6 +1,7 @@
 package dev.gramme.protocol.index;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.Effects;
@@ -142,6 +143,7 @@ final class Outbox {
 
     /** The entry needs {@code sent} no longer. The update ends, unless it has a newer state by now. */
     void settled(PendingUpdate update, EntryState sent) {
+        checkHandedOut(update);
         update.tellWatcher(true);
         if (update.latest.equals(sent)) {
             delivered.add(update);
@@ -154,6 +156,7 @@ final class Outbox {
 
     /** Lets the update go on with its next state. */
     void release(PendingUpdate update) {
+        checkHandedOut(update);
         update.isBusy = false;
         queueIfIdle(update);
     }
@@ -164,6 +167,7 @@ final class Outbox {
      * @param isSoon whether to try again without a change of the cluster's view
      */
     void putOff(PendingUpdate update, boolean isSoon) {
+        checkHandedOut(update);
         open.remove(update.id, update);
         update.tellWatcher(false);
         isSearchWanted |= isSoon;
@@ -173,6 +177,7 @@ final class Outbox {
     void dropDelivered(Effects out) {
         List<Mutation> drops = new ArrayList<>();
         for (PendingUpdate update : delivered) {
+            checkHandedOut(update);
             if (update.latest.equals(update.delivered)) {
                 update.tellWatcher(true);
                 open.remove(update.id, update);
@@ -185,6 +190,11 @@ final class Outbox {
         if (!drops.isEmpty()) {
             out.persist(drops);
         }
+    }
+
+    /** A second attempt that ended the same update could drop a newer one of its entry from the disk. */
+    private void checkHandedOut(PendingUpdate update) {
+        Invariants.check(update.isBusy && open.get(update.id) == update, "only its one attempt ends a pending update");
     }
 
     /** Has all updates on the disk tried again. */

@@ -1,8 +1,10 @@
 package dev.gramme.protocol.replica;
 
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Invariants;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The dots that a replica has minted in this run: for each actor, all from its first counter on. No copy of the disk
@@ -11,8 +13,11 @@ import java.util.TreeMap;
  */
 final class CurrentRunActors {
     private final SortedMap<Long, Long> firstCounters = new TreeMap<>();
+    private @Nullable Dot last;
 
     void minted(Dot dot) {
+        Invariants.check(last == null || last.actor() != dot.actor() || last.compareTo(dot) < 0, "counters only rise");
+        last = dot;
         firstCounters.putIfAbsent(dot.actor(), dot.counter());
     }
 

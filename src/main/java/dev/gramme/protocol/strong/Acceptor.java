@@ -5,6 +5,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
@@ -143,6 +144,7 @@ public final class Acceptor {
             case VoteRequest.Prepare prepare -> Register.promising(held, prepare.ballot());
             case VoteRequest.Accept accept -> accept.state();
         };
+        checkBallots(Register.of(held), Register.of(after));
         Long token;
         if (after.isEmpty() || (after.equals(held) && stateView.isStored(key, null))) {
             token = stateView.pendingToken(key, null);
@@ -160,6 +162,11 @@ public final class Acceptor {
         return new Cast(
                 new Vote(request.id(), status, true, ballotOf(request), isKnown, isWanted ? after : VersionSet.EMPTY),
                 token);
+    }
+
+    static void checkBallots(Register before, Register after) {
+        Invariants.check(!before.promised().isAbove(after.promised()), "a vote never lowers the promised ballot");
+        Invariants.check(!before.accepted().isAbove(after.accepted()), "a vote never lowers the accepted ballot");
     }
 
     private static boolean isKnown(VersionSet state, long knownDigest) {

@@ -5,6 +5,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -103,6 +104,12 @@ final class Poll {
     /** The highest ballot that an owner has preferred; {@link Ballot#NONE} if none has. */
     Ballot outbidBy() {
         return outbidBy;
+    }
+
+    /** Checks that the outcomes of a proposal may be told to clients. */
+    void checkDecided() {
+        Invariants.check(request instanceof VoteRequest.Accept, "a strong write ends with an Accept");
+        Invariants.check(granted.size() >= majority.size(), "a majority accepts a strong write");
     }
 
     /** The state with the highest accepted ballot among the votes. */

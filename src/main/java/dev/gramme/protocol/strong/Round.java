@@ -232,6 +232,7 @@ final class Round extends Operation {
         } else if (asked.isWon() && asked.ballot().step() == 0) {
             goOn(asked, event, () -> propose(asked.majority(), asked.ballot().next(), asked.latest(), event));
         } else if (asked.isWon()) {
+            asked.checkDecided();
             end(outcomes, event);
         } else if (asked.isLost() && lostPolls == MAX_LOST_POLLS) {
             event.out().count(MetricEvent.PUT_QUORUM_FAILED);

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.replica;
 
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,5 +20,16 @@ class CurrentRunActorsTest {
         assertTrue(actors.contains(new Dot(7, 101)));
         assertFalse(actors.contains(new Dot(7, 99)), "an earlier copy of the disk may have it");
         assertFalse(actors.contains(new Dot(8, 100)));
+    }
+
+    @Test
+    void a_counter_that_does_not_rise_violates_an_invariant() {
+        CurrentRunActors actors = new CurrentRunActors();
+        actors.minted(new Dot(7, 100));
+        actors.minted(new Dot(8, 5));
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> actors.minted(new Dot(8, 5)))
+                .withMessageContaining("counters only rise");
     }
 }

@@ -297,7 +297,7 @@ public final class GetOperation extends Operation {
         answered = true;
         timers.stop();
         deadlineNanos = Math.min(deadlineNanos, event.nanosIn(LINGER_MILLIS));
-        VersionSet merged = attempts.tracker().merged();
+        VersionSet merged = attempts.result();
         VersionSet resolved = DocumentState.resolve(merged, event.cluster().policy(request.key()));
         long wallMillis = event.now().wallMillis();
         if (resolved.unexpired(wallMillis).values().size() > 1) {

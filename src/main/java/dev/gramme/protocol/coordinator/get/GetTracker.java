@@ -1,5 +1,6 @@
 package dev.gramme.protocol.coordinator.get;
 
+import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.VersionSet;
 
 /**
@@ -22,10 +23,7 @@ public record GetTracker(int needed, int asked, int replies, int refusals, int i
     }
 
     public GetTracker {
-        if (replies < 0 || refusals < 0 || incomplete < 0 || replies + refusals + incomplete > asked) {
-            throw new IllegalStateException(replies + " replies, " + refusals + " refusals and " + incomplete
-                    + " incomplete replies, of " + asked + " replicas asked");
-        }
+        Invariants.check(replies + refusals + incomplete <= asked, "a get counts one answer for each request");
     }
 
     public static GetTracker waitingFor(int needed) {

@@ -1,6 +1,8 @@
 package dev.gramme.protocol.coordinator.get;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Invariants;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.PeerLatency;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
@@ -45,6 +47,16 @@ final class ReadAttempts {
 
     GetTracker tracker() {
         return tracker;
+    }
+
+    /** Returns the merged state for the client, after counting the replicas behind it independently of the tracker. */
+    VersionSet result() {
+        int nodes = 0;
+        for (int i = 0; i < all.size(); i++) {
+            nodes += all.get(i).isMerged() ? 1 : 0;
+        }
+        Invariants.check(nodes >= tracker.needed(), "a get returns the states of R distinct nodes");
+        return tracker.merged();
     }
 
     /** The first owner whose answer counted; null if there is none. */

@@ -400,7 +400,8 @@ final class PutOperation extends Operation implements WriteWaiter {
     private void answer(EventContext event) {
         state = State.COMPLETING;
         if (tracker.isEnough()) {
-            request.answer(tracker.written(ownWrite, context.self(), hintCount), event);
+            int nodes = attempts.stored() + (ownCopy.isStored() ? 1 : 0);
+            request.answer(tracker.written(ownWrite, context.self(), hintCount, nodes), event);
         } else {
             event.out().count(MetricEvent.PUT_INDETERMINATE);
             request.answer(tracker.indeterminate(attempts.silent()), event);

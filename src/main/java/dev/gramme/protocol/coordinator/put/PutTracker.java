@@ -3,6 +3,7 @@ package dev.gramme.protocol.coordinator.put;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.FilledPlaces;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Invariants;
 import dev.gramme.protocol.coordinator.QuorumRules;
 import dev.gramme.protocol.core.WriteResult;
 import java.util.ArrayList;
@@ -59,10 +60,8 @@ public record PutTracker(
     }
 
     public PutTracker {
-        if (answered > asked || copies > answered || Long.bitCount(filled) > quorums.size() * answered) {
-            throw new IllegalStateException(Long.bitCount(filled) + " places filled by " + copies + " copies, "
-                    + answered + " answers of " + asked + " nodes asked");
-        }
+        Invariants.check(answered <= asked && copies <= answered, "a put counts one answer for each request");
+        Invariants.check(Long.bitCount(filled) <= quorums.size() * answered, "an answer fills one place of each set");
     }
 
     /** @throws IllegalArgumentException if there are not one or two sets, or too many owners */
@@ -210,8 +209,10 @@ public record PutTracker(
      * The client's answer if the put ends as written.
      *
      * @param hints how many hints were kept for owners that did not store the version themselves
+     * @param nodes how many distinct nodes have stored the version, counted independently of the places
      */
-    PutOutcome.Written written(WriteResult.Written version, NodeId coordinator, int hints) {
+    PutOutcome.Written written(WriteResult.Written version, NodeId coordinator, int hints, int nodes) {
+        Invariants.check(nodes + Long.bitCount(formerOwners) >= needed, "an acknowledged put is on W distinct nodes");
         return new PutOutcome.Written(
                 version.dot(),
                 version.time(),

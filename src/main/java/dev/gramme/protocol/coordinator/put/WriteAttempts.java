@@ -131,6 +131,15 @@ final class WriteAttempts {
         return null;
     }
 
+    /** How many of the nodes have stored the version. */
+    int stored() {
+        int stored = 0;
+        for (int i = 0; i < all.size(); i++) {
+            stored += all.get(i).state == WriteAttempt.State.STORED ? 1 : 0;
+        }
+        return stored;
+    }
+
     /** Nodes that have not answered. */
     List<NodeId> silent() {
         List<NodeId> silent = new ArrayList<>();

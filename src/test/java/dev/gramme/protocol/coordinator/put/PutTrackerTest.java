@@ -1,13 +1,18 @@
 package dev.gramme.protocol.coordinator.put;
 
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.QuorumRules;
 import dev.gramme.protocol.coordinator.put.PutTracker.Verdict;
+import dev.gramme.protocol.core.WriteResult;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,6 +23,8 @@ class PutTrackerTest {
     private static final NodeId C = new NodeId("c");
     private static final NodeId D = new NodeId("d");
     private static final NodeId E = new NodeId("e");
+    private static final WriteResult.Written VERSION =
+            new WriteResult.Written(1, VersionSet.EMPTY, new Dot(1, 1), 1, CausalContext.EMPTY, 1, 0, 0);
 
     private final PutTracker three = asked(3, 2, List.of(List.of(A, B, C)));
     /** D takes the place of C. */
@@ -209,5 +216,29 @@ class PutTrackerTest {
             tracker = tracker.withAsked();
         }
         return tracker;
+    }
+
+    @Test
+    void w_places_filled_by_fewer_nodes_violate_an_invariant() {
+        PutTracker enough = three.withStored(List.of(A)).withStored(List.of(B));
+        enough.written(VERSION, A, 0, 2);
+        assertThatIllegalStateException()
+                .isThrownBy(() -> enough.written(VERSION, A, 0, 1))
+                .withMessageContaining("W distinct nodes");
+    }
+
+    @Test
+    void a_former_owner_needs_no_copy_for_the_invariant() {
+        changing.withFormerOwner(C).written(VERSION, A, 0, 1);
+        assertThatIllegalStateException()
+                .isThrownBy(() -> changing.withFormerOwner(C).written(VERSION, A, 0, 0))
+                .withMessageContaining("W distinct nodes");
+    }
+
+    @Test
+    void two_places_of_a_set_filled_by_one_answer_violate_an_invariant() {
+        assertThatIllegalStateException()
+                .isThrownBy(() -> new PutTracker(2, three.quorums(), 3, 1, 1, 0b11, 0))
+                .withMessageContaining("one place of each set");
     }
 }

@@ -1,0 +1,49 @@
+package dev.gramme.protocol.index;
+
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.node.EmptyOutboxStore;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+class OutboxTest {
+    private static final Key ENTRY = Key.of("index", "entry");
+    private static final EntryState OLD = EntryState.absent(5);
+    private static final EntryState NEW = new EntryState(6, true, 0);
+
+    private final Outbox outbox = new Outbox(new EmptyOutboxStore(), 0, 1, 8);
+
+    @Test
+    void settling_an_update_that_a_newer_one_has_replaced_violates_an_invariant() {
+        PendingUpdate old = handOut(OLD);
+        outbox.putOff(old, true);
+        handOut(NEW);
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> outbox.settled(old, OLD))
+                .withMessageContaining("pending update");
+    }
+
+    @Test
+    void ending_an_attempt_twice_violates_an_invariant() {
+        PendingUpdate update = handOut(OLD);
+        update.unsent = null;
+        outbox.release(update);
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> outbox.release(update))
+                .withMessageContaining("pending update");
+        assertThatIllegalStateException()
+                .isThrownBy(() -> outbox.putOff(update, true))
+                .withMessageContaining("pending update");
+    }
+
+    private PendingUpdate handOut(EntryState state) {
+        Outbox.Additions additions = outbox.additions();
+        additions.add(0, ENTRY, state, null);
+        additions.writeEnded(1, ReplicaStatus.OK, null);
+        return Objects.requireNonNull(outbox.next());
+    }
+}
