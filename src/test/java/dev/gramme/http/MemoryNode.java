@@ -7,6 +7,7 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.document.RefusedChangeException;
+import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
@@ -322,20 +323,20 @@ public class MemoryNode
     private PutOutcome changed(PutCommand command) {
         VersionSet before = stored(command.key());
         DocumentState document = DocumentState.of(before);
-        DocumentState.Attempt earlier = document.find(command.content());
+        DocumentState.Attempt earlier = document.find(command.action());
         if (earlier != null) {
             return new PutOutcome.Written(earlier.dot(), earlier.time(), command.seen(), id(), 2, 0, 1);
         }
         Dot dot = new Dot(ACTOR, ++counter);
         long now = System.currentTimeMillis();
         int bucketTtl = properties(command.key().bucket()).ttlSeconds();
-        long expires = command.content().tombstone() || command.content().expiresMillis() != 0
-                ? command.content().expiresMillis()
+        long expires = command.action().expiresMillis() != 0
+                ? command.action().expiresMillis()
                 : TimeToLive.expiresMillis(command.options().ttlSeconds(), bucketTtl, now);
         long time = clock.tick(now);
         Content content;
         try {
-            Version asked = new Version(dot, time, command.content().withExpiry(expires));
+            var asked = new DocumentState.Asked(dot, command.action().withExpiry(expires));
             content = document.with(List.of(asked), command.seen(), time, now).content();
         } catch (RefusedChangeException e) {
             return new PutOutcome.Failed(e.failure(), String.valueOf(e.getMessage()));
@@ -349,8 +350,8 @@ public class MemoryNode
             return changed(command);
         }
         VersionSet before = stored(command.key());
-        Version existing = before.find(command.content().idempotencyKey());
-        if (before.isKeyReused(command.content())) {
+        Version existing = before.find(command.action().idempotencyKey());
+        if (before.isKeyReused(Actions.contentOf(command))) {
             return new PutOutcome.Failed(
                     Failure.IDEMPOTENCY_KEY_REUSED, "the idempotency key was used for another write");
         }
@@ -360,11 +361,12 @@ public class MemoryNode
         Dot dot = new Dot(ACTOR, ++counter);
         clock.observe(command.seenTime(), System.currentTimeMillis());
         int bucketTtl = properties(command.key().bucket()).ttlSeconds();
-        Content content = command.content().tombstone() || command.content().expiresMillis() != 0
-                ? command.content()
-                : command.content()
-                        .withExpiry(TimeToLive.expiresMillis(
-                                command.options().ttlSeconds(), bucketTtl, System.currentTimeMillis()));
+        Content content =
+                Actions.isDelete(command) || Actions.contentOf(command).expiresMillis() != 0
+                        ? Actions.contentOf(command)
+                        : Actions.contentOf(command)
+                                .withExpiry(TimeToLive.expiresMillis(
+                                        command.options().ttlSeconds(), bucketTtl, System.currentTimeMillis()));
         Version version = new Version(dot, clock.tick(System.currentTimeMillis()), content)
                 .withContiguity(command.seen(), before.context());
         VersionSet state = before.put(command.seen(), version)

@@ -1,10 +1,10 @@
 package dev.gramme.sim;
 
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.model.version.Content;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
@@ -86,7 +86,7 @@ final class ClientRequests {
     void recordHandling(Event event, long epoch) {
         if (event instanceof Event.Put put) {
             puts.recordStart(put.request(), epoch);
-            idempotencyKeys.put(put.request(), put.command().content().idempotencyKey());
+            idempotencyKeys.put(put.request(), put.command().action().idempotencyKey());
         } else if (event instanceof Event.PutTogether batch) {
             batch.puts().forEach(put -> recordHandling(put, epoch));
         } else if (event instanceof Event.Get get
@@ -104,14 +104,14 @@ final class ClientRequests {
      */
     void recordEffects(Event event, List<Effect> effects) {
         if (event instanceof Event.Put put
-                && put.command().content().contentType().equals(Content.CHANGE)
+                && put.command().action() instanceof Action.Patch
                 && effects.stream().noneMatch(Effect.Persist.class::isInstance)) {
             puts.recordWaiting(put.request());
         }
     }
 
     void recordForwarded(Message.CoordinatePut put) {
-        forwarded.add(put.command().content().idempotencyKey());
+        forwarded.add(put.command().action().idempotencyKey());
     }
 
     void answer(Effect.PutDone done) {

@@ -5,6 +5,7 @@ import dev.gramme.model.document.Change;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.expression.Path;
 import dev.gramme.model.expression.Update;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
@@ -44,7 +45,7 @@ final class MergedItemWrite {
     /** @param read of the item */
     Uni<ItemWrite.Result> run(GetOutcome.Read read) {
         Item before = write.stored().itemOf(read);
-        Content delete = Content.delete().withIdempotencyKey(write.idempotencyKey());
+        Action delete = new Action.Put(Content.delete().withIdempotencyKey(write.idempotencyKey()));
         if (DocumentState.remembers(read.replicaState(), delete)) {
             // Concurrent clients of such a table may be shown the same item anyway.
             return Uni.createFrom().item(write.repeated(before, true));
@@ -57,11 +58,11 @@ final class MergedItemWrite {
         if (before == null && after == null) {
             return Uni.createFrom().item(result);
         }
-        Content content = after == null
+        Action action = after == null
                 ? delete
-                : Change.patch(StoredItems.bytes(operations(before, after))).in(delete);
+                : Change.patch(StoredItems.bytes(operations(before, after))).asPatch(write.idempotencyKey());
         PutCommand command = new PutCommand(
-                        key, read.versions().context(), read.versions().latestTime(), content, MAJORITY)
+                        key, read.versions().context(), read.versions().latestTime(), action, MAJORITY)
                 .withFound(read);
         return coordinator
                 .put(command)

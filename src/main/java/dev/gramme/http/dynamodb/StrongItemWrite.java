@@ -30,8 +30,7 @@ final class StrongItemWrite {
     private static final int MAX_PAUSE_MILLIS = 8;
 
     /** No version has this dot. */
-    private static final Terms IMPOSSIBLE =
-            new Terms(Terms.Kind.WRITE, new Terms.Tags(false, List.of(Decision.OUTDATED)), null);
+    private static final Terms IMPOSSIBLE = new Terms(false, new Terms.Tags(false, List.of(Decision.OUTDATED)), null);
 
     private final RequestCoordinator coordinator;
     private final ItemWrite write;
@@ -78,8 +77,8 @@ final class StrongItemWrite {
         // Also the context, so that this is not taken for an earlier attempt that found no item either, and was
         // refused.
         Terms unchanged = present == null
-                ? new Terms(Terms.Kind.WRITE, null, Terms.Tags.ANY)
-                : new Terms(Terms.Kind.WRITE, new Terms.Tags(false, List.of(present.dot())), null);
+                ? new Terms(false, null, Terms.Tags.ANY)
+                : new Terms(false, new Terms.Tags(false, List.of(present.dot())), null);
         return send(command(result.after(), read.versions().context(), unchanged), result);
     }
 
@@ -103,7 +102,7 @@ final class StrongItemWrite {
         Content content =
                 item == null ? Content.delete() : Content.value(StoredItems.encode(item), StoredItems.CONTENT_TYPE);
         return new PutCommand(key, seen, 0, content.withIdempotencyKey(write.idempotencyKey()), RequestOptions.DEFAULT)
-                .withTerms(terms);
+                .withMode(terms);
     }
 
     private Uni<ItemWrite.Result> send(PutCommand command, ItemWrite.Result result) {

@@ -1,13 +1,16 @@
 package dev.gramme.model.document;
 
 import com.fasterxml.jackson.core.JsonToken;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedMap;
 
 /** The operations that a client asks for on one document. All of them take effect together. */
 public final class Change {
@@ -163,12 +166,13 @@ public final class Change {
         }
     }
 
-    /** Returns the change of a write: an encoded change, a delete, or plain JSON that replaces the document. */
-    static Change of(Content asked) {
-        if (asked.tombstone()) {
-            return DELETE;
-        }
-        return asked.contentType().equals(Content.CHANGE) ? ChangeCodec.decode(asked.value()) : put(asked.value());
+    /** Returns the change that an action makes: that of a patch, a delete, or plain JSON that replaces the document. */
+    static Change of(Action action) {
+        return switch (action) {
+            case Action.Put(Content content) -> content.tombstone() ? DELETE : put(content.value());
+            case Action.Patch patch -> ChangeCodec.decode(patch.change());
+            case Action.Read read -> throw new IllegalArgumentException("a read changes no document");
+        };
     }
 
     boolean isRenewal() {
@@ -211,14 +215,12 @@ public final class Change {
                                 operation instanceof Operation.Increment || operation instanceof Operation.Add);
     }
 
-    /** Returns the change as the content of a put, instead of the new value. */
-    public Content in(Content asked) {
-        return new Content(
-                false,
-                ChangeCodec.encode(this),
-                Content.CHANGE,
-                asked.metadata(),
-                asked.idempotencyKey(),
-                asked.expiresMillis());
+    /** Returns the change as the action of a command, without metadata. */
+    public Action.Patch asPatch(Bytes idempotencyKey) {
+        return asPatch(Collections.emptySortedMap(), idempotencyKey);
+    }
+
+    public Action.Patch asPatch(SortedMap<String, String> metadata, Bytes idempotencyKey) {
+        return new Action.Patch(ChangeCodec.encode(this), metadata, idempotencyKey, 0);
     }
 }

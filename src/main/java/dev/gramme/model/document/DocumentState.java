@@ -1,5 +1,6 @@
 package dev.gramme.model.document;
 
+import dev.gramme.model.request.Action;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
@@ -11,7 +12,6 @@ import dev.gramme.model.version.VersionSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,7 +104,7 @@ public final class DocumentState {
     }
 
     /** Whether the state has a document that remembers an earlier attempt of the change. */
-    public static boolean remembers(VersionSet state, Content change) {
+    public static boolean remembers(VersionSet state, Action change) {
         return state.siblings().stream().anyMatch(DocumentState::isDocument)
                 && of(state).find(change) != null;
     }
@@ -113,22 +113,19 @@ public final class DocumentState {
     public record Attempt(Dot dot, long time, boolean isOtherChange) {}
 
     /** Returns the earlier attempt with the same idempotency key; null if the document remembers none. */
-    public @Nullable Attempt find(Content change) {
+    public @Nullable Attempt find(Action change) {
         RecentChanges.Found found = document.changes().find(keyHash(change));
         return found == null
                 ? null
                 : new Attempt(found.stamp().dot(), found.stamp().time(), found.digest() != digest(change));
     }
 
-    private static long keyHash(Content change) {
+    private static long keyHash(Action change) {
         return change.idempotencyKey().isEmpty() ? 0 : ReplacedWrite.hash(change.idempotencyKey());
     }
 
-    private static short digest(Content change) {
-        CRC32C crc = new CRC32C();
-        crc.update(change.tombstone() ? 1 : 0);
-        crc.update(change.value().array());
-        return (short) crc.getValue();
+    private static short digest(Action change) {
+        return (short) change.checksum().getValue();
     }
 
     /** When the document expires, in milliseconds since the epoch; 0 for never. */
@@ -136,22 +133,24 @@ public final class DocumentState {
         return expiresMillis;
     }
 
+    /** A change with the dot that its coordinator has minted for it. */
+    public record Asked(Dot dot, Action action) {}
+
     /**
      * Returns the document after changes that share a version.
      *
-     * @param asked the dot of each change, of the same actor; and as the content an encoded {@link Change}, plain JSON
-     *     that replaces the document, or a tombstone
+     * @param asked with dots of the same actor
      * @param seen what the client has read; it matters only if a single change replaces the whole document
      * @param time of all the changes
      * @throws RefusedChangeException if the document does not allow one of the changes
      */
-    public DocumentState with(List<Version> asked, CausalContext seen, long time, long wallMillis) {
-        Content first = asked.getFirst().content();
+    public DocumentState with(List<Asked> asked, CausalContext seen, long time, long wallMillis) {
+        Action first = asked.getFirst().action();
         boolean isExpired = expiresMillis != 0 && expiresMillis <= wallMillis;
         Document before =
                 isExpired ? document.cleared(new Stamp(asked.getFirst().dot(), time)) : document;
         List<Document.Stamped> changes = asked.stream()
-                .map(one -> new Document.Stamped(Change.of(one.content()), new Stamp(one.dot(), time)))
+                .map(one -> new Document.Stamped(Change.of(one.action()), new Stamp(one.dot(), time)))
                 .toList();
         Change change = changes.getFirst().change();
         if (before.isAbsent() && !isExpired && plain != null && !change.isWhole()) {
@@ -164,13 +163,21 @@ public final class DocumentState {
             DocumentLimits.check(after);
         }
         if (before.isAbsent() || change.isWhole()) {
-            return new DocumentState(after.document(), first.metadata(), first.expiresMillis(), null, after.bytes());
+            return new DocumentState(after.document(), metadataOf(first), first.expiresMillis(), null, after.bytes());
         }
         long expires = change.isRenewal() ? later(expiresMillis, first.expiresMillis()) : expiresMillis;
         return new DocumentState(after.document(), metadata, expires, null, after.bytes());
     }
 
-    private static RecentChanges.Group group(List<Version> asked, long time) {
+    private static SortedMap<String, String> metadataOf(Action action) {
+        return switch (action) {
+            case Action.Put put -> put.content().metadata();
+            case Action.Patch patch -> patch.metadata();
+            case Action.Read read -> Collections.emptySortedMap();
+        };
+    }
+
+    private static RecentChanges.Group group(List<Asked> asked, long time) {
         RecentChanges.Group group = new RecentChanges.Group(
                 asked.getFirst().dot().actor(),
                 time,
@@ -179,10 +186,10 @@ public final class DocumentState {
                 new short[asked.size()],
                 CausalContext.EMPTY);
         for (int i = 0; i < asked.size(); i++) {
-            Content content = asked.get(i).content();
+            Action action = asked.get(i).action();
             group.counters()[i] = asked.get(i).dot().counter();
-            group.keyHashes()[i] = keyHash(content);
-            group.digests()[i] = digest(content);
+            group.keyHashes()[i] = keyHash(action);
+            group.digests()[i] = digest(action);
         }
         return group;
     }

@@ -1,5 +1,6 @@
 package dev.gramme.model.document;
 
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
@@ -18,20 +19,19 @@ public final class PlainDocument {
 
     private PlainDocument() {}
 
-    /** Whether the content is a change that only extends the expiry. */
-    public static boolean isRenewal(Content change) {
-        return Change.of(change).isRenewal();
+    /** Whether the patch only extends the expiry. */
+    public static boolean isRenewal(Action.Patch patch) {
+        return Change.of(patch).isRenewal();
     }
 
     /**
      * Returns the JSON after a change; empty if nothing is left.
      *
      * @param value null if the key has none
-     * @param change an encoded {@link Change}
      * @throws RefusedChangeException if a condition does not hold, or the value does not allow the change
      */
-    public static Bytes changed(@Nullable Content value, Content change) {
-        Change asked = Change.of(change);
+    public static Bytes changed(@Nullable Content value, Action.Patch patch) {
+        Change asked = Change.of(patch);
         Document before = Document.of(CausalContext.of(BEFORE.dot()), partsOf(value), List.of(), RecentChanges.NONE);
         if (!asked.conditions().isEmpty()) {
             check(asked.conditions(), before.view());

@@ -7,22 +7,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parts of a command that only strong buckets know. The conditions hold at the moment of the write.
  *
+ * @param isShown whether the outcome has the value that the command has written
  * @param match the key must have one of these values; null for no such condition
  * @param noneMatch the key must have none of these values; null for no such condition
  */
 public record Terms(
-        Kind kind, @Nullable Tags match, @Nullable Tags noneMatch) {
-    public static final Terms NONE = new Terms(Kind.WRITE, null, null);
-    public static final Terms READ = new Terms(Kind.READ, null, null);
-
-    /** The order of the constants is part of the wire format. */
-    public enum Kind {
-        WRITE,
-        /** The outcome has the value that the command has written. */
-        WRITE_AND_SHOW,
-        /** The command changes nothing. Its outcome has the value of the key. */
-        READ
-    }
+        boolean isShown, @Nullable Tags match, @Nullable Tags noneMatch) implements WriteMode {
+    public static final Terms NONE = new Terms(false, null, null);
 
     /**
      * Values of a key, by their dots.

@@ -44,13 +44,8 @@ public record Content(
      */
     public static final String ENCODING = "";
 
-    private static final String RESERVED = "application/vnd.gramme.";
-
     /** The content type of an encoded document that merges itself. */
     public static final String DOCUMENT = "application/vnd.gramme.document";
-
-    /** The content type of an encoded change of such a document, on its way to the node that carries it out. */
-    public static final String CHANGE = "application/vnd.gramme.change";
 
     public Content {
         if (tombstone && !value.isEmpty() && contentType.isEmpty()) {
@@ -83,18 +78,9 @@ public record Content(
         return new Content(true, Bytes.EMPTY, "", new TreeMap<>(), Bytes.EMPTY);
     }
 
-    /** Whether this is a {@link #DOCUMENT} or a {@link #CHANGE} of one, and not a client's value. */
+    /** Whether this is a {@link #DOCUMENT}, and not a client's value. */
     public boolean isOfDocument() {
-        return contentType.equals(DOCUMENT) || contentType.equals(CHANGE);
-    }
-
-    /** Whether a client's content type is one of {@link #isOfDocument}, in any spelling. */
-    public static boolean isReserved(String contentType) {
-        if (!contentType.regionMatches(true, 0, RESERVED, 0, RESERVED.length())) {
-            return false;
-        }
-        String type = contentType.split(";", 2)[0].strip();
-        return type.equalsIgnoreCase(DOCUMENT) || type.equalsIgnoreCase(CHANGE);
+        return contentType.equals(DOCUMENT);
     }
 
     /** Returns the content codings of the value in the order in which they were applied; empty if there are none. */

@@ -3,11 +3,14 @@ package dev.gramme.protocol.codec;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.ContextCodec;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Terms;
 import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
@@ -15,7 +18,17 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 
 /** Encodes commands and their outcomes. */
-final class CommandCodec {
+public final class CommandCodec {
+    private static final String RESERVED = "application/vnd.gramme.";
+
+    /** A patch is encoded as a value of this content type. */
+    private static final String PATCH = RESERVED + "change";
+
+    // The kinds of command for a strong key.
+    private static final int WRITE = 0;
+    private static final int WRITE_AND_SHOW = 1;
+    private static final int READ = 2;
+
     private static final int WRITTEN = 0;
     private static final int FAILED = 1;
     private static final int INDETERMINATE = 2;
@@ -24,11 +37,36 @@ final class CommandCodec {
 
     private CommandCodec() {}
 
+    /** Whether a content type, in any spelling, marks a patch or a stored document. No client's value may have it. */
+    public static boolean isReserved(String contentType) {
+        if (!contentType.regionMatches(true, 0, RESERVED, 0, RESERVED.length())) {
+            return false;
+        }
+        String type = contentType.split(";", 2)[0].strip();
+        return type.equalsIgnoreCase(Content.DOCUMENT) || type.equalsIgnoreCase(PATCH);
+    }
+
+    /** Returns the content that stands for an action in a message. */
+    public static Content contentOf(Action action) {
+        return switch (action) {
+            case Action.Put put -> put.content();
+            case Action.Patch p ->
+                new Content(false, p.change(), PATCH, p.metadata(), p.idempotencyKey(), p.expiresMillis());
+            case Action.Read read -> Content.delete();
+        };
+    }
+
+    private static Action actionOf(Content c) {
+        return !c.tombstone() && c.contentType().equals(PATCH)
+                ? new Action.Patch(c.value(), c.metadata(), c.idempotencyKey(), c.expiresMillis())
+                : new Action.Put(c);
+    }
+
     static void writePut(ByteWriter out, int format, PutCommand command) {
         FieldCodec.writeKey(out, command.key());
         ContextCodec.writeContext(out, command.seen());
         out.int64(command.seenTime());
-        StateCodec.writeContent(out, command.content());
+        StateCodec.writeContent(out, contentOf(command.action()));
         RequestOptions options = command.options();
         out.count(options.r()).count(options.w()).flag(options.strict()).count(options.timeoutMillis());
         if (format > 1) {
@@ -40,12 +78,27 @@ final class CommandCodec {
             out.int64(command.requestTime());
         }
         if (format >= MessageCodec.FORMAT_OF_RANGES) {
-            PutCommand.Found found = command.found();
-            out.flag(found != null);
-            if (found != null) {
-                StateCodec.write(out.varint(found.fence()), found.state());
+            writeMode(out, command);
+        }
+    }
+
+    /** Writes two optional parts: the result of a read, and the terms for a strong key. */
+    private static void writeMode(ByteWriter out, PutCommand command) {
+        switch (command.mode()) {
+            case WriteMode.Direct direct -> out.flag(false).flag(false);
+            case WriteMode.AfterRead read -> {
+                StateCodec.write(out.flag(true).varint(read.fence()), read.state());
+                out.flag(false);
             }
-            StrongCodec.writeTerms(out, command.terms());
+            case Terms terms -> {
+                int kind = switch (command.action()) {
+                    case Action.Put put -> terms.isShown() ? WRITE_AND_SHOW : WRITE;
+                    case Action.Patch patch -> terms.isShown() ? WRITE_AND_SHOW : WRITE;
+                    case Action.Read read -> READ;
+                };
+                StrongCodec.writeTags(out.flag(false).flag(true).count(kind), terms.match());
+                StrongCodec.writeTags(out, terms.noneMatch());
+            }
         }
     }
 
@@ -53,7 +106,7 @@ final class CommandCodec {
         Key key = FieldCodec.readKey(in);
         CausalContext seen = ContextCodec.readContext(in);
         long seenTime = in.int64("time seen");
-        Content content = StateCodec.readContent(in);
+        Action action = actionOf(StateCodec.readContent(in));
         RequestOptions options = new RequestOptions(
                 in.count("r", Integer.MAX_VALUE),
                 in.count("w", Integer.MAX_VALUE),
@@ -62,20 +115,19 @@ final class CommandCodec {
                 format > 1 ? readTtl(in) : TimeToLive.BUCKET_DEFAULT,
                 FieldCodec.readNodeOrNone(in));
         boolean dots = format >= MessageCodec.FORMAT_OF_DOTS;
-        return new PutCommand(
-                key,
-                dots ? readRanges(in, format, seen) : seen,
-                seenTime,
-                content,
-                options,
-                dots ? in.int64("the time of the request") : 0,
-                format >= MessageCodec.FORMAT_OF_RANGES && in.flag("whether a read came before") ? readFound(in) : null,
-                format >= MessageCodec.FORMAT_OF_STRONG_BUCKETS ? StrongCodec.readTerms(in) : null);
-    }
-
-    private static PutCommand.Found readFound(ByteReader in) {
-        long fence = in.varint("the fence of a read");
-        return new PutCommand.Found(StateCodec.read(in), fence);
+        CausalContext allSeen = dots ? readRanges(in, format, seen) : seen;
+        long requestTime = dots ? in.int64("the time of the request") : 0;
+        WriteMode mode = WriteMode.DIRECT;
+        if (format >= MessageCodec.FORMAT_OF_RANGES && in.flag("whether a read came before")) {
+            long fence = in.varint("the fence of a read");
+            mode = new WriteMode.AfterRead(StateCodec.read(in), fence);
+        }
+        if (format >= MessageCodec.FORMAT_OF_STRONG_BUCKETS && in.flag("whether the bucket is strong")) {
+            int kind = in.count("kind of command", READ);
+            action = kind == READ ? new Action.Read() : action;
+            mode = new Terms(kind == WRITE_AND_SHOW, StrongCodec.readTags(in), StrongCodec.readTags(in));
+        }
+        return new PutCommand(key, allSeen, seenTime, action, options, requestTime, mode);
     }
 
     private static void writeRanges(ByteWriter out, int format, CausalContext context) {

@@ -3,6 +3,7 @@ package dev.gramme.protocol.codec;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Terms;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.Message;
@@ -107,14 +108,14 @@ public final class FormatDowngrade {
     }
 
     private static PutCommand withoutFormatSeven(PutCommand command) {
-        if (command.terms() != null) {
+        if (command.mode() instanceof Terms) {
             return command;
         }
         return new PutCommand(
                 command.key(),
                 command.seen().vector(),
                 command.seenTime(),
-                command.content().withExpiry(0),
+                command.action().withExpiry(0),
                 command.options());
     }
 

@@ -281,7 +281,8 @@ public final class MessageCodec {
     public static int sizeHint(Message message) {
         return switch (message) {
             case Message.CoordinatePut m ->
-                SMALL_MESSAGE_BYTES + m.command().content().value().size();
+                SMALL_MESSAGE_BYTES
+                        + CommandCodec.contentOf(m.command().action()).value().size();
             case Message.ReplicaPut m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
             case Message.ReplicaGetReply m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
             case VoteRequest.Accept m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());

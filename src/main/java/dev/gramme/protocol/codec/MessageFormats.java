@@ -17,10 +17,13 @@ import static dev.gramme.protocol.codec.MessageCodec.FORMAT_OF_STRONG_BUCKETS;
 
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Terms;
 import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Version;
@@ -160,11 +163,21 @@ final class MessageFormats {
 
     private static int ofPut(PutCommand put) {
         boolean expires = put.options().ttlSeconds() != TimeToLive.BUCKET_DEFAULT
-                || put.content().expiresMillis() != 0;
+                || put.action().expiresMillis() != 0;
+        int ofAction = switch (put.action()) {
+            case Action.Put value -> when(value.content().isOfDocument(), FORMAT_OF_DOCUMENTS);
+            case Action.Patch patch -> FORMAT_OF_DOCUMENTS;
+            case Action.Read read -> FORMAT_OF_STRONG_BUCKETS;
+        };
+        int ofMode = switch (put.mode()) {
+            case WriteMode.Direct direct -> FIRST;
+            case WriteMode.AfterRead read -> FORMAT_OF_DOCUMENTS;
+            case Terms terms -> FORMAT_OF_STRONG_BUCKETS;
+        };
         return max(
                 max(ofKey(put.key()), ofContext(put.seen())),
-                when(put.terms() != null, FORMAT_OF_STRONG_BUCKETS),
-                when(put.content().isOfDocument() || put.found() != null, FORMAT_OF_DOCUMENTS),
+                ofAction,
+                ofMode,
                 put.requestTime() != 0 ? FORMAT_OF_DOTS : when(expires, FORMAT_OF_EXPIRY));
     }
 

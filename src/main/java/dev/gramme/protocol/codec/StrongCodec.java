@@ -21,8 +21,6 @@ final class StrongCodec {
     /** An actor and a counter of one byte. */
     private static final int MIN_DOT_BYTES = 9;
 
-    private static final Terms.Kind[] KINDS = Terms.Kind.values();
-
     private StrongCodec() {}
 
     static void writeRequest(ByteWriter out, VoteRequest request) {
@@ -83,21 +81,7 @@ final class StrongCodec {
         return new Ballot(in.int64("a ballot's time"), in.int64("a ballot's actor"), in.varint("a ballot's step"));
     }
 
-    static void writeTerms(ByteWriter out, @Nullable Terms terms) {
-        out.flag(terms != null);
-        if (terms != null) {
-            writeTags(out.u8(terms.kind().ordinal()), terms.match());
-            writeTags(out, terms.noneMatch());
-        }
-    }
-
-    static @Nullable Terms readTerms(ByteReader in) {
-        return in.flag("whether the bucket is strong")
-                ? new Terms(FieldCodec.readConstant(in, "kind of command", KINDS), readTags(in), readTags(in))
-                : null;
-    }
-
-    private static void writeTags(ByteWriter out, Terms.@Nullable Tags tags) {
+    static void writeTags(ByteWriter out, Terms.@Nullable Tags tags) {
         out.flag(tags != null);
         if (tags != null) {
             out.flag(tags.isAny()).count(tags.dots().size());
@@ -105,7 +89,7 @@ final class StrongCodec {
         }
     }
 
-    private static Terms.@Nullable Tags readTags(ByteReader in) {
+    static Terms.@Nullable Tags readTags(ByteReader in) {
         if (!in.flag("whether there is a condition")) {
             return null;
         }

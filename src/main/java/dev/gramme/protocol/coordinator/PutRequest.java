@@ -2,16 +2,17 @@ package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.ClientWrite;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.SharedChange;
 import dev.gramme.model.request.Terms;
+import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
-import dev.gramme.model.version.Content;
 import dev.gramme.protocol.coordinator.put.SharedVersions;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.LocalReplica;
@@ -31,8 +32,10 @@ public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partiti
         BucketProperties bucket = event.cluster().bucket(write.key().bucket());
         return new PutRequest(
                 replyTarget,
-                bucket.policy() == ConflictPolicy.STRONG && write instanceof PutCommand put && put.terms() == null
-                        ? put.withTerms(Terms.NONE)
+                bucket.policy() == ConflictPolicy.STRONG
+                                && write instanceof PutCommand put
+                                && !(put.mode() instanceof Terms)
+                        ? put.withMode(Terms.NONE)
                         : write,
                 event.cluster().partitionOf(write.key()),
                 QuorumRules.effective(write.options().w(), bucket.w()),
@@ -62,8 +65,8 @@ public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partiti
     public boolean isShareable() {
         return write instanceof SharedChange
                 || (write instanceof PutCommand put
-                        && put.found() == null
-                        && put.content().contentType().equals(Content.CHANGE));
+                        && put.mode() instanceof WriteMode.Direct
+                        && put.action() instanceof Action.Patch);
     }
 
     /** Whether the same answers decide about both, at nearly the same time. */
@@ -79,12 +82,12 @@ public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partiti
 
     /** Whether the bucket is strong. The node that forwards the put may know that before this one. */
     public boolean isStrong() {
-        return write instanceof PutCommand put && put.terms() != null;
+        return write instanceof PutCommand put && put.mode() instanceof Terms;
     }
 
     /** Whether this is a read of a strong key: see {@code StrongRead}. */
     public boolean isRead() {
-        return write instanceof PutCommand put && Terms.READ.equals(put.terms());
+        return write instanceof PutCommand put && put.action() instanceof Action.Read;
     }
 
     /** Whether only owners count, and no fallbacks. */
@@ -112,10 +115,10 @@ public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partiti
             return false;
         }
         ReadResult held = local.read(partition, key(), event.cluster());
-        Bytes idempotencyKey = put.content().idempotencyKey();
+        Bytes idempotencyKey = put.action().idempotencyKey();
         return held != null
                 && (held.state().find(idempotencyKey) != null
                         || held.state().replaced().find(idempotencyKey) != null
-                        || DocumentState.remembers(held.state(), put.content()));
+                        || DocumentState.remembers(held.state(), put.action()));
     }
 }

@@ -66,7 +66,7 @@ final class DocumentWriter {
         DocumentState.Attempt earlier = null;
         for (PutCommand command : commands) {
             earlier = earlierAttempt(command, document);
-            if (earlier == null && keys.add(command.content().idempotencyKey())) {
+            if (earlier == null && keys.add(command.action().idempotencyKey())) {
                 fresh.add(minter.withRequestTime(command, bucket, event.now()));
             } else {
                 event.out().count(MetricEvent.PUT_RETRY_COLLAPSED);
@@ -77,9 +77,12 @@ final class DocumentWriter {
             return new VersionWriter.NewState(
                     before, done.dot(), done.time(), seen.withDot(done.dot()), document.expiresMillis());
         }
-        List<Version> minted = mint(fresh, before, owned, event);
+        List<DocumentState.Asked> minted = mint(fresh, before, owned, event);
         Dot dot = minted.getLast().dot();
-        long time = minted.stream().mapToLong(Version::time).max().getAsLong();
+        long time = fresh.stream()
+                .mapToLong(command -> minter.time(command, before, event.now()))
+                .max()
+                .getAsLong();
         DocumentState changed = document.with(minted, seen, time, event.now().wallMillis());
         Content content = changed.content();
         CausalContext replaced = CausalContext.EMPTY.withDots(
@@ -103,11 +106,13 @@ final class DocumentWriter {
     }
 
     /** Gives each change a dot of its own, all of one actor: the context of the state covers them with the last one. */
-    private List<Version> mint(List<PutCommand> commands, VersionSet before, boolean owned, EventContext event) {
-        List<Version> minted;
+    private List<DocumentState.Asked> mint(
+            List<PutCommand> commands, VersionSet before, boolean owned, EventContext event) {
+        List<DocumentState.Asked> minted;
         do {
             minted = commands.stream()
-                    .map(command -> minter.mint(command, before, owned, event.now(), event.out()))
+                    .map(command ->
+                            new DocumentState.Asked(minter.mint(command, before, owned, event.out()), command.action()))
                     .toList();
             // Another loop of this node may have renewed the actor meanwhile.
         } while (minted.getFirst().dot().actor() != minted.getLast().dot().actor());
@@ -115,7 +120,7 @@ final class DocumentWriter {
     }
 
     private static DocumentState.@Nullable Attempt earlierAttempt(PutCommand command, DocumentState document) {
-        DocumentState.Attempt earlier = document.find(command.content());
+        DocumentState.Attempt earlier = document.find(command.action());
         if (earlier != null && earlier.isOtherChange()) {
             throw new RefusedChangeException(
                     Failure.IDEMPOTENCY_KEY_REUSED,

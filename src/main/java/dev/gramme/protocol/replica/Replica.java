@@ -5,6 +5,7 @@ import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.Renewal;
 import dev.gramme.model.request.SharedChange;
+import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.HybridLogicalClock;
@@ -167,15 +168,17 @@ public final class Replica implements LocalReplica {
 
     private WriteResult put(
             PutCommand put, int partition, @Nullable NodeId hintFor, List<NodeId> unserved, EventContext event) {
-        PutCommand.Found found = put.found();
+        if (!(put.mode() instanceof WriteMode.AfterRead found)) {
+            long fence = fenceOfPut(partition, put.key(), hintFor == null, event.cluster());
+            return versionWriter.put(put, partition, hintFor, unserved, fence, event);
+        }
         PurgeFences purgeFences = event.cluster().purgeFences();
-        if (found != null && found.fence() < minimumFence(partition, hintFor, purgeFences)) {
+        if (found.fence() < minimumFence(partition, hintFor, purgeFences)) {
             return OUTDATED;
         }
-        long fence = fenceOfPut(partition, put.key(), hintFor == null, event.cluster());
-        if (found != null) {
-            fence = Math.min(fence, fenceOfRead(partition, put.key(), hintFor == null, found.fence(), purgeFences));
-        }
+        long fence = Math.min(
+                fenceOfPut(partition, put.key(), hintFor == null, event.cluster()),
+                fenceOfRead(partition, put.key(), hintFor == null, found.fence(), purgeFences));
         return versionWriter.put(put, partition, hintFor, unserved, fence, event);
     }
 

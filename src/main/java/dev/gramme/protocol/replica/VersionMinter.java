@@ -6,7 +6,6 @@ import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Now;
-import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.MetricEvent;
@@ -41,20 +40,20 @@ final class VersionMinter {
             return command;
         }
         long time = clock.tickAfter(command.seenTime(), now.wallMillis());
-        long asked = command.content().expiresMillis();
-        long expires = command.content().tombstone() || asked != 0
+        long asked = command.action().expiresMillis();
+        long expires = asked != 0
                 ? asked
                 : TimeToLive.expiresMillis(command.options().ttlSeconds(), bucket.ttlSeconds(), now.wallMillis());
         return command.withRequestTime(time, expires);
     }
 
     /**
-     * Returns the version that a put creates.
+     * Returns the dot of the version that a put creates.
      *
      * @param before what this node holds
      * @param owned whether as an owner, or as hints
      */
-    Version mint(PutCommand command, VersionSet before, boolean owned, Now now, Effects out) {
+    Dot mint(PutCommand command, VersionSet before, boolean owned, Effects out) {
         long actor = owned ? dots.actor() : dots.hintActor();
         if (command.seen().counterOf(actor) > before.context().counterOf(actor)) {
             // The client has seen more of this actor's versions than this node holds. So this store has lost versions
@@ -64,7 +63,7 @@ final class VersionMinter {
         }
         Dot dot = owned ? dots.mint() : dots.mintForHint();
         currentRunDots.minted(dot);
-        return new Version(dot, time(command, before, now), command.content());
+        return dot;
     }
 
     /**
@@ -72,7 +71,7 @@ final class VersionMinter {
      * everything stored here, even if the clock of the node that received it is slightly behind. A late put is not: the
      * stored versions may have been written since.
      */
-    private long time(PutCommand command, VersionSet before, Now now) {
+    long time(PutCommand command, VersionSet before, Now now) {
         long requestTime = command.requestTime();
         clock.observe(requestTime, now.wallMillis());
         boolean prompt = now.wallMillis() - HybridLogicalClock.millis(requestTime) <= PROMPT_MILLIS;

@@ -2,13 +2,16 @@ package dev.gramme.protocol.replica;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.document.RefusedChangeException;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.ReplacedWrite;
@@ -55,19 +58,35 @@ final class VersionWriter {
             List<NodeId> unserved,
             long fence,
             EventContext event) {
+        boolean isMerged = event.cluster().policy(command.key()) == ConflictPolicy.MERGE;
+        return switch (command.action()) {
+            case Action.Put(Content content)
+            when !isMerged && !content.isOfDocument() ->
+                putValue(command, content, partition, hintFor, unserved, fence, event);
+            case Action.Put put -> change(List.of(command), partition, hintFor, unserved, fence, event);
+            case Action.Patch patch -> change(List.of(command), partition, hintFor, unserved, fence, event);
+            case Action.Read read -> throw new IllegalArgumentException("only a proposer reads with a command");
+        };
+    }
+
+    private WriteResult putValue(
+            PutCommand command,
+            Content content,
+            int partition,
+            @Nullable NodeId hintFor,
+            List<NodeId> unserved,
+            long fence,
+            EventContext event) {
         Key key = command.key();
         Effects out = event.out();
         BucketProperties bucket = event.cluster().bucket(key.bucket());
         ConflictPolicy policy = bucket.policy();
-        if (policy == ConflictPolicy.MERGE || command.content().isOfDocument()) {
-            return change(List.of(command), partition, hintFor, unserved, fence, event);
-        }
         VersionSet before = hintFor == null ? stateView.owned(partition, key) : stateView.hinted(partition, key);
         if (before.register() != null) {
             return new WriteResult.Refused(
                     Failure.UNAVAILABLE, "this node has not heard yet that the bucket is strong: try again");
         }
-        if (before.isKeyReused(command.content())) {
+        if (before.isKeyReused(content)) {
             return new WriteResult.Refused(
                     Failure.IDEMPOTENCY_KEY_REUSED,
                     "the idempotency key was already used for a different write to " + key);
@@ -76,16 +95,16 @@ final class VersionWriter {
         if (made == null) {
             CausalContext replaces =
                     policy == ConflictPolicy.SIBLINGS ? withExpired(command, before, event.now()) : command.seen();
-            String objection = SiblingLimits.objection(before, replaces, command.content(), policy);
+            String objection = SiblingLimits.objection(before, replaces, content, policy);
             if (!objection.isEmpty()) {
                 return new WriteResult.Refused(Failure.TOO_MANY_SIBLINGS, objection);
             }
-            made = create(command, bucket, before, replaces, hintFor == null, event);
+            made = create(command, content, bucket, before, replaces, hintFor == null, event);
         } else {
             out.count(MetricEvent.PUT_RETRY_COLLAPSED);
         }
         VersionSet visible = made.state().resolve(policy).unexpired(event.now().wallMillis());
-        int siblings = visibleSiblings(visible, command);
+        int siblings = visible.values().size() + (content.tombstone() ? 1 : 0);
         return written(made, siblings, partition, key, hintFor, unserved, policy, fence, out);
     }
 
@@ -116,8 +135,7 @@ final class VersionWriter {
     private VersionSet known(PutCommand command, int partition, boolean owned, EventContext event) {
         Key key = command.key();
         VersionSet held = owned ? stateView.owned(partition, key) : stateView.hinted(partition, key);
-        PutCommand.Found found = command.found();
-        if (found == null) {
+        if (!(command.mode() instanceof WriteMode.AfterRead found)) {
             return held;
         }
         stateMerger.observe(found.state(), event.now());
@@ -148,7 +166,7 @@ final class VersionWriter {
 
     /** Returns the present state, if it knows an earlier attempt of the same put; else null. */
     private static @Nullable NewState retried(PutCommand command, VersionSet before) {
-        Bytes idempotencyKey = command.content().idempotencyKey();
+        Bytes idempotencyKey = command.action().idempotencyKey();
         Version existing = before.find(idempotencyKey);
         if (existing != null) {
             CausalContext context = existing.writerContext(command.seen(), before);
@@ -169,13 +187,16 @@ final class VersionWriter {
     /** @param replaces covers the siblings that the new version replaces */
     private NewState create(
             PutCommand command,
+            Content content,
             BucketProperties bucket,
             VersionSet before,
             CausalContext replaces,
             boolean owned,
             EventContext event) {
         PutCommand dated = minter.withRequestTime(command, bucket, event.now());
-        Version version = minter.mint(dated, before, owned, event.now(), event.out())
+        Dot dot = minter.mint(dated, before, owned, event.out());
+        Content expiring = content.withExpiry(dated.action().expiresMillis());
+        Version version = new Version(dot, minter.time(dated, before, event.now()), expiring)
                 .withContiguity(command.seen(), before.context());
         VersionSet after =
                 before.put(replaces, version).applyPolicy(bucket.policy()).rememberingOverridden(version);
@@ -190,9 +211,5 @@ final class VersionWriter {
      */
     private static CausalContext withExpired(PutCommand command, VersionSet before, Now now) {
         return command.seen().withDots(before.expired(now.wallMillis()));
-    }
-
-    private static int visibleSiblings(VersionSet state, PutCommand command) {
-        return state.values().size() + (command.content().tombstone() ? 1 : 0);
     }
 }

@@ -3,6 +3,7 @@ package dev.gramme.protocol.strong;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.document.PlainDocument;
 import dev.gramme.model.document.RefusedChangeException;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -71,11 +72,18 @@ public final class Decision {
         return Register.proposed(ballot, current, requests.encode());
     }
 
+    /** @param command with {@link Terms} as its mode */
     public PutOutcome carryOut(PutCommand command) {
-        Terms terms = Objects.requireNonNull(command.terms());
-        if (terms.kind() == Terms.Kind.READ) {
-            return written(current, true);
-        }
+        return switch (command.action()) {
+            case Action.Read read -> written(current, true);
+            case Action.Put put -> writeOnce(command, () -> replace(put.content(), command.requestTime()));
+            case Action.Patch patch -> writeOnce(command, () -> patch(patch, command.requestTime()));
+        };
+    }
+
+    /** Runs {@code write} if the command's conditions hold, unless an earlier attempt has decided its outcome. */
+    private PutOutcome writeOnce(PutCommand command, Runnable write) {
+        Terms terms = (Terms) command.mode();
         RecentRequests.Earlier earlier = requests.find(command);
         if (earlier != null) {
             return repeated(command, terms, earlier);
@@ -89,12 +97,12 @@ public final class Decision {
         }
         try {
             check(terms, command.seen());
-            write(command);
+            write.run();
         } catch (RefusedChangeException e) {
             return refuse(command, e);
         }
         requests.add(command, RecentRequests.Result.DONE);
-        return written(current, terms.kind() == Terms.Kind.WRITE_AND_SHOW);
+        return written(current, terms.isShown());
     }
 
     private void check(Terms terms, CausalContext seen) {
@@ -119,12 +127,9 @@ public final class Decision {
         return !current.content().tombstone();
     }
 
-    private void write(PutCommand command) {
-        Content asked = command.content();
-        if (!asked.contentType().equals(Content.CHANGE)) {
-            replace(asked, command.requestTime());
-        } else if (!PlainDocument.isRenewal(asked)) {
-            replace(changed(asked), command.requestTime());
+    private void patch(Action.Patch asked, long time) {
+        if (!PlainDocument.isRenewal(asked)) {
+            replace(changed(asked), time);
         } else if (hasValue() && current.content().expiresMillis() != 0) {
             long expires = Math.max(current.content().expiresMillis(), asked.expiresMillis());
             current =
@@ -133,12 +138,15 @@ public final class Decision {
     }
 
     /** As in a document that merges itself, the metadata and the expiry stay. */
-    private Content changed(Content change) {
-        Bytes json = PlainDocument.changed(hasValue() ? current.content() : null, change);
-        Content kept = hasValue() ? current.content() : change;
-        return json.isEmpty()
-                ? Content.delete().withIdempotencyKey(change.idempotencyKey())
-                : new Content(false, json, JSON, kept.metadata(), change.idempotencyKey(), kept.expiresMillis());
+    private Content changed(Action.Patch patch) {
+        Content before = hasValue() ? current.content() : null;
+        Bytes json = PlainDocument.changed(before, patch);
+        if (json.isEmpty()) {
+            return Content.delete().withIdempotencyKey(patch.idempotencyKey());
+        }
+        return before == null
+                ? new Content(false, json, JSON, patch.metadata(), patch.idempotencyKey(), patch.expiresMillis())
+                : new Content(false, json, JSON, before.metadata(), patch.idempotencyKey(), before.expiresMillis());
     }
 
     private void replace(Content content, long time) {
@@ -171,11 +179,13 @@ public final class Decision {
             case CHANGE_REFUSED ->
                 new PutOutcome.Failed(Failure.CHANGE_REFUSED, before + "the value did not allow the change");
             case DONE -> {
-                if (current.content().idempotencyKey().equals(command.content().idempotencyKey())) {
-                    yield written(current, terms.kind() == Terms.Kind.WRITE_AND_SHOW);
+                if (current.content().idempotencyKey().equals(command.action().idempotencyKey())) {
+                    yield written(current, terms.isShown());
                 }
                 // Its version was replaced since. No condition holds for the dot of this answer.
-                yield written(new Version(OUTDATED, current.time(), command.content()), false);
+                Content unshown = Content.value(Bytes.EMPTY, "")
+                        .withExpiry(command.action().expiresMillis());
+                yield written(new Version(OUTDATED, current.time(), unshown), false);
             }
         };
     }

@@ -70,7 +70,7 @@ final class RecentRequests {
      */
     @Nullable
     Earlier find(PutCommand command) {
-        long keyHash = ReplacedWrite.hash(command.content().idempotencyKey());
+        long keyHash = ReplacedWrite.hash(command.action().idempotencyKey());
         ByteReader in = new ByteReader(entries.array(), 0, entries.size());
         Earlier found = null;
         while (in.remaining() > 0) {
@@ -86,17 +86,14 @@ final class RecentRequests {
     }
 
     void add(PutCommand command, Result result) {
-        entries.int64(ReplacedWrite.hash(command.content().idempotencyKey()));
+        entries.int64(ReplacedWrite.hash(command.action().idempotencyKey()));
         entries.int32(nowSeconds).int32(digest(command, result) << Byte.SIZE | result.ordinal());
     }
 
     /** The digest of a refused request includes its conditions. */
     private static int digest(PutCommand command, Result result) {
-        CRC32C crc = new CRC32C();
-        crc.update(command.content().tombstone() ? 1 : 0);
-        crc.update(command.content().value().array());
-        Terms terms = command.terms();
-        if (result != Result.DONE && terms != null) {
+        CRC32C crc = command.action().checksum();
+        if (result != Result.DONE && command.mode() instanceof Terms terms) {
             ByteWriter conditions = new ByteWriter(64);
             ContextCodec.writeContext(conditions, command.seen());
             write(terms.match(), conditions);

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.strong;
 
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -8,7 +9,6 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
-import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
@@ -38,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  * Otherwise the read becomes a command that changes nothing.
  */
 final class StrongRead extends Operation {
-    private static final Content NOTHING = Content.delete();
 
     private final PutRequest request;
     private final Acceptor acceptor;
@@ -86,8 +85,8 @@ final class StrongRead extends Operation {
             EventContext event,
             CoordinatorContext context) {
         event.out().count(MetricEvent.GET_COORDINATED);
-        PutCommand read =
-                new PutCommand(command.key(), CausalContext.EMPTY, 0, NOTHING, command.options(), 0, null, Terms.READ);
+        PutCommand read = new PutCommand(
+                command.key(), CausalContext.EMPTY, 0, new Action.Read(), command.options(), 0, Terms.NONE);
         PutRequest request = PutRequest.of(new ReplyTarget.Reader(requester), read, event);
         if (!look(request, acceptor, event, context)) {
             Coordinator.put(request, event, context);

@@ -6,6 +6,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
+import dev.gramme.protocol.codec.CommandCodec;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.message.Message;
@@ -212,7 +213,7 @@ public final class DataLoop implements AutoCloseable {
         return switch (event) {
             case Event.Received(NodeId from, Message.ReplicaPut put) -> StateCodec.sizeHint(put.state());
             case Event.Received(NodeId from, Message.CoordinatePut put) ->
-                StateCodec.sizeHint(put.command().content());
+                StateCodec.sizeHint(CommandCodec.contentOf(put.command().action()));
             case Event.Received(NodeId from, Message.Requests several) -> MessageCodec.sizeHint(several);
             default -> 0;
         };

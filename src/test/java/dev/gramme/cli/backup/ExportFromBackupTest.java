@@ -8,11 +8,11 @@ import dev.gramme.cli.Terminal;
 import dev.gramme.cli.Terminal.Run;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
-import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -77,9 +77,9 @@ class ExportFromBackupTest {
 
     @Test
     void a_document_is_exported_as_its_json() throws IOException {
-        Content change = Change.put(Bytes.utf8("{\"visits\": 1}")).in(Content.value(Bytes.EMPTY, ""));
+        Action change = Change.put(Bytes.utf8("{\"visits\": 1}")).asPatch(Bytes.EMPTY);
         Content document = DocumentState.of(VersionSet.EMPTY)
-                .with(List.of(new Version(new Dot(1, 1), 1, change)), CausalContext.EMPTY, 1, 0)
+                .with(List.of(new DocumentState.Asked(new Dot(1, 1), change)), CausalContext.EMPTY, 1, 0)
                 .content();
         try (FakeBackupNode node = new FakeBackupNode(2, 10)) {
             node.put("ann", document);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.http.MemoryNode;
 import dev.gramme.http.RawHttp;
+import dev.gramme.model.request.Actions;
 import dev.gramme.model.ring.Key;
 import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;
@@ -36,7 +37,7 @@ class BodyTest {
     void a_value_over_the_limit_is_a_413_and_the_connection_stays_usable() throws IOException {
         try (RawHttp http = new RawHttp(server)) {
             assertEquals(204, http.send("PUT", "/v1/kv/b/k", "x".repeat(MAX)).status());
-            assertEquals(MAX, node.lastPut().content().value().size());
+            assertEquals(MAX, Actions.contentOf(node.lastPut()).value().size());
             RawHttp.Answer refused = http.send("PUT", "/v1/kv/b/large", "x".repeat(MAX + 1));
             assertEquals(413, refused.status());
             assertTrue(refused.isProblem("value-too-large"), refused::text);
@@ -87,7 +88,7 @@ class BodyTest {
                     + "de\r\n"
                     + "0\r\n\r\n");
             assertEquals(204, http.read().status());
-            assertEquals("abcde", node.lastPut().content().value().text());
+            assertEquals("abcde", Actions.contentOf(node.lastPut()).value().text());
             http.write("PUT /v1/kv/b/k HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n");
             String piece = "10000\r\n" + "y".repeat(0x10000) + "\r\n";
             for (int i = 0; i < 17; i++) {

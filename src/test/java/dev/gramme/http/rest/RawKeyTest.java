@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.http.MemoryNode;
 import dev.gramme.http.RawHttp;
+import dev.gramme.model.request.Actions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import io.quarkus.test.common.http.TestHTTPResource;
@@ -150,7 +151,8 @@ class RawKeyTest {
     @Test
     void a_value_without_a_content_type_is_an_octet_stream() throws IOException {
         RawHttp.ask(server, "PUT", "/v1/kv/b/k", "Content-Length: 0");
-        assertEquals("application/octet-stream", node.lastPut().content().contentType());
+        assertEquals(
+                "application/octet-stream", Actions.contentOf(node.lastPut()).contentType());
     }
 
     @Test
@@ -166,6 +168,6 @@ class RawKeyTest {
         RawHttp.ask(server, "PUT", "/v1/kv/b/k", "Content-Length: 0", "Idempotency-Key: \u00E9 x");
         assertEquals(
                 Bytes.of("\u00E9 x".getBytes(StandardCharsets.ISO_8859_1)),
-                node.lastPut().content().idempotencyKey());
+                node.lastPut().action().idempotencyKey());
     }
 }

@@ -19,7 +19,7 @@ class PlainDocumentTest {
 
     private static String changed(@Nullable String json, String change) {
         Content value = json == null ? null : Content.value(Bytes.utf8(json), "application/json");
-        return PlainDocument.changed(value, Change.patch(Bytes.utf8(change)).in(Content.delete()))
+        return PlainDocument.changed(value, Change.patch(Bytes.utf8(change)).asPatch(Bytes.EMPTY))
                 .text();
     }
 

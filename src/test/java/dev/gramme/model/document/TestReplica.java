@@ -1,5 +1,6 @@
 package dev.gramme.model.document;
 
+import dev.gramme.model.request.Action;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
@@ -62,14 +63,14 @@ final class TestReplica {
     }
 
     void delete(CausalContext seen) {
-        change(Content.delete(), seen);
+        change(new Action.Put(Content.delete()), seen);
     }
 
-    static Content change(Change change, String idempotencyKey) {
-        return change.in(Content.value(Bytes.EMPTY, "").withIdempotencyKey(Bytes.utf8(idempotencyKey)));
+    static Action change(Change change, String idempotencyKey) {
+        return change.asPatch(Bytes.utf8(idempotencyKey));
     }
 
-    void change(Content asked, CausalContext seen) {
+    void change(Action asked, CausalContext seen) {
         DocumentState before = DocumentState.of(state);
         if (before.find(asked) != null) {
             return;
@@ -78,7 +79,7 @@ final class TestReplica {
         time.wallMillis++;
         Dot dot = new Dot(actor, counter);
         long now = HybridLogicalClock.firstOf(time.wallMillis);
-        Content content = before.with(List.of(new Version(dot, now, asked)), seen, now, time.wallMillis)
+        Content content = before.with(List.of(new DocumentState.Asked(dot, asked)), seen, now, time.wallMillis)
                 .content();
         CausalContext replaced = CausalContext.EMPTY.withDots(
                 state.siblings().stream().map(Version::dot).toList());

@@ -37,7 +37,8 @@ class FormatSevenTest {
         assertBytes(
                 "07 01 07 0162 016b" + VECTOR + "0000000000000009 01 00 00 00 00 00 02 01 64 00 00" + DOTS
                         + "0000000000000063 00 0000000000000000",
-                new Message.CoordinatePut(7, new PutCommand(KEY, SEEN, 9, Content.delete(), OPTIONS, 99), 0, 0));
+                new Message.CoordinatePut(
+                        7, new PutCommand(KEY, SEEN, 9, Content.delete(), OPTIONS).withRequestTime(99, 0), 0, 0));
     }
 
     @Test

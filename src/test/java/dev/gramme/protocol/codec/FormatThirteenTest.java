@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.document.Change;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -78,11 +79,7 @@ class FormatThirteenTest {
         VersionSet state = VersionSet.EMPTY.put(CausalContext.EMPTY, new Version(new Dot(5, 1), 1, document, true));
         Message stored = new Message.ReplicaPut(7, Key.of("b", "k"), state, null, 0);
         PutCommand change = new PutCommand(
-                Key.of("b", "k"),
-                CausalContext.EMPTY,
-                0,
-                Content.value(Bytes.EMPTY, Content.CHANGE),
-                RequestOptions.DEFAULT);
+                Key.of("b", "k"), CausalContext.EMPTY, 0, Change.RENEWAL.asPatch(Bytes.EMPTY), RequestOptions.DEFAULT);
         for (Message message : List.of(stored, new Message.CoordinatePut(7, change, 0, 0))) {
             Message older = FormatDowngrade.of(message, MessageCodec.FORMAT_OF_LEAF_STATES);
             assertEquals(MessageCodec.FORMAT_OF_DOCUMENTS, MessageCodec.formatOf(older));
@@ -118,14 +115,13 @@ class FormatThirteenTest {
 
     @Test
     void a_command_for_a_strong_key_and_its_outcome() {
-        Terms terms =
-                new Terms(Terms.Kind.WRITE_AND_SHOW, new Terms.Tags(false, List.of(new Dot(5, 2))), Terms.Tags.ANY);
+        Terms terms = new Terms(true, new Terms.Tags(false, List.of(new Dot(5, 2))), Terms.Tags.ANY);
         PutCommand command = new PutCommand(Key.of("b", "k"), VECTOR, 0, Content.delete(), RequestOptions.DEFAULT);
         PutOutcome written =
                 new PutOutcome.Written(new Dot(5, 2), 9, VECTOR, new NodeId("n1"), 2, 0, 1, 0, Content.delete());
 
         for (Message message : List.of(
-                new Message.CoordinatePut(7, command.withTerms(terms), 0, 0),
+                new Message.CoordinatePut(7, command.withMode(terms), 0, 0),
                 new Message.CoordinatePutReply(7, written))) {
             assertEquals(MessageCodec.FORMAT_OF_STRONG_BUCKETS, MessageCodec.formatOf(message));
             assertEquals(message, MessageCodec.decode(MessageCodec.encode(message)));

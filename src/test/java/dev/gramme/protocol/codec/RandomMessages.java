@@ -8,6 +8,7 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.Failure;
@@ -17,6 +18,7 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -311,7 +313,13 @@ final class RandomMessages {
         RequestOptions options =
                 new RequestOptions(count(), count(), random.nextBoolean(), random.nextInt(60_000), ttl, nodeOrNone());
         return new PutCommand(
-                key(), causalContext(), number(), content(), options, random.nextBoolean() ? 0 : number());
+                key(),
+                causalContext(),
+                number(),
+                new Action.Put(content()),
+                options,
+                random.nextBoolean() ? 0 : number(),
+                WriteMode.DIRECT);
     }
 
     private PutOutcome outcome() {

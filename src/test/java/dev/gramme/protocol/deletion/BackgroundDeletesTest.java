@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
@@ -96,10 +98,11 @@ class BackgroundDeletesTest {
         VersionSet state = store.states.get(ann);
         node.deletes.begin("d", RANGE, 2, answers::add);
         store.pass(500);
-        List<PutCommand> withFound =
-                store.puts.stream().filter(put -> put.found() != null).toList();
+        List<PutCommand> withFound = store.puts.stream()
+                .filter(put -> put.mode() instanceof WriteMode.AfterRead)
+                .toList();
         assertEquals(List.of(ann), withFound.stream().map(PutCommand::key).toList());
-        assertEquals(state, withFound.getFirst().found().state());
+        assertEquals(state, ((WriteMode.AfterRead) withFound.getFirst().mode()).state());
     }
 
     @Test
@@ -133,7 +136,7 @@ class BackgroundDeletesTest {
         store.refusesDeletes = false;
         store.pass(500);
         List<PutCommand> deletes =
-                store.puts.stream().filter(put -> put.content().tombstone()).toList();
+                store.puts.stream().filter(put -> Actions.isDelete(put)).toList();
         assertEquals(9, deletes.size());
         deletes.forEach(put -> assertTrue(HybridLogicalClock.millis(put.requestTime()) < beganMillis));
     }
@@ -287,8 +290,8 @@ class BackgroundDeletesTest {
         Map<List<Object>, PutCommand> writes = new HashMap<>();
         for (PutCommand put : store.puts) {
             PutCommand before =
-                    writes.putIfAbsent(List.of(put.key(), put.content().idempotencyKey()), put);
-            assertTrue(before == null || before.content().equals(put.content()), "one key for two writes: " + put);
+                    writes.putIfAbsent(List.of(put.key(), put.action().idempotencyKey()), put);
+            assertTrue(before == null || before.action().equals(put.action()), "one key for two writes: " + put);
         }
         assertTrue(writes.size() > 10, "only " + writes.size() + " writes");
     }

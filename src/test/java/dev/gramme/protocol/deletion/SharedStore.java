@@ -1,5 +1,6 @@
 package dev.gramme.protocol.deletion;
 
+import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -56,7 +57,7 @@ final class SharedStore {
     /** Writes a version, as a client of a node with this actor and this clock. */
     void write(Key key, PutCommand put, long actor, long time) {
         VersionSet before = states.getOrDefault(key, VersionSet.EMPTY);
-        states.put(key, before.put(put.seen(), new Version(new Dot(actor, ++number), time, put.content())));
+        states.put(key, before.put(put.seen(), new Version(new Dot(actor, ++number), time, Actions.contentOf(put))));
     }
 
     /** The background deletes of one node, and what happens when it stops. */
@@ -106,7 +107,7 @@ final class SharedStore {
         @Override
         public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
             later(1, () -> {
-                if (refusesDeletes && command.content().tombstone()) {
+                if (refusesDeletes && Actions.isDelete(command)) {
                     then.accept(new PutOutcome.Failed(Failure.UNAVAILABLE, "too few nodes"), now());
                     return;
                 }

@@ -61,7 +61,7 @@ class DataPlaneTest {
     void a_delete_leaves_a_tombstone_at_each_owner_and_no_value() {
         PutOutcome.Written written = five.put(five.ids.get(0), KEY, NOTHING, "v");
         PutCommand put = five.command(KEY, written.context(), "");
-        Content delete = Content.delete().withIdempotencyKey(put.content().idempotencyKey());
+        Content delete = Content.delete().withIdempotencyKey(put.action().idempotencyKey());
         five.put(five.ids.get(1), new PutCommand(KEY, put.seen(), 0, delete, put.options()));
         for (NodeId owner : five.owners(KEY)) {
             assertEquals(List.of(), texts(five.held(owner, KEY)));

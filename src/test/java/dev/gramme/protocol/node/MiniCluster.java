@@ -225,7 +225,7 @@ public final class MiniCluster {
     }
 
     public static PutCommand with(PutCommand command, RequestOptions options) {
-        return new PutCommand(command.key(), command.seen(), command.seenTime(), command.content(), options);
+        return new PutCommand(command.key(), command.seen(), command.seenTime(), command.action(), options);
     }
 
     public static RequestOptions options(int r, int w, boolean strict, int timeoutMillis) {

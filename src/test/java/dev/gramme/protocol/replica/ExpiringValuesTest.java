@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -47,7 +48,7 @@ class ExpiringValuesTest {
     void a_client_may_name_the_end_itself() {
         long end = four.wallMillis() + 12_345;
         PutCommand command = four.command(KEY, NOTHING, "v");
-        Content content = command.content().withExpiry(end);
+        Content content = Actions.contentOf(command).withExpiry(end);
         PutCommand ending = new PutCommand(KEY, NOTHING, 0, content, command.options());
         assertEquals(end, ((PutOutcome.Written) four.put(outsider, ending)).expiresMillis());
         assertEquals(end, four.held(owner, KEY).siblings().getFirst().content().expiresMillis());
@@ -134,7 +135,7 @@ class ExpiringValuesTest {
         four.bucket(new BucketProperties("b", ConflictPolicy.SIBLINGS, 2, 2, 30, 1));
         PutOutcome.Written written = put(outsider, NOTHING, "v", TimeToLive.BUCKET_DEFAULT);
         PutCommand delete = four.command(KEY, written.context(), "");
-        Content tombstone = Content.delete().withIdempotencyKey(delete.content().idempotencyKey());
+        Content tombstone = Content.delete().withIdempotencyKey(delete.action().idempotencyKey());
         PutOutcome.Written deleted = (PutOutcome.Written)
                 four.put(owner, new PutCommand(KEY, delete.seen(), delete.seenTime(), tombstone, delete.options()));
         assertEquals(0, deleted.expiresMillis());

@@ -92,7 +92,7 @@ class ExpiryRenewalTest {
         PutOutcome.Written written = put(owner, NOTHING, "v", 60);
         GetOutcome.Read read = four.get(outsider, KEY);
         PutCommand delete = four.command(KEY, written.context(), "");
-        Content tombstone = Content.delete().withIdempotencyKey(delete.content().idempotencyKey());
+        Content tombstone = Content.delete().withIdempotencyKey(delete.action().idempotencyKey());
         four.put(owner, new PutCommand(KEY, delete.seen(), 0, tombstone, delete.options()));
         assertInstanceOf(PutOutcome.Written.class, four.renew(outsider, KEY, read, 600));
         for (NodeId node : four.ids) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.gramme.model.document.Change;
 import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -15,7 +16,6 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
-import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
@@ -26,8 +26,7 @@ import org.junit.jupiter.api.Test;
 class DecisionTest {
     private static final Key KEY = Key.of("accounts", "ann");
     private static final long START_MILLIS = 1_800_000_000_000L;
-    private static final Content ONE_MORE =
-            Change.patch(Bytes.utf8("{\"increment\":{\"/n\":1}}")).in(Content.delete());
+    private static final Change ONE_MORE = Change.patch(Bytes.utf8("{\"increment\":{\"/n\":1}}"));
 
     private VersionSet state = VersionSet.EMPTY;
     private long counter;
@@ -38,9 +37,9 @@ class DecisionTest {
                 new Decision(state, new NodeId("n1"), 2, () -> new Dot(7, ++counter), START_MILLIS + 1_000 * seconds);
         PutOutcome outcome = null;
         for (int number = first; number <= last; number++) {
-            Content content = ONE_MORE.withIdempotencyKey(Bytes.utf8("request " + number));
+            Action patch = ONE_MORE.asPatch(Bytes.utf8("request " + number));
             outcome = decision.carryOut(
-                    new PutCommand(KEY, CausalContext.EMPTY, 0, content, RequestOptions.DEFAULT).withTerms(Terms.NONE));
+                    new PutCommand(KEY, CausalContext.EMPTY, 0, patch, RequestOptions.DEFAULT).withMode(Terms.NONE));
         }
         state = decision.proposal(new Ballot(1, 7, counter));
         return outcome;

@@ -48,7 +48,7 @@ class PurgeWithNonMembersTest {
         six.put(owner, KEY, CausalContext.EMPTY, "v");
         deleted = six.held(owner, KEY);
         PutCommand put = six.command(KEY, deleted.context(), "");
-        Content delete = Content.delete().withIdempotencyKey(put.content().idempotencyKey());
+        Content delete = Content.delete().withIdempotencyKey(put.action().idempotencyKey());
         six.put(owner, new PutCommand(KEY, put.seen(), put.seenTime(), delete, put.options()));
     }
 

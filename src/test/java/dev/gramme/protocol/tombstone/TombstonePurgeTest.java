@@ -45,7 +45,7 @@ class TombstonePurgeTest {
 
     private void delete(CausalContext seen) {
         PutCommand put = nodes.command(KEY, seen, "");
-        Content delete = Content.delete().withIdempotencyKey(put.content().idempotencyKey());
+        Content delete = Content.delete().withIdempotencyKey(put.action().idempotencyKey());
         assertTrue(
                 nodes.put(owners.get(0), new PutCommand(KEY, seen, put.seenTime(), delete, put.options()))
                         instanceof PutOutcome.Written);
@@ -80,7 +80,7 @@ class TombstonePurgeTest {
         for (int i = 0; i < keys; i++) {
             Key key = Key.of("b", "k" + i);
             PutCommand put = alone.command(key, CausalContext.EMPTY, "");
-            Content delete = Content.delete().withIdempotencyKey(put.content().idempotencyKey());
+            Content delete = Content.delete().withIdempotencyKey(put.action().idempotencyKey());
             alone.send(alone.ids.getFirst(), new PutCommand(key, CausalContext.EMPTY, 0, delete, put.options()));
         }
         // The first pass finds them too young. The second begins after two seconds, the third after four.

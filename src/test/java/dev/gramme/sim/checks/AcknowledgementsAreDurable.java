@@ -124,7 +124,7 @@ public final class AcknowledgementsAreDurable extends LiveChecker {
         }
         if (counted.size() < needed) {
             addFinding(by + " answered that "
-                    + command.content().idempotencyKey() + " of " + key + " was written at W=" + needed + " ("
+                    + command.action().idempotencyKey() + " of " + key + " was written at W=" + needed + " ("
                     + written + "), but only the disks of " + holders + " have it");
         }
     }

@@ -5,6 +5,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
+import dev.gramme.protocol.codec.CommandCodec;
 import dev.gramme.sim.engine.Timeline;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,7 +24,7 @@ public final class IdempotencyKeysNameOneWrite extends LiveChecker {
 
     /** A client sends a write, or sends it again. */
     public void sent(PutCommand command) {
-        Content content = command.content();
+        Content content = CommandCodec.contentOf(command.action());
         Content before = contents.computeIfAbsent(command.key(), key -> new TreeMap<>())
                 .putIfAbsent(content.idempotencyKey(), content);
         if (before != null && !before.hasSameValue(content)) {
@@ -34,14 +35,14 @@ public final class IdempotencyKeysNameOneWrite extends LiveChecker {
     /** The cluster itself has decided on a write. It must then also mean the same versions each time. */
     public void decided(PutCommand command) {
         CausalContext before = contexts.computeIfAbsent(command.key(), key -> new TreeMap<>())
-                .putIfAbsent(command.content().idempotencyKey(), command.seen());
+                .putIfAbsent(command.action().idempotencyKey(), command.seen());
         if (before != null && !before.equals(command.seen())) {
             report(command, "writes that replace different versions");
         }
     }
 
     private void report(PutCommand command, String what) {
-        addFinding("the idempotency key " + command.content().idempotencyKey().text() + " of " + command.key()
+        addFinding("the idempotency key " + command.action().idempotencyKey().text() + " of " + command.key()
                 + " names " + what);
     }
 }

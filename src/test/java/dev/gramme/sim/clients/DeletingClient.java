@@ -1,11 +1,13 @@
 package dev.gramme.sim.clients;
 
+import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Now;
@@ -68,23 +70,24 @@ final class DeletingClient implements LocalClient {
     @Override
     public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
         cluster.idempotencyKeys().decided(command);
-        String name = command.content().idempotencyKey().text();
+        String name = command.action().idempotencyKey().text();
         Write write = writes.computeIfAbsent(
                 command.key() + " " + name,
                 ignored -> cluster.history()
                         .write(
                                 name.substring(0, name.indexOf('/')),
                                 command.key(),
-                                command.content().tombstone(),
+                                Actions.isDelete(command),
                                 cluster.history().pastOf(command),
                                 0));
         PutCommand named = new PutCommand(
                 command.key(),
                 command.seen(),
                 command.seenTime(),
-                command.content().withIdempotencyKey(Bytes.utf8(write.name())),
+                Actions.withIdempotencyKey(command.action(), Bytes.utf8(write.name())),
                 command.options(),
-                command.requestTime());
+                command.requestTime(),
+                WriteMode.DIRECT);
         long invoked = invokedNanos(command);
         long timeout = command.options().timeoutMillis() * Timeline.MILLI + GRACE_NANOS;
         new ReplyOrTimeout<PutOutcome>(cluster.timeline(), timeout, outcome -> {

@@ -1,6 +1,8 @@
 package dev.gramme.sim.clients;
 
 import dev.gramme.model.document.Change;
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -45,7 +47,7 @@ public final class DocumentClient {
     /** A document that expires after some seconds. */
     private static final Key BRIEF = Key.of(Bucket.DOCUMENTS, "brief");
 
-    private static final Content RENEWAL = Change.RENEWAL.in(Content.delete());
+    private static final Action RENEWAL = Change.RENEWAL.asPatch(Bytes.EMPTY);
 
     /** The client's last read. */
     private record Known(JsonObject json, CausalPast past) {
@@ -53,7 +55,7 @@ public final class DocumentClient {
     }
 
     /** @param seen with the context that the client sends; {@link CausalPast#NOTHING} for none */
-    private record Request(DocumentChange change, Content content, CausalPast seen) {}
+    private record Request(DocumentChange change, Action action, CausalPast seen) {}
 
     private final SimCluster cluster;
     private final Timeline timeline;
@@ -122,7 +124,7 @@ public final class DocumentClient {
         } else {
             Known read = random.chance(0.5) ? known.getOrDefault(key, Known.NOTHING) : Known.NOTHING;
             DocumentChange change = record(key, DocumentChange.Kind.DELETE, "", new TreeSet<>(), read.past);
-            send(change, Content.delete());
+            send(change, new Action.Put(Content.delete()));
         }
     }
 
@@ -159,7 +161,7 @@ public final class DocumentClient {
         } else if (!element.isEmpty()) {
             added.add(element);
         }
-        send(change, Change.patch(Bytes.utf8(json.encode())).in(Content.delete()));
+        send(change, Change.patch(Bytes.utf8(json.encode())).asPatch(Bytes.EMPTY));
     }
 
     /** Writes back what the client has read, with or without an element. */
@@ -176,7 +178,7 @@ public final class DocumentClient {
             items.add(added);
         }
         json.put("items", items);
-        send(change, Change.put(Bytes.utf8(json.encode())).in(Content.delete()));
+        send(change, Change.put(Bytes.utf8(json.encode())).asPatch(Bytes.EMPTY));
     }
 
     private DocumentChange record(
@@ -185,10 +187,11 @@ public final class DocumentClient {
         return cluster.history().documents().change(name, key, kind, element, kept, seen, ttlSeconds);
     }
 
-    private void send(DocumentChange change, Content asked) {
-        Content content = asked.withIdempotencyKey(Bytes.utf8(change.write().name()));
+    private void send(DocumentChange change, Action asked) {
+        Action action =
+                Actions.withIdempotencyKey(asked, Bytes.utf8(change.write().name()));
         // Without a context, each attempt reads anew.
-        Request request = new Request(change, content, change.write().seen());
+        Request request = new Request(change, action, change.write().seen());
         attempt(request, 1, timeline.nowNanos() + cluster.maxRetryNanos());
     }
 
@@ -217,12 +220,12 @@ public final class DocumentClient {
     /** Does what the REST API does: it reads first, unless the change is right whatever the document holds. */
     private void carryOut(NodeProcess process, Request request, Consumer<PutOutcome> reply) {
         DocumentChange change = request.change;
-        Content content = request.content;
+        Action action = request.action;
         CausalPast seen = request.seen;
         Key key = change.write().key();
         RequestOptions withTtl = options.withTtlSeconds(change.write().ttlSeconds());
         if (change.kind() == DocumentChange.Kind.ADD) {
-            process.put(new PutCommand(key, seen.context(), seen.time(), content, withTtl), reply);
+            process.put(new PutCommand(key, seen.context(), seen.time(), action, withTtl), reply);
             return;
         }
         boolean hasContext = !seen.context().isEmpty();
@@ -246,7 +249,7 @@ public final class DocumentClient {
                 cluster.history().documents().recordPartlyKnown(change);
             }
             process.put(
-                    new PutCommand(key, replaced.context(), replaced.time(), content, withTtl)
+                    new PutCommand(key, replaced.context(), replaced.time(), action, withTtl)
                             .withFound(read)
                             .after(timeline.nowNanos() - asked),
                     reply);

@@ -4,6 +4,8 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.document.Change;
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
@@ -119,24 +121,24 @@ public final class IndexedBucket {
         RequestOptions options = new RequestOptions(
                         0, policy == ConflictPolicy.STRONG || random.chance(0.7) ? 0 : 1, false, 1_000, null)
                 .withTtlSeconds(random.chance(0.15) ? 1 + random.below(20) : TimeToLive.BUCKET_DEFAULT);
-        Content content = content().withIdempotencyKey(Bytes.utf8(name + ++writes));
-        PutCommand blind = new PutCommand(key, CausalContext.EMPTY, 0, content, options);
+        Action action = Actions.withIdempotencyKey(action(), Bytes.utf8(name + ++writes));
+        PutCommand blind = new PutCommand(key, CausalContext.EMPTY, 0, action, options);
         if (policy == ConflictPolicy.STRONG) {
-            process.put(blind.withTerms(Terms.NONE), outcome -> {});
-        } else if (random.chance(0.2) && !content.tombstone()) {
+            process.put(blind.withMode(Terms.NONE), outcome -> {});
+        } else if (random.chance(0.2) && !Actions.isDelete(blind)) {
             process.put(blind, outcome -> {});
         } else {
             process.get(new GetCommand(key, RequestOptions.DEFAULT), outcome -> {
                 if (outcome instanceof GetOutcome.Read read) {
                     PutCommand put = new PutCommand(
-                            key, read.versions().context(), read.versions().latestTime(), content, options);
+                            key, read.versions().context(), read.versions().latestTime(), action, options);
                     process.put(policy == ConflictPolicy.MERGE ? put.withFound(read) : put, written -> {});
                 }
             });
         }
     }
 
-    private Content content() {
+    private Action action() {
         JsonObject order = new JsonObject();
         if (random.chance(0.85)) {
             order.put("address", new JsonObject().put("city", random.pick(CITIES)));
@@ -146,10 +148,10 @@ public final class IndexedBucket {
         }
         Bytes json = Bytes.utf8(order.encode());
         if (random.chance(0.2)) {
-            return Content.delete();
+            return new Action.Put(Content.delete());
         }
         return policy == ConflictPolicy.MERGE
-                ? Change.put(json).in(Content.delete())
-                : Content.value(random.chance(0.05) ? Bytes.utf8("no JSON") : json, "application/json");
+                ? Change.put(json).asPatch(Bytes.EMPTY)
+                : new Action.Put(Content.value(random.chance(0.05) ? Bytes.utf8("no JSON") : json, "application/json"));
     }
 }

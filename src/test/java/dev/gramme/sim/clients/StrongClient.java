@@ -1,6 +1,8 @@
 package dev.gramme.sim.clients;
 
 import dev.gramme.model.document.Change;
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -126,15 +128,9 @@ public final class StrongClient {
         if (dice < 6) {
             read(process, key);
         } else if (dice < 8) {
-            write(
-                    process,
-                    key,
-                    put,
-                    StrongOperation.Condition.ABSENT,
-                    new Terms(Terms.Kind.WRITE_AND_SHOW, null, Terms.Tags.ANY),
-                    "");
+            write(process, key, put, StrongOperation.Condition.ABSENT, new Terms(true, null, Terms.Tags.ANY), "");
         } else if (dice < 12 && last != null) {
-            Terms ifMatch = new Terms(Terms.Kind.WRITE_AND_SHOW, new Terms.Tags(false, List.of(last.dot)), null);
+            Terms ifMatch = new Terms(true, new Terms.Tags(false, List.of(last.dot)), null);
             write(
                     process,
                     key,
@@ -150,7 +146,7 @@ public final class StrongClient {
                     key,
                     StrongOperation.Kind.PATCH,
                     StrongOperation.Condition.NONE,
-                    new Terms(Terms.Kind.WRITE_AND_SHOW, null, null),
+                    new Terms(true, null, null),
                     "");
         } else if (dice < 19) {
             String test = "\"if\":{\"/count\":{\"lessThan\":" + MOST_NAMES + "}},";
@@ -203,19 +199,19 @@ public final class StrongClient {
             String test) {
         StrongOperation write = record(key, kind, condition);
         String names = "[\"" + write.name() + "\"]";
-        Content content = switch (kind) {
-            case READ, DELETE -> Content.delete();
+        Action action = switch (kind) {
+            case READ, DELETE -> new Action.Put(Content.delete());
             case PUT, PUT_BRIEF ->
-                Content.value(Bytes.utf8("{\"count\":1,\"names\":" + names + "}"), "application/json");
+                new Action.Put(Content.value(Bytes.utf8("{\"count\":1,\"names\":" + names + "}"), "application/json"));
             case PATCH ->
                 Change.patch(Bytes.utf8(
                                 "{" + test + "\"increment\":{\"/count\":1},\"add\":{\"/names\":" + names + "}}"))
-                        .in(Content.delete());
+                        .asPatch(Bytes.EMPTY);
         };
         RequestOptions withTtl = options.withTtlSeconds(kind == StrongOperation.Kind.PUT_BRIEF ? 1 : 0);
         PutCommand command = new PutCommand(
-                key, CausalContext.EMPTY, 0, content.withIdempotencyKey(Bytes.utf8(write.name())), withTtl);
-        attempt(process, write, command.withTerms(terms), 1, timeline.nowNanos() + cluster.maxRetryNanos());
+                key, CausalContext.EMPTY, 0, Actions.withIdempotencyKey(action, Bytes.utf8(write.name())), withTtl);
+        attempt(process, write, command.withMode(terms), 1, timeline.nowNanos() + cluster.maxRetryNanos());
     }
 
     /** @param untilNanos when the last attempt must have ended, as for {@link Client} */

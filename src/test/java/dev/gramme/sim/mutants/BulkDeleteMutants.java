@@ -1,5 +1,6 @@
 package dev.gramme.sim.mutants;
 
+import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.ListCommand;
@@ -33,7 +34,7 @@ final class BulkDeleteMutants {
             return new ChangedPuts(client) {
                 @Override
                 public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
-                    String name = command.content().idempotencyKey().text();
+                    String name = command.action().idempotencyKey().text();
                     Bytes changed = Bytes.utf8(name.substring(0, name.indexOf('/') + 1));
                     boolean isRecord = command.key().equals(BackgroundDeletes.RECORDS);
                     client.put(isRecord ? withIdempotencyKey(command, changed) : command, then);
@@ -46,7 +47,7 @@ final class BulkDeleteMutants {
                     command.key(),
                     command.seen(),
                     command.seenTime(),
-                    command.content().withIdempotencyKey(key),
+                    Actions.withIdempotencyKey(command.action(), key),
                     command.options());
         }
     }
@@ -61,7 +62,7 @@ final class BulkDeleteMutants {
                 @Override
                 public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
                     boolean isRecord = command.key().equals(BackgroundDeletes.RECORDS);
-                    boolean isLasting = !isRecord && !command.content().tombstone();
+                    boolean isLasting = !isRecord && !Actions.isDelete(command);
                     if (isLasting || (isRecord && isCancelling)) {
                         isCancelling = isLasting;
                         Dot dot = new Dot(1, 1);

@@ -2,6 +2,7 @@ package dev.gramme.sim.mutants;
 
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
@@ -38,9 +39,9 @@ final class DocumentMutants {
         public Event event(NodeId self, Event event) {
             return withSeen(
                     event,
-                    put -> put.found() == null
-                            ? put.seen()
-                            : put.seen().join(put.found().state().context()));
+                    put -> put.mode() instanceof WriteMode.AfterRead read
+                            ? put.seen().join(read.state().context())
+                            : put.seen());
         }
     }
 
@@ -84,8 +85,7 @@ final class DocumentMutants {
         public Event event(NodeId self, Event event) {
             return event instanceof Event.Put(long request, PutCommand put) && Bucket.hasDocuments(put.key())
                     ? new Event.Put(
-                            request,
-                            new PutCommand(put.key(), put.seen(), put.seenTime(), put.content(), put.options()))
+                            request, new PutCommand(put.key(), put.seen(), put.seenTime(), put.action(), put.options()))
                     : event;
         }
     }
@@ -131,16 +131,7 @@ final class DocumentMutants {
 
     private static Event withSeen(Event event, Function<PutCommand, CausalContext> seen) {
         return event instanceof Event.Put(long request, PutCommand put) && Bucket.hasDocuments(put.key())
-                ? new Event.Put(
-                        request,
-                        new PutCommand(
-                                put.key(),
-                                seen.apply(put),
-                                put.seenTime(),
-                                put.content(),
-                                put.options(),
-                                put.requestTime(),
-                                put.found()))
+                ? new Event.Put(request, put.withSeen(seen.apply(put)))
                 : event;
     }
 

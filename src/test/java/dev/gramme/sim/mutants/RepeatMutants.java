@@ -1,5 +1,6 @@
 package dev.gramme.sim.mutants;
 
+import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
@@ -17,18 +18,18 @@ final class RepeatMutants {
         @Override
         public Event event(NodeId self, Event event) {
             if (!(event instanceof Event.Put(long request, PutCommand put))
-                    || !put.content().tombstone()
+                    || !Actions.isDelete(put)
                     || !put.seen().isEmpty()) {
                 return event;
             }
-            Bytes other = Bytes.utf8(put.content().idempotencyKey().text() + "#" + ++forgotten);
+            Bytes other = Bytes.utf8(put.action().idempotencyKey().text() + "#" + ++forgotten);
             return new Event.Put(
                     request,
                     new PutCommand(
                             put.key(),
                             put.seen(),
                             put.seenTime(),
-                            put.content().withIdempotencyKey(other),
+                            Actions.withIdempotencyKey(put.action(), other),
                             put.options()));
         }
     }

@@ -1,5 +1,6 @@
 package dev.gramme.sim.mutants;
 
+import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -32,7 +33,7 @@ final class RequestMutants {
         public Event event(NodeId self, Event event) {
             return changePut(event, put -> {
                 all = all.join(put.seen());
-                return new PutCommand(put.key(), all, put.seenTime(), put.content(), put.options());
+                return new PutCommand(put.key(), all, put.seenTime(), put.action(), put.options());
             });
         }
     }
@@ -43,8 +44,7 @@ final class RequestMutants {
         public Event event(NodeId self, Event event) {
             return changePut(
                     event,
-                    put -> new PutCommand(
-                            put.key(), CausalContext.EMPTY, put.seenTime(), put.content(), put.options()));
+                    put -> new PutCommand(put.key(), CausalContext.EMPTY, put.seenTime(), put.action(), put.options()));
         }
     }
 
@@ -55,12 +55,12 @@ final class RequestMutants {
         @Override
         public Event event(NodeId self, Event event) {
             return changePut(event, put -> {
-                String key = put.content().idempotencyKey().text() + "#" + ++attempts;
+                String key = put.action().idempotencyKey().text() + "#" + ++attempts;
                 return new PutCommand(
                         put.key(),
                         put.seen(),
                         put.seenTime(),
-                        put.content().withIdempotencyKey(Bytes.utf8(key)),
+                        Actions.withIdempotencyKey(put.action(), Bytes.utf8(key)),
                         put.options());
             });
         }
@@ -86,7 +86,7 @@ final class RequestMutants {
             return changePut(event, put -> {
                 RequestOptions o = put.options();
                 RequestOptions strict = new RequestOptions(o.r(), o.w(), true, o.timeoutMillis(), o.preferred());
-                return new PutCommand(put.key(), put.seen(), put.seenTime(), put.content(), strict);
+                return new PutCommand(put.key(), put.seen(), put.seenTime(), put.action(), strict);
             });
         }
     }
@@ -163,7 +163,7 @@ final class RequestMutants {
                 return event;
             }
             PutCommand put = m.command();
-            PutCommand now = new PutCommand(put.key(), put.seen(), put.seenTime(), put.content(), put.options());
+            PutCommand now = new PutCommand(put.key(), put.seen(), put.seenTime(), put.action(), put.options());
             return new Event.Received(from, new Message.CoordinatePut(m.id(), now, m.fence(), m.runId()));
         }
     }

@@ -6,7 +6,6 @@ import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.VersionSet;
@@ -38,7 +37,7 @@ record ConditionalWrite(
 
     /** Writes to a strong bucket, if the conditions hold at that moment. */
     Uni<Reply> putIfHolds(PutCommand command) {
-        return put(command.withTerms(conditions.asTerms(Terms.Kind.WRITE)));
+        return put(command.withMode(conditions.asTerms(false)));
     }
 
     /**
@@ -74,7 +73,7 @@ record ConditionalWrite(
      * again.
      */
     private Uni<Reply> checkDocument(PutCommand command, GetOutcome.Read read, Function<PutCommand, Uni<Reply>> write) {
-        if (!conditions.isEmpty() && !DocumentState.remembers(read.replicaState(), command.content())) {
+        if (!conditions.isEmpty() && !DocumentState.remembers(read.replicaState(), command.action())) {
             conditions.check(EntityTag.named(read, ConflictPolicy.MERGE));
         }
         return write.apply(withSeen(command, read.versions()).withFound(read));
@@ -89,6 +88,6 @@ record ConditionalWrite(
         boolean isContextExact = conditions.namesNoValue() && !command.seen().isEmpty();
         CausalContext seen = isContextExact ? command.seen() : command.seen().join(versions.context());
         long time = Math.max(command.seenTime(), versions.latestTime());
-        return new PutCommand(command.key(), seen, time, command.content(), command.options());
+        return new PutCommand(command.key(), seen, time, command.action(), command.options());
     }
 }

@@ -39,9 +39,9 @@ record Conditions(@Nullable EntityTagList match, @Nullable EntityTagList noneMat
     }
 
     /** Returns the conditions for a strong bucket, whose owners check them. */
-    Terms asTerms(Terms.Kind kind) {
+    Terms asTerms(boolean isShown) {
         return new Terms(
-                kind, match == null ? null : match.asTags(false), noneMatch == null ? null : noneMatch.asTags(true));
+                isShown, match == null ? null : match.asTags(false), noneMatch == null ? null : noneMatch.asTags(true));
     }
 
     /** Whether {@code If-Match} names no value, and so does not say which ones the client has seen. */

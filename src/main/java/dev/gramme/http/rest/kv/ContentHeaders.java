@@ -5,6 +5,7 @@ import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.version.Content;
+import dev.gramme.protocol.codec.CommandCodec;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 import java.time.Instant;
@@ -45,7 +46,7 @@ final class ContentHeaders {
                     + " are allowed";
             throw Problem.of(ProblemKind.BAD_HEADER, detail).toException();
         }
-        if (Content.isReserved(type)) {
+        if (CommandCodec.isReserved(type)) {
             throw Problem.of(ProblemKind.BAD_HEADER, type + " is a type that only the nodes themselves write")
                     .withHint("Send a document as application/json, to a bucket with the conflictPolicy merge.")
                     .withOutcome(Problem.FAILED)

@@ -9,6 +9,7 @@ import dev.gramme.http.RestLimits;
 import dev.gramme.http.rest.RequestOptionsParser;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.document.RefusedChangeException;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -27,7 +28,6 @@ import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.MultiMap;
 import jakarta.enterprise.context.ApplicationScoped;
-import java.util.Collections;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
@@ -88,12 +88,13 @@ public class DocumentWrites {
      * @param asked with the new JSON as its value
      * @throws ProblemException if that is not JSON
      */
-    static Content replacement(Content asked) {
+    static Action replacement(Content asked) {
         return parse(
                         Change::put,
                         asked.value(),
                         "This bucket merges JSON documents: send one, or write other values to another bucket.")
-                .in(asked);
+                .asPatch(asked.metadata(), asked.idempotencyKey())
+                .withExpiry(asked.expiresMillis());
     }
 
     private static Change parse(Function<Bytes, Change> reading, Bytes json, String hint) {
@@ -119,23 +120,19 @@ public class DocumentWrites {
         ClientContext seen = ContextHeader.of(headers, key, contexts);
         RequestOptions options = RequestOptionsParser.parse(request.query(), buckets.replicas(), seen.fastest())
                 .withTtlSeconds(ContentHeaders.ttl(headers));
-        Content content = new Content(
-                false,
-                Bytes.EMPTY,
-                OPERATIONS,
-                ContentHeaders.metadata(headers, limits.metadataBytes()),
-                idempotencyKeys.of(headers.get(IdempotencyKeys.HEADER)));
+        var metadata = ContentHeaders.metadata(headers, limits.metadataBytes());
+        Bytes idempotencyKey = idempotencyKeys.of(headers.get(IdempotencyKeys.HEADER));
         boolean isShown = request.mayRead() && Preferences.wantRepresentation(headers);
         long beganNanos = coordinator.nanoTime();
         return body.get().chain(json -> {
             Change change = parse(reading, json, HOW_TO_PATCH);
-            PutCommand command = new PutCommand(key, seen.seen(), seen.time(), change.in(content), options);
+            PutCommand command =
+                    new PutCommand(key, seen.seen(), seen.time(), change.asPatch(metadata, idempotencyKey), options);
             if (change.hasConditions()) {
                 checkConditionsAllowed(request);
             }
             if (buckets.isStrong(key.bucket())) {
-                Terms.Kind kind = isShown ? Terms.Kind.WRITE_AND_SHOW : Terms.Kind.WRITE;
-                return changeIfHolds(command.withTerms(conditions.asTerms(kind)), request);
+                return changeIfHolds(command.withMode(conditions.asTerms(isShown)), request);
             }
             Function<PutCommand, Uni<Reply>> write = isShown
                     ? found -> changeAndRead(found, request, beganNanos)
@@ -249,19 +246,14 @@ public class DocumentWrites {
      */
     Uni<PutOutcome> renew(
             Key key, GetOutcome.Read read, Conditions conditions, RequestOptions options, MultiMap headers) {
-        Content content = new Content(
-                false,
-                Bytes.EMPTY,
-                OPERATIONS,
-                Collections.emptySortedMap(),
-                idempotencyKeys.of(headers.get(IdempotencyKeys.HEADER)));
-        PutCommand command = new PutCommand(
-                key, CausalContext.EMPTY, read.versions().latestTime(), Change.RENEWAL.in(content), options);
+        Action renewal = Change.RENEWAL.asPatch(idempotencyKeys.of(headers.get(IdempotencyKeys.HEADER)));
+        PutCommand command =
+                new PutCommand(key, CausalContext.EMPTY, read.versions().latestTime(), renewal, options);
         if (!buckets.isStrong(key.bucket())) {
             return coordinator.put(command.withFound(read));
         }
-        Terms asked = conditions.asTerms(Terms.Kind.WRITE);
+        Terms asked = conditions.asTerms(false);
         Terms.Tags match = Objects.requireNonNullElse(asked.match(), Terms.Tags.ANY);
-        return coordinator.put(command.withTerms(new Terms(asked.kind(), match, asked.noneMatch())));
+        return coordinator.put(command.withMode(new Terms(false, match, asked.noneMatch())));
     }
 }

@@ -232,7 +232,7 @@ final class KvReplies {
                 .withOutcome(Problem.INDETERMINATE)
                 .withHeader(
                         IdempotencyKeys.HEADER,
-                        IdempotencyKeys.header(command.content().idempotencyKey()));
+                        IdempotencyKeys.header(command.action().idempotencyKey()));
     }
 
     static String httpDate(long time) {

@@ -1,6 +1,7 @@
 package dev.gramme.http.rest.kv;
 
 import dev.gramme.http.ProblemReply;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
@@ -40,13 +41,13 @@ record RetriedWrite(PutCommand command, Dot dot, long time, CausalContext contex
      * @throws dev.gramme.http.ProblemException if the idempotency key belongs to another write
      */
     static @Nullable RetriedWrite find(PutCommand command, VersionSet versions) {
-        if (versions.isKeyReused(command.content())) {
+        if (command.action() instanceof Action.Put put && versions.isKeyReused(put.content())) {
             throw ProblemReply.of(
                             Failure.IDEMPOTENCY_KEY_REUSED,
                             "this idempotency key was used for another write to " + command.key())
                     .toException();
         }
-        Bytes key = command.content().idempotencyKey();
+        Bytes key = command.action().idempotencyKey();
         Version existing = versions.find(key);
         if (existing != null) {
             long expires = existing.content().expiresMillis();

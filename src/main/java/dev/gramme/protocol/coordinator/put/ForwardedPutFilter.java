@@ -1,7 +1,7 @@
 package dev.gramme.protocol.coordinator.put;
 
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.PutOutcome;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.coordinator.QuorumRules;
 import dev.gramme.protocol.core.EventContext;
@@ -82,7 +82,7 @@ public final class ForwardedPutFilter {
                 ? fences.minimumMergeFence(partition)
                 : fences.minimumHintFence(partition);
         // A read of a strong key brings no value along.
-        if (message.fence() >= minimum || Terms.READ.equals(message.command().terms())) {
+        if (message.fence() >= minimum || message.command().action() instanceof Action.Read) {
             return false;
         }
         event.out().count(MetricEvent.OUTDATED_REFUSED);

@@ -222,13 +222,13 @@ class BadInputTest {
                 .header("Retry-After", "1")
                 .extract()
                 .header("Idempotency-Key");
-        assertEquals(key, IdempotencyKeys.header(node.lastPut().content().idempotencyKey()));
+        assertEquals(key, IdempotencyKeys.header(node.lastPut().action().idempotencyKey()));
         given().header("Idempotency-Key", key)
                 .body("v")
                 .put("/v1/kv/b/k")
                 .then()
                 .statusCode(204);
-        assertEquals(Bytes.utf8(key), node.lastPut().content().idempotencyKey());
+        assertEquals(Bytes.utf8(key), node.lastPut().action().idempotencyKey());
     }
 
     @Test

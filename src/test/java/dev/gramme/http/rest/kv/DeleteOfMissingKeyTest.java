@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.http.MemoryNode;
 import dev.gramme.http.Reply;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
@@ -54,7 +55,7 @@ class DeleteOfMissingKeyTest {
     void it_writes_a_tombstone_when_the_owners_have_no_value() {
         assertEquals(204, delete(RequestOptions.DEFAULT).status());
         assertTrue(node.lastGet().options().strict());
-        assertTrue(node.lastPut().content().tombstone());
+        assertTrue(Actions.isDelete(node.lastPut()));
     }
 
     @Test
@@ -83,7 +84,7 @@ class DeleteOfMissingKeyTest {
         node.set(new BucketProperties("b", ConflictPolicy.LAST_WRITE_WINS, 2, 2, 1));
         node.nextGetEndsAs(SPLIT);
         assertEquals(204, delete(RequestOptions.DEFAULT).status());
-        assertTrue(node.lastPut().content().tombstone());
+        assertTrue(Actions.isDelete(node.lastPut()));
     }
 
     @Test

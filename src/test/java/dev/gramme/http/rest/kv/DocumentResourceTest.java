@@ -7,16 +7,16 @@ import static org.hamcrest.Matchers.notNullValue;
 import static org.hamcrest.Matchers.nullValue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.http.MemoryNode;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
-import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -100,9 +100,11 @@ class DocumentResourceTest {
     @Test
     void only_changes_that_remove_or_replace_something_need_a_read() {
         patch("{\"increment\":{\"/visits\":1},\"add\":{\"/items\":\"tea\"}}").statusCode(204);
-        assertNull(node.lastPut().found());
+        assertEquals(WriteMode.DIRECT, node.lastPut().mode());
         patch("{\"set\":{\"/name\":\"Ann\"}}").statusCode(204);
-        assertEquals(1, node.lastPut().found().state().siblings().size());
+        assertEquals(
+                1,
+                ((WriteMode.AfterRead) node.lastPut().mode()).state().siblings().size());
     }
 
     @ParameterizedTest
@@ -293,12 +295,12 @@ class DocumentResourceTest {
 
     private static Version named(String name, long actor, long counter, long time) {
         Dot dot = new Dot(actor, counter);
-        Content change = Change.put(Bytes.utf8("{\"name\":\"" + name + "\"}")).in(Content.value(Bytes.EMPTY, JSON));
+        Action change = Change.put(Bytes.utf8("{\"name\":\"" + name + "\"}")).asPatch(Bytes.EMPTY);
         return new Version(
                 dot,
                 time,
                 DocumentState.of(VersionSet.EMPTY)
-                        .with(List.of(new Version(dot, time, change)), CausalContext.EMPTY, time, 0)
+                        .with(List.of(new DocumentState.Asked(dot, change)), CausalContext.EMPTY, time, 0)
                         .content());
     }
 

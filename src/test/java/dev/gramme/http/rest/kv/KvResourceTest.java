@@ -270,10 +270,10 @@ class KvResourceTest {
     @Test
     void puts_without_an_idempotency_key_get_one_each() {
         put("k", "v");
-        var first = node.lastPut().content().idempotencyKey();
+        var first = node.lastPut().action().idempotencyKey();
         put("k", "v");
         assertTrue(first.size() > 12);
-        assertNotEquals(first, node.lastPut().content().idempotencyKey());
+        assertNotEquals(first, node.lastPut().action().idempotencyKey());
     }
 
     @Test

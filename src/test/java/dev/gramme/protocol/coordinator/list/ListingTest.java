@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.document.Change;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.ListCommand;
@@ -120,11 +121,9 @@ class ListingTest {
     @Test
     void a_document_is_listed_with_its_json_until_it_is_deleted() {
         cluster.bucket("b", ConflictPolicy.MERGE);
-        Content increment =
-                Change.patch(Bytes.utf8("{\"increment\":{\"/visits\":1}}")).in(Content.delete());
-        cluster.put(
-                asked,
-                new PutCommand(KEY, CausalContext.EMPTY, 0, increment.withIdempotencyKey(Bytes.utf8("i")), SLOPPY));
+        Action increment =
+                Change.patch(Bytes.utf8("{\"increment\":{\"/visits\":1}}")).asPatch(Bytes.utf8("i"));
+        cluster.put(asked, new PutCommand(KEY, CausalContext.EMPTY, 0, increment, SLOPPY));
 
         ListOutcome.Keys page = (ListOutcome.Keys) cluster.list(asked, command(partition, 100, true, STRICT));
         VersionSet shown =

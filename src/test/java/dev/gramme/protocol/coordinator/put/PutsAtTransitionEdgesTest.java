@@ -198,7 +198,7 @@ class PutsAtTransitionEdgesTest {
         Key key = ownedBy(four, four.id(1), four.id(2), four.id(3));
         List<NodeId> owners = four.nodes.owners(key);
         owners.subList(1, 3).forEach(four.nodes::silentlyDown);
-        PutCommand command = four.nodes.command(key, CausalContext.EMPTY, "v").withTerms(Terms.NONE);
+        PutCommand command = four.nodes.command(key, CausalContext.EMPTY, "v").withMode(Terms.NONE);
         long request = four.nodes.send(owners.getFirst(), with(command, options(2, 2, true, 1_000)));
 
         four.setPhase(owners.getFirst(), null, false, new BitSet());
@@ -219,7 +219,7 @@ class PutsAtTransitionEdgesTest {
         five.nodes.ids.stream()
                 .filter(id -> !five.nodes.owners(key).contains(id))
                 .forEach(five.nodes::silentlyDown);
-        PutCommand command = five.nodes.command(key, CausalContext.EMPTY, "v").withTerms(Terms.NONE);
+        PutCommand command = five.nodes.command(key, CausalContext.EMPTY, "v").withMode(Terms.NONE);
         long request = five.nodes.send(proposer, with(command, options(2, 2, true, 1_000)));
         five.nodes.pass(50);
         assertNull(five.nodes.puts.get(request));

@@ -53,7 +53,7 @@ class RetriedConditionalWritesTest {
                 .context();
         assertInstanceOf(PutOutcome.Written.class, three.put(first, delete(seen)));
         GetOutcome.Read found = again(third);
-        assertNotNull(found.versions().replaced().find(mine.content().idempotencyKey()));
+        assertNotNull(found.versions().replaced().find(mine.action().idempotencyKey()));
         assertEquals(List.of(), texts(three.get(third, KEY).versions()));
         three.put(second, KEY, found.versions().context(), "theirs");
         three.pass(2_000);

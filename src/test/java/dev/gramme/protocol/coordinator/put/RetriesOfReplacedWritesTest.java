@@ -118,7 +118,7 @@ class RetriesOfReplacedWritesTest {
     void an_idempotency_key_reused_for_another_value_is_refused() {
         CausalContext seen = written(three.put(alone, put)).context();
         Content other = Content.value(Bytes.utf8("other"), "text/plain")
-                .withIdempotencyKey(put.content().idempotencyKey());
+                .withIdempotencyKey(put.action().idempotencyKey());
         PutCommand reused = new PutCommand(KEY, NOTHING, 0, other, put.options());
         for (NodeId node : three.ids) {
             assertRefused(three.put(node, reused));
@@ -141,7 +141,7 @@ class RetriesOfReplacedWritesTest {
 
     private PutCommand delete(CausalContext seen) {
         PutCommand command = three.command(KEY, seen, "");
-        Content content = Content.delete().withIdempotencyKey(command.content().idempotencyKey());
+        Content content = Content.delete().withIdempotencyKey(command.action().idempotencyKey());
         return new PutCommand(KEY, seen, 0, content, options(0, 2, false, 500));
     }
 

@@ -102,7 +102,7 @@ class WipedFirstNodeWritesTest {
         NodeId owner = five.owners(key).get(0);
         five.put(owner, key, CausalContext.EMPTY, "deleted");
         PutCommand put = five.command(key, five.held(owner, key).context(), "");
-        Content delete = Content.delete().withIdempotencyKey(put.content().idempotencyKey());
+        Content delete = Content.delete().withIdempotencyKey(put.action().idempotencyKey());
         five.put(owner, new PutCommand(key, put.seen(), 0, delete, put.options()));
         five.pass(3 * PURGE_AFTER_MILLIS);
         assertEquals(0, five.held(owner, key).siblings().size(), "the tombstone is purged");

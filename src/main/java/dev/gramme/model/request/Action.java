@@ -1,0 +1,87 @@
+package dev.gramme.model.request;
+
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
+import java.util.SortedMap;
+import java.util.zip.CRC32C;
+
+/** The thing that a {@link PutCommand} does to its key. */
+public sealed interface Action {
+    /** Is the same in each attempt of a write, so that a command can safely be sent twice. */
+    Bytes idempotencyKey();
+
+    /** When the result expires, in milliseconds since the epoch; 0 for never, or if that is not fixed yet. */
+    long expiresMillis();
+
+    /** Returns the action with another expiry, or unchanged if it writes nothing that can expire. */
+    Action withExpiry(long millis);
+
+    /**
+     * Returns a checksum that tells a retry from another write with the same idempotency key. Documents and strong keys
+     * store parts of it, so it must not change between versions of Gramme.
+     */
+    default CRC32C checksum() {
+        return switch (this) {
+            case Put(Content content) -> checksum(content.tombstone(), content.value());
+            case Patch patch -> checksum(false, patch.change());
+            case Read read -> checksum(false, Bytes.EMPTY);
+        };
+    }
+
+    private static CRC32C checksum(boolean isDelete, Bytes bytes) {
+        CRC32C crc = new CRC32C();
+        crc.update(isDelete ? 1 : 0);
+        crc.update(bytes.array());
+        return crc;
+    }
+
+    /** Replaces the value by another one, or by a tombstone. */
+    record Put(Content content) implements Action {
+        @Override
+        public Bytes idempotencyKey() {
+            return content.idempotencyKey();
+        }
+
+        @Override
+        public long expiresMillis() {
+            return content.expiresMillis();
+        }
+
+        @Override
+        public Put withExpiry(long millis) {
+            return content.tombstone() ? this : new Put(content.withExpiry(millis));
+        }
+    }
+
+    /**
+     * Changes a JSON document, in a bucket that merges documents or in a strong one.
+     *
+     * @param change an encoded {@link dev.gramme.model.document.Change}, which only the node that applies it decodes
+     * @param metadata of the document, if the change creates it or replaces all of it
+     */
+    record Patch(Bytes change, SortedMap<String, String> metadata, Bytes idempotencyKey, long expiresMillis)
+            implements Action {
+        @Override
+        public Patch withExpiry(long millis) {
+            return new Patch(change, metadata, idempotencyKey, millis);
+        }
+    }
+
+    /** Changes nothing. The outcome shows the value of a strong key, after the owners have agreed on it. */
+    record Read() implements Action {
+        @Override
+        public Bytes idempotencyKey() {
+            return Bytes.EMPTY;
+        }
+
+        @Override
+        public long expiresMillis() {
+            return 0;
+        }
+
+        @Override
+        public Read withExpiry(long millis) {
+            return this;
+        }
+    }
+}

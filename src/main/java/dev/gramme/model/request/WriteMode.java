@@ -1,0 +1,20 @@
+package dev.gramme.model.request;
+
+import dev.gramme.model.version.VersionSet;
+
+/** Says which state of its key a {@link PutCommand} applies to. With {@link Terms}, the key's owners agree on it. */
+public sealed interface WriteMode permits WriteMode.Direct, WriteMode.AfterRead, Terms {
+    WriteMode DIRECT = new Direct();
+
+    /** The command applies to the state that its coordinator holds. */
+    record Direct() implements WriteMode {}
+
+    /**
+     * The coordinator first merges the result of a read into its state, because a change of a document must know what
+     * it replaces.
+     *
+     * @param state the merged states of R replicas
+     * @param fence the state is not older than this fence ({@link dev.gramme.protocol.core.PurgeFences})
+     */
+    record AfterRead(VersionSet state, long fence) implements WriteMode {}
+}
