@@ -48,12 +48,14 @@ public abstract class Operation {
     /** When {@link #wake} should be called next. */
     public abstract long wakeNanos();
 
-    /** Whether the client has its answer. */
-    public abstract boolean isAnswered();
+    /** Whether the client has its answer. Most operations end with it. */
+    public boolean isAnswered() {
+        return isFinished();
+    }
 
     /** Whether the operation waits for nothing any more. */
     public abstract boolean isFinished();
 
-    /** Returns what the finished operation still holds of {@link PeerLatency}. */
-    public abstract void release();
+    /** Returns what the finished operation still holds of {@link PeerLatency}. Most hold nothing. */
+    public void release() {}
 }

@@ -311,17 +311,7 @@ final class Round extends Operation {
     }
 
     @Override
-    public boolean isAnswered() {
-        return over;
-    }
-
-    @Override
     public boolean isFinished() {
         return over;
-    }
-
-    @Override
-    public void release() {
-        // The commands that wait bound its messages.
     }
 }

@@ -246,17 +246,7 @@ final class StrongRead extends Operation {
     }
 
     @Override
-    public boolean isAnswered() {
-        return over;
-    }
-
-    @Override
     public boolean isFinished() {
         return over;
-    }
-
-    @Override
-    public void release() {
-        // It waits for an owner no longer than a put does.
     }
 }

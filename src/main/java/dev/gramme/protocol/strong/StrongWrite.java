@@ -101,17 +101,7 @@ final class StrongWrite extends Operation {
     }
 
     @Override
-    public boolean isAnswered() {
-        return answered;
-    }
-
-    @Override
     public boolean isFinished() {
         return answered;
-    }
-
-    @Override
-    public void release() {
-        // It counts for no limit of another node.
     }
 }

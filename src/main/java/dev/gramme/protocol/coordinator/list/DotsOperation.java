@@ -131,17 +131,7 @@ public final class DotsOperation extends Operation {
     }
 
     @Override
-    public boolean isAnswered() {
-        return answered;
-    }
-
-    @Override
     public boolean isFinished() {
         return answered;
-    }
-
-    @Override
-    public void release() {
-        // Holds nothing of the peers' latency.
     }
 }

@@ -348,17 +348,7 @@ public final class ListOperation extends Operation {
     }
 
     @Override
-    public boolean isAnswered() {
-        return answered;
-    }
-
-    @Override
     public boolean isFinished() {
         return answered;
-    }
-
-    @Override
-    public void release() {
-        // Holds nothing of the peers' latency: a page takes longer than a get.
     }
 }

@@ -240,11 +240,6 @@ public final class ForwardedPut extends Operation {
     }
 
     @Override
-    public boolean isAnswered() {
-        return answered;
-    }
-
-    @Override
     public boolean isFinished() {
         return answered;
     }

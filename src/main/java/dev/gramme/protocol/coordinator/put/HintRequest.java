@@ -92,9 +92,4 @@ final class HintRequest extends Operation {
     public boolean isFinished() {
         return finished;
     }
-
-    @Override
-    public void release() {
-        // This request counts for no limit of its node.
-    }
 }

@@ -67,17 +67,7 @@ final class WaitingChange extends Operation {
     }
 
     @Override
-    public boolean isAnswered() {
-        return isOver;
-    }
-
-    @Override
     public boolean isFinished() {
         return isOver;
-    }
-
-    @Override
-    public void release() {
-        // It counts for no limit of another node.
     }
 }
