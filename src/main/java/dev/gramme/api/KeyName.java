@@ -31,10 +31,6 @@ public record KeyName(
         @Nullable
         String sortBase64) {
 
-    public static KeyName of(String bucket, byte[] key) {
-        return of(bucket, key, new byte[0]);
-    }
-
     /** @param sort empty unless the value is a record */
     public static KeyName of(String bucket, byte[] key, byte[] sort) {
         Base64.Encoder base64 = Base64.getEncoder();

@@ -116,14 +116,6 @@ public final class Client {
         return right == Right.WRITE && BackgroundDeletes.RECORDS.bucket().equals(bucket) ? Right.ADMIN : right;
     }
 
-    /**
-     * @param bucket null for all buckets
-     * @throws ProblemException if the client lacks the right for all keys of the bucket
-     */
-    public void require(Right right, @Nullable String bucket) {
-        require(right, bucket, Bytes.EMPTY);
-    }
-
     /** @throws ProblemException if the client lacks the right for a key that begins with {@code beginning} */
     public void require(Right right, @Nullable String bucket, Bytes beginning) {
         if (!may(right, bucket, beginning)) {

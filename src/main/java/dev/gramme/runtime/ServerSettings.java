@@ -156,10 +156,12 @@ record ServerSettings(
      * @param maxQueuedBytes the size of the changes that may wait for the commit log
      */
     DataPlaneSettings planeSettings(long maxQueuedBytes) {
-        return DataPlaneSettings.defaults(self, loops)
-                .withExchanges(ExchangeLimits.DEFAULT.withInterval(repairMillis))
-                .withHints(hints)
-                .withPurges(PurgeLimits.DEFAULT.withAge(collectAfterMillis).withQueue(maxQueuedBytes));
+        return DataPlaneSettings.of(
+                self,
+                loops,
+                ExchangeLimits.DEFAULT.withInterval(repairMillis),
+                hints,
+                PurgeLimits.DEFAULT.withAge(collectAfterMillis).withQueue(maxQueuedBytes));
     }
 
     private static StorageSettings storage(NodeConfig config, NodeId self, int loops) {

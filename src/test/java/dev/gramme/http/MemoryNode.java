@@ -118,7 +118,7 @@ public class MemoryNode
     private final MemoryRing cluster;
     private PurgeStatistics purges = new PurgeStatistics();
     private ExchangeStatistics repairs = new ExchangeStatistics(1);
-    private ScrubStatistics scrub = ScrubStatistics.NONE;
+    private ScrubStatistics scrub = new ScrubStatistics(0, 0, 0, 0, 0, List.of(), 0);
     private long counter;
     private long aheadMillis;
     private AccessKeyTable accessKeys = AccessKeyTable.OPEN;
@@ -141,7 +141,7 @@ public class MemoryNode
         for (String name : List.of("n1", "n2", "n3", "n4")) {
             members.add(new RingMember(new NodeId(name), "z" + name, RingMember.DEFAULT_WEIGHT));
         }
-        ring = Claim.claim(16, REPLICAS, members);
+        ring = Claim.first(16, REPLICAS, members);
         cluster = new MemoryRing(id(), ring);
         reset();
     }
@@ -187,7 +187,7 @@ public class MemoryNode
         cluster.reset();
         purges = new PurgeStatistics();
         repairs = new ExchangeStatistics(1);
-        scrub = ScrubStatistics.NONE;
+        scrub = new ScrubStatistics(0, 0, 0, 0, 0, List.of(), 0);
     }
 
     /** @param change what this node learns of the access keys when it asks the other members */
@@ -325,7 +325,7 @@ public class MemoryNode
         DocumentState document = DocumentState.of(before);
         DocumentState.Attempt earlier = document.find(command.action());
         if (earlier != null) {
-            return new PutOutcome.Written(earlier.dot(), earlier.time(), command.seen(), id(), 2, 0, 1);
+            return new PutOutcome.Written(earlier.dot(), earlier.time(), command.seen(), id(), 2, 0, 1, 0);
         }
         Dot dot = new Dot(ACTOR, ++counter);
         long now = System.currentTimeMillis();

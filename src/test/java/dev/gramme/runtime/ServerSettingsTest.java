@@ -194,7 +194,12 @@ class ServerSettingsTest {
         // An address for documentation: no machine has it.
         String elsewhere = "192.0.2.1:7800";
         PersistedTopology stored = new PersistedTopology(
-                new RingSnapshot(ring, null, List.of()), null, new BitSet(), new TreeMap<>(Map.of(n2, elsewhere)), 0);
+                new RingSnapshot(ring, null, List.of()),
+                null,
+                new BitSet(),
+                new TreeMap<>(Map.of(n2, elsewhere)),
+                0,
+                false);
         for (String bridge : List.of("0.0.0.0:7800", "[::]:7800", "127.0.0.1:7800")) {
             InitialMembership alone = settings("bridge", bridge).initialMembership();
             InitialMembership joining =

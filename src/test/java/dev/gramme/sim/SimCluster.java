@@ -17,6 +17,7 @@ import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.node.ControlPlane;
 import dev.gramme.protocol.node.ControlSettings;
 import dev.gramme.protocol.node.DataPlaneSettings;
+import dev.gramme.protocol.node.PlaneSettings;
 import dev.gramme.protocol.tombstone.PurgeLimits;
 import dev.gramme.sim.checks.AcknowledgementsAreDurable;
 import dev.gramme.sim.checks.AvailabilityRule;
@@ -256,13 +257,10 @@ public final class SimCluster {
     }
 
     DataPlaneSettings settings(NodeId self) {
-        DataPlaneSettings defaults = DataPlaneSettings.defaults(self, loops);
+        PurgeLimits purges = purging ? new PurgeLimits(PURGE_AFTER_MILLIS, 300, 10) : PurgeLimits.DEFAULT;
         DataPlaneSettings settings =
-                defaults.withExchanges(new ExchangeLimits(4, EXCHANGE_MILLIS)).withHints(hintLimits);
-        if (purging) {
-            settings = settings.withPurges(new PurgeLimits(PURGE_AFTER_MILLIS, 300, 10));
-        }
-        return scenario.tightLimits() ? settings.withRequests(2, 3) : settings;
+                DataPlaneSettings.of(self, loops, new ExchangeLimits(4, EXCHANGE_MILLIS), hintLimits, purges);
+        return scenario.tightLimits() ? PlaneSettings.withRequests(settings, 2, 3) : settings;
     }
 
     ControlPlane controlPlane(SimNode node, long runId) {

@@ -6,12 +6,7 @@ import org.jspecify.annotations.Nullable;
 /** A change of the keys that an operator asks for. */
 public sealed interface AccessKeyChange {
     /** @param hash the SHA-256 of its secret; null if the key is for a certificate */
-    record Add(Grant grant, @Nullable Bytes hash, String forSigning) implements AccessKeyChange {
-        /** For a key that does not sign. */
-        public Add(Grant grant, @Nullable Bytes hash) {
-            this(grant, hash, "");
-        }
-    }
+    record Add(Grant grant, @Nullable Bytes hash, String forSigning) implements AccessKeyChange {}
 
     record Remove(String name) implements AccessKeyChange {}
 
@@ -21,12 +16,7 @@ public sealed interface AccessKeyChange {
      * @param hash the SHA-256 of the new secret
      * @param keepMillis how long the former secrets stay valid
      */
-    record Rotate(String name, Bytes hash, long keepMillis, String forSigning) implements AccessKeyChange {
-        /** For a key that does not sign. */
-        public Rotate(String name, Bytes hash, long keepMillis) {
-            this(name, hash, keepMillis, "");
-        }
-    }
+    record Rotate(String name, Bytes hash, long keepMillis, String forSigning) implements AccessKeyChange {}
 
     /**
      * Take a key from a file on this node's disk. This is the only way to the first key. Several nodes may get the same

@@ -31,10 +31,6 @@ final class DocumentView {
         }
     }
 
-    boolean isAbsent() {
-        return fields.isEmpty();
-    }
-
     @Nullable
     FieldView at(String path) {
         return fields.get(path);

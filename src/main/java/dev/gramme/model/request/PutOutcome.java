@@ -45,12 +45,6 @@ public sealed interface PutOutcome {
             this(dot, time, context, coordinator, acks, hints, siblings, expiresMillis, null);
         }
 
-        /** A version that never expires. */
-        public Written(
-                Dot dot, long time, CausalContext context, NodeId coordinator, int acks, int hints, int siblings) {
-            this(dot, time, context, coordinator, acks, hints, siblings, 0);
-        }
-
         public Written withContext(CausalContext other) {
             return new Written(dot, time, other, coordinator, acks, hints, siblings, expiresMillis, shown);
         }

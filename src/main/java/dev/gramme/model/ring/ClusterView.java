@@ -34,7 +34,7 @@ public final class ClusterView {
     private final SortedMap<NodeId, Integer> olderFormats;
     private final SortedMap<NodeId, Long> runIds;
     private final boolean current;
-    /** See {@link #isUnderstoodByAll}, which each request asks. */
+    /** See {@link #newestFormatOfAll}, which each request asks. */
     private final int newestFormatOfAll;
 
     private final @Nullable PreferenceList[] reads;
@@ -153,14 +153,9 @@ public final class ClusterView {
     }
 
     /**
-     * Whether every member is known to understand messages of {@code format}. A member that this node has not heard of
-     * since it started may run an older program.
+     * Returns the newest format of messages that every member is known to understand. A member that this node has not
+     * heard of since it started may run an older version.
      */
-    public boolean isUnderstoodByAll(int format) {
-        return format <= newestFormatOfAll;
-    }
-
-    /** Returns the newest format of messages that every member is known to understand. */
     public int newestFormatOfAll() {
         return newestFormatOfAll;
     }

@@ -15,9 +15,7 @@ import java.util.TreeMap;
  * them.
  */
 public final class Ring {
-    public static final int DEFAULT_PARTITIONS = 256;
     public static final int MAX_PARTITIONS = 65_536;
-    public static final int DEFAULT_REPLICAS = 3;
     public static final int MAX_MEMBERS = 1_000;
 
     private final long version;

@@ -12,10 +12,6 @@ package dev.gramme.model.version;
  *     write
  */
 public record ReplacedWrite(long keyHash, long time, Dot dot, int valueDigest) {
-    /** A write whose value is unknown. */
-    public ReplacedWrite(long keyHash, long time, Dot dot) {
-        this(keyHash, time, dot, 0);
-    }
 
     /**
      * @param replacedVersion the replaced version, which has an idempotency key

@@ -53,27 +53,4 @@ public interface IncompletePartitions {
      * @param epoch of the topology whose owners the partition was compared with
      */
     void markComplete(int partition, long loss, long epoch);
-
-    /** Of a node that never loses anything. */
-    IncompletePartitions ALL_COMPLETE = new IncompletePartitions() {
-        @Override
-        public long lossOf(int partition) {
-            return NONE;
-        }
-
-        @Override
-        public void markIncomplete(int partition) {
-            throw new IllegalStateException("a loss in partition " + partition + ", where there can be none");
-        }
-
-        @Override
-        public void markAllIncomplete(long epoch) {
-            throw new IllegalStateException("a loss in all partitions, where there can be none");
-        }
-
-        @Override
-        public void markComplete(int partition, long loss, long epoch) {
-            throw new IllegalStateException("partition " + partition + " was never incomplete");
-        }
-    };
 }

@@ -26,10 +26,6 @@ final class LocalHealth {
         score = enabled ? Math.min(MAX, score + by) : 0;
     }
 
-    int score() {
-        return score;
-    }
-
     long stretch(long nanos) {
         return nanos * (score + 1);
     }

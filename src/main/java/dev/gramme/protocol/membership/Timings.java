@@ -72,23 +72,6 @@ public record Timings(
                 lifeguard);
     }
 
-    /** Switches Lifeguard's extensions off, to compare with plain SWIM. */
-    public Timings withoutLifeguard() {
-        return new Timings(
-                periodMillis,
-                directMillis,
-                probeMillis,
-                gossipMillis,
-                suspicionPeriods,
-                suspicionStretch,
-                exchangeMillis,
-                joiningNodeMillis,
-                joinMillis,
-                unansweredMillis,
-                forgetMillis,
-                false);
-    }
-
     static long nanos(long millis) {
         return TimeUnit.MILLISECONDS.toNanos(millis);
     }

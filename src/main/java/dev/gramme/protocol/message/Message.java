@@ -77,9 +77,7 @@ public sealed interface Message
     sealed interface Control extends Message {}
 
     /** A message about the load of a node, which no loop handles. */
-    sealed interface Load extends Message {
-        long id();
-    }
+    sealed interface Load extends Message {}
 
     /** Writes of records beneath one key, which the receiver stores together. */
     record Requests(List<KeyRequest> all) implements KeyRequest {

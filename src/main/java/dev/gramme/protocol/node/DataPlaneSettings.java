@@ -46,7 +46,9 @@ public record DataPlaneSettings(
         }
     }
 
-    public static DataPlaneSettings defaults(NodeId self, int loops) {
+    /** Returns the settings with the given limits, and the default of all others. */
+    public static DataPlaneSettings of(
+            NodeId self, int loops, ExchangeLimits exchanges, HintLimits hints, PurgeLimits purges) {
         return new DataPlaneSettings(
                 self,
                 loops,
@@ -57,105 +59,8 @@ public record DataPlaneSettings(
                 32,
                 DEFAULT_PULLS_AT_ONCE,
                 DEFAULT_PULL_PAGE_BYTES,
-                ExchangeLimits.DEFAULT,
-                HintLimits.DEFAULT,
-                PurgeLimits.DEFAULT);
-    }
-
-    /** The same limits for another node. */
-    public DataPlaneSettings forNode(NodeId node) {
-        return new DataPlaneSettings(
-                node,
-                loops,
-                maxRequestsPerLoop,
-                maxInFlightPerPeer,
-                hedgeCapMillis,
-                replicaTimeoutMillis,
-                hintBatch,
-                pullsAtOnce,
-                pullPageBytes,
                 exchanges,
                 hints,
                 purges);
-    }
-
-    public DataPlaneSettings withRequests(int perLoop, int inFlightPerPeer) {
-        return new DataPlaneSettings(
-                self,
-                loops,
-                perLoop,
-                inFlightPerPeer,
-                hedgeCapMillis,
-                replicaTimeoutMillis,
-                hintBatch,
-                pullsAtOnce,
-                pullPageBytes,
-                exchanges,
-                hints,
-                purges);
-    }
-
-    public DataPlaneSettings withPulls(int atOnce, int pageBytes) {
-        return new DataPlaneSettings(
-                self,
-                loops,
-                maxRequestsPerLoop,
-                maxInFlightPerPeer,
-                hedgeCapMillis,
-                replicaTimeoutMillis,
-                hintBatch,
-                atOnce,
-                pageBytes,
-                exchanges,
-                hints,
-                purges);
-    }
-
-    public DataPlaneSettings withExchanges(ExchangeLimits bounds) {
-        return new DataPlaneSettings(
-                self,
-                loops,
-                maxRequestsPerLoop,
-                maxInFlightPerPeer,
-                hedgeCapMillis,
-                replicaTimeoutMillis,
-                hintBatch,
-                pullsAtOnce,
-                pullPageBytes,
-                bounds,
-                hints,
-                purges);
-    }
-
-    public DataPlaneSettings withHints(HintLimits bounds) {
-        return new DataPlaneSettings(
-                self,
-                loops,
-                maxRequestsPerLoop,
-                maxInFlightPerPeer,
-                hedgeCapMillis,
-                replicaTimeoutMillis,
-                hintBatch,
-                pullsAtOnce,
-                pullPageBytes,
-                exchanges,
-                bounds,
-                purges);
-    }
-
-    public DataPlaneSettings withPurges(PurgeLimits bounds) {
-        return new DataPlaneSettings(
-                self,
-                loops,
-                maxRequestsPerLoop,
-                maxInFlightPerPeer,
-                hedgeCapMillis,
-                replicaTimeoutMillis,
-                hintBatch,
-                pullsAtOnce,
-                pullPageBytes,
-                exchanges,
-                hints,
-                bounds);
     }
 }

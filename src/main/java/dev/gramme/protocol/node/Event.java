@@ -31,9 +31,7 @@ public sealed interface Event {
     /**
      * A client's request. The effect that answers it bears the same {@code request} number, which the caller chooses.
      */
-    sealed interface ClientRequest extends ForData {
-        long request();
-    }
+    sealed interface ClientRequest extends ForData {}
 
     /** A client writes. {@link Effect.PutDone} answers. */
     record Put(long request, PutCommand command) implements ClientRequest {}

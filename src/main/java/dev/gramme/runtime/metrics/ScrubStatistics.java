@@ -23,8 +23,6 @@ public record ScrubStatistics(
         long findingCount,
         List<Finding> lastFindings,
         long completeMillis) {
-    /** The statistics before the first scrub. */
-    public static final ScrubStatistics NONE = new ScrubStatistics(0, 0, 0, 0, 0, List.of(), 0);
 
     /** @param offset the position in the file at which the damage was found; -1 if it concerns the whole file */
     public record Finding(String file, long offset, String description, long foundMillis) {}

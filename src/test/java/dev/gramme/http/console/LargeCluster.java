@@ -260,7 +260,7 @@ public final class LargeCluster implements AutoCloseable {
     private Explanation explanation(String key) {
         var version = new Explanation.Version("a:1", WRITTEN, false, "text/plain", VALUE.length(), null, null);
         return new Explanation(
-                KeyName.of("bucket", key.getBytes(StandardCharsets.UTF_8)),
+                KeyName.of("bucket", key.getBytes(StandardCharsets.UTF_8), new byte[0]),
                 "00000000000000000000000000000000",
                 0,
                 owners.getFirst().stream()

@@ -164,10 +164,10 @@ final class KeyRequests {
         if (answer.etag().isEmpty()) {
             // The answer names no version if the key has siblings now, or holds a document.
             CausalContext unknown = CausalContext.of(Operation.UNKNOWN_DOT);
-            return new PutOutcome.Written(Operation.UNKNOWN_DOT, 0, unknown, answer.asked(), QUORUM, 0, 0);
+            return new PutOutcome.Written(Operation.UNKNOWN_DOT, 0, unknown, answer.asked(), QUORUM, 0, 0, 0);
         }
         ClientContext context = tokens.decode(key, answer.context());
         return new PutOutcome.Written(
-                dotOfTag(answer.etag()), context.time(), context.seen(), answer.asked(), QUORUM, 0, 1);
+                dotOfTag(answer.etag()), context.time(), context.seen(), answer.asked(), QUORUM, 0, 1, 0);
     }
 }

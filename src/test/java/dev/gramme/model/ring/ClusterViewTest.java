@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class ClusterViewTest {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
-    private static final Topology TWO = Topology.settled(Claim.claim(
+    private static final Topology TWO = Topology.settled(Claim.first(
             8,
             2,
             List.of(
@@ -22,12 +22,14 @@ class ClusterViewTest {
 
     @Test
     void a_format_is_understood_by_all_if_all_members_are_known_and_none_is_older() {
-        assertFalse(view(List.of(A), new TreeMap<>()).isUnderstoodByAll(7), "nothing is known of b yet");
+        assertFalse(view(List.of(A), new TreeMap<>()).newestFormatOfAll() >= 7, "nothing is known of b yet");
         assertFalse(view(List.of(A, B), new TreeMap<>(Collections.singletonMap(B, 6)))
-                .isUnderstoodByAll(7));
+                        .newestFormatOfAll()
+                >= 7);
         assertTrue(view(List.of(A, B), new TreeMap<>(Collections.singletonMap(B, 6)))
-                .isUnderstoodByAll(6));
-        assertTrue(view(List.of(A, B), new TreeMap<>()).isUnderstoodByAll(7));
+                        .newestFormatOfAll()
+                >= 6);
+        assertTrue(view(List.of(A, B), new TreeMap<>()).newestFormatOfAll() >= 7);
     }
 
     private static ClusterView view(List<NodeId> heardOf, SortedMap<NodeId, Integer> formers) {

@@ -149,7 +149,7 @@ class ReplacedWritesTest {
     }
 
     private static ReplacedWrite entry(long hash, long time) {
-        return new ReplacedWrite(hash, time, new Dot(A, 1 + Math.floorMod(time, 7)));
+        return new ReplacedWrite(hash, time, new Dot(A, 1 + Math.floorMod(time, 7)), 0);
     }
 
     private static Version version(long actor, long counter, String key) {

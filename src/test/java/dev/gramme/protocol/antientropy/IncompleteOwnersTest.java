@@ -25,10 +25,10 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.DataPlane;
-import dev.gramme.protocol.node.DataPlaneSettings;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.node.MemoryDisk;
 import dev.gramme.protocol.node.MiniCluster;
+import dev.gramme.protocol.node.PlaneSettings;
 import dev.gramme.protocol.node.TransitionCluster;
 import dev.gramme.protocol.node.admin.BackupSection;
 import java.util.BitSet;
@@ -169,7 +169,7 @@ class IncompleteOwnersTest {
     @Test
     void a_wiped_joining_node_is_incomplete_for_members_that_read_from_it() {
         NodeId joiningNode = new NodeId("n4");
-        MiniCluster four = new MiniCluster(4, 3, 3, DataPlaneSettings.defaults(new NodeId("n"), 1));
+        MiniCluster four = new MiniCluster(4, 3, 3, PlaneSettings.defaults(new NodeId("n"), 1));
         Ring target = Claim.change(
                 four.ring,
                 four.ids.stream()

@@ -12,9 +12,9 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.DataPlaneSettings;
 import dev.gramme.protocol.node.MemoryDisk;
 import dev.gramme.protocol.node.MiniCluster;
+import dev.gramme.protocol.node.PlaneSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -27,7 +27,10 @@ class RebuildTest {
     private static final int KEYS = 400;
 
     private final MiniCluster nodes = new MiniCluster(
-            3, 3, 3, DataPlaneSettings.defaults(new NodeId("n"), 1).withExchanges(new ExchangeLimits(2, 3_600_000)));
+            3,
+            3,
+            3,
+            PlaneSettings.withExchanges(PlaneSettings.defaults(new NodeId("n"), 1), new ExchangeLimits(2, 3_600_000)));
     private final NodeId wiped = nodes.ids.get(0);
     private final MemoryDisk disk = nodes.disks.get(wiped);
     private final List<Message> sent = new ArrayList<>();

@@ -16,11 +16,11 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.AllComplete;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.ExchangeReport;
-import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.OwnedStates;
@@ -86,8 +86,8 @@ public final class TwoOwners {
             this.ring = TwoOwners.this.ring;
             this.trees = new KeptTrees(ring.partitions());
             TreeBuildQueue toBuild = new TreeBuildQueue(this, exchangeGate);
-            this.exchangeInitiator = new ExchangeInitiator(
-                    id, 0, 1, bounds, this, this, toBuild, IncompletePartitions.ALL_COMPLETE, exchangeGate);
+            this.exchangeInitiator =
+                    new ExchangeInitiator(id, 0, 1, bounds, this, this, toBuild, new AllComplete(), exchangeGate);
             this.serving = new ExchangeResponder(id, this, this, exchangeInitiator, toBuild, answerGate);
             this.seen = new ClusterView(ring, new TreeMap<>());
         }

@@ -47,7 +47,7 @@ class FormatOneTest {
     private static final VersionSet STATE = new VersionSet(
             SEEN,
             List.of(new Version(DOT, 5, CONTENT)),
-            ReplacedWrites.NONE.with(new ReplacedWrite(0xaabbccddeeff0011L, 4, new Dot(DOT.actor(), 7))));
+            ReplacedWrites.NONE.with(new ReplacedWrite(0xaabbccddeeff0011L, 4, new Dot(DOT.actor(), 7), 0)));
 
     private static final String SEEN_BYTES = "01 0102030405060708 ac02";
     private static final String CONTENT_BYTES = "00 0176 0a746578742f706c61696e 01 046e616d65 0576616c7565 026964";
@@ -103,7 +103,7 @@ class FormatOneTest {
     void coordinate_put_reply() {
         assertBytes(
                 "01 02 07 00 0102030405060708 ac02 0000000000000005" + SEEN_BYTES + "026e31 02 01 03",
-                new Message.CoordinatePutReply(7, new PutOutcome.Written(DOT, 5, SEEN, new NodeId("n1"), 2, 1, 3)));
+                new Message.CoordinatePutReply(7, new PutOutcome.Written(DOT, 5, SEEN, new NodeId("n1"), 2, 1, 3, 0)));
         assertBytes(
                 "01 02 07 01 04 0178",
                 new Message.CoordinatePutReply(7, new PutOutcome.Failed(Failure.STORAGE_FULL, "x")));

@@ -45,7 +45,8 @@ class FormatSevenTest {
     void the_outcome_of_a_put_with_separate_dots() {
         assertBytes(
                 "07 02 07 00 0000000000000005 09 0000000000000063" + VECTOR + "026e31 02 00 01 0000000000000000" + DOTS,
-                new Message.CoordinatePutReply(7, new PutOutcome.Written(BEYOND, 99, SEEN, new NodeId("n1"), 2, 0, 1)));
+                new Message.CoordinatePutReply(
+                        7, new PutOutcome.Written(BEYOND, 99, SEEN, new NodeId("n1"), 2, 0, 1, 0)));
         assertBytes(
                 "07 02 07 01 07 0178",
                 new Message.CoordinatePutReply(7, new PutOutcome.Failed(Failure.IDEMPOTENCY_KEY_REUSED, "x")));

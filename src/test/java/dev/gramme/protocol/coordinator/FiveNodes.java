@@ -28,7 +28,7 @@ public final class FiveNodes {
         for (int i = 1; i <= 5; i++) {
             members.add(new RingMember(new NodeId("n" + i), "z" + i, RingMember.DEFAULT_WEIGHT));
         }
-        return Claim.claim(8, 3, members);
+        return Claim.first(8, 3, members);
     }
 
     public static ClusterState without(NodeId... down) {

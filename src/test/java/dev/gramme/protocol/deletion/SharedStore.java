@@ -114,7 +114,7 @@ final class SharedStore {
                 puts.add(command);
                 write(command.key(), command, actor, 1);
                 Dot dot = new Dot(actor, number);
-                then.accept(new PutOutcome.Written(dot, 1, CausalContext.of(dot), new NodeId("n"), 2, 0, 1), now());
+                then.accept(new PutOutcome.Written(dot, 1, CausalContext.of(dot), new NodeId("n"), 2, 0, 1, 0), now());
             });
         }
 

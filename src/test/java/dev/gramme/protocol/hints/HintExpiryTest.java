@@ -14,8 +14,8 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.node.DataPlane;
-import dev.gramme.protocol.node.DataPlaneSettings;
 import dev.gramme.protocol.node.MiniCluster;
+import dev.gramme.protocol.node.PlaneSettings;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,8 +28,7 @@ class HintExpiryTest {
     private static final Key KEY = Key.of("b", "k");
 
     private static MiniCluster four(HintLimits bounds) {
-        return new MiniCluster(
-                4, 4, 3, DataPlaneSettings.defaults(new NodeId("n"), 1).withHints(bounds));
+        return new MiniCluster(4, 4, 3, PlaneSettings.withHints(PlaneSettings.defaults(new NodeId("n"), 1), bounds));
     }
 
     @Test

@@ -174,7 +174,7 @@ final class DetectionFigures {
     public static void main(String[] args) {
         List<String> wanted = args.length == 0 ? List.of("crashes", "slow", "load", "loss") : List.of(args);
         Conditions fair = Conditions.fair(Timings.DEFAULT);
-        Conditions plain = Conditions.fair(Timings.DEFAULT.withoutLifeguard());
+        Conditions plain = Conditions.fair(PlainSwim.of(Timings.DEFAULT));
         for (String table : wanted) {
             switch (table) {
                 case "crashes" -> crashes(fair);

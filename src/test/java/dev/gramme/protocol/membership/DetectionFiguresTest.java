@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Checks {@link DetectionFigures} roughly, at sizes that run quickly. Times are in protocol periods of 250 ms. */
 class DetectionFiguresTest {
     private static final Conditions FAIR = Conditions.fair(Timings.DEFAULT);
-    private static final Conditions PLAIN = Conditions.fair(Timings.DEFAULT.withoutLifeguard());
+    private static final Conditions PLAIN = Conditions.fair(PlainSwim.of(Timings.DEFAULT));
 
     @Test
     void a_silent_crash_is_suspected_within_a_second_and_down_for_all_within_three() {

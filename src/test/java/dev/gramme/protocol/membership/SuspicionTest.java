@@ -46,7 +46,7 @@ class SuspicionTest {
 
     @Test
     void suspicions_grow_with_the_logarithm_of_the_members() {
-        Timings plain = TIMINGS.withoutLifeguard();
+        Timings plain = PlainSwim.of(TIMINGS);
         assertEquals(LEAST, new Suspicion(node(0), 10, plain, 0).timeoutNanos());
         assertEquals(2 * LEAST, new Suspicion(node(0), 100, plain, 0).timeoutNanos());
         assertEquals(3 * LEAST, new Suspicion(node(0), 1_000, plain, 0).timeoutNanos(), 1_000);

@@ -54,7 +54,7 @@ class AccessKeyConvergenceTest {
             for (int i = 0; i < 8; i++) {
                 fresh.cut(1 + random.nextInt(5), 1 + random.nextInt(5));
                 Process process = fresh.at(1 + random.nextInt(5));
-                answer(process, new AccessKeyChange.Rotate("lost", hash("later" + i), 1_000));
+                answer(process, new AccessKeyChange.Rotate("lost", hash("later" + i), 1_000, ""));
                 add(process, "k" + i);
                 fresh.run(random.nextInt(200));
             }
@@ -131,12 +131,12 @@ class AccessKeyConvergenceTest {
     @Test
     void the_first_key_comes_from_the_disk_and_the_last_administrator_stays() {
         Process node = cluster.start(1);
-        assertRefused("gramme key init", node, new AccessKeyChange.Add(Grant.everything("app"), hash("app")));
+        assertRefused("gramme key init", node, new AccessKeyChange.Add(Grant.everything("app"), hash("app"), ""));
         assertTrue(node.accessKeys.isOpen());
         change(node, new AccessKeyChange.Install(FIRST, false));
         add(node, "app");
         assertRefused("no other key has the right admin", node, new AccessKeyChange.Remove("first"));
-        change(node, new AccessKeyChange.Add(Grant.everything("second"), hash("second")));
+        change(node, new AccessKeyChange.Add(Grant.everything("second"), hash("second"), ""));
         change(node, new AccessKeyChange.Remove("first"));
         change(node, new AccessKeyChange.Install(FIRST, false));
         assertEquals(List.of(), node.accessKeys.named("first"), "the file is old");
@@ -147,15 +147,15 @@ class AccessKeyConvergenceTest {
         Process node = cluster.start(1);
         change(node, new AccessKeyChange.Install(FIRST, false));
         add(node, "app");
-        assertRefused("a key's name has", node, new AccessKeyChange.Add(Grant.everything("a b"), hash("x")));
-        assertRefused("there is a key app already", node, new AccessKeyChange.Add(read("app"), hash("x")));
+        assertRefused("a key's name has", node, new AccessKeyChange.Add(Grant.everything("a b"), hash("x"), ""));
+        assertRefused("there is a key app already", node, new AccessKeyChange.Add(read("app"), hash("x"), ""));
         assertRefused("there is no key none", node, new AccessKeyChange.Remove("none"));
-        assertRefused("there is no key none", node, new AccessKeyChange.Rotate("none", hash("x"), 0));
+        assertRefused("there is no key none", node, new AccessKeyChange.Rotate("none", hash("x"), 0, ""));
         for (int i = 1; i < AccessKey.MAX_SECRETS; i++) {
-            change(node, new AccessKeyChange.Rotate("app", hash("x" + i), 60_000));
+            change(node, new AccessKeyChange.Rotate("app", hash("x" + i), 60_000, ""));
         }
-        assertRefused("8 secrets of app are valid", node, new AccessKeyChange.Rotate("app", hash("y"), 60_000));
-        change(node, new AccessKeyChange.Rotate("app", hash("y"), 0));
+        assertRefused("8 secrets of app are valid", node, new AccessKeyChange.Rotate("app", hash("y"), 60_000, ""));
+        change(node, new AccessKeyChange.Rotate("app", hash("y"), 0, ""));
         assertEquals(1, node.accessKeys.named("app").getFirst().secrets().size());
     }
 
@@ -167,7 +167,7 @@ class AccessKeyConvergenceTest {
         Grant limited = new Grant("alice", List.of(Right.READ), List.of("carts/alice-*"));
         Grant certified = new Grant("shop", read, List.of("carts"), Grant.NEVER, 0, 0, "shop", false);
         for (Grant grant : List.of(limited, certified)) {
-            AccessKeyChange add = new AccessKeyChange.Add(grant, null);
+            AccessKeyChange add = new AccessKeyChange.Add(grant, null, "");
             String refusal = registry.change(
                             add, List.of(BucketConvergenceTest.member(12)), cluster.now(), new ArrayList<>())
                     .refusal();
@@ -176,7 +176,7 @@ class AccessKeyConvergenceTest {
                     ClusterCommandOutcome.DONE,
                     registry.change(add, List.of(BucketConvergenceTest.member(13)), cluster.now(), new ArrayList<>()));
         }
-        AccessKeyChange rotate = new AccessKeyChange.Rotate("shop", hash("x"), 0);
+        AccessKeyChange rotate = new AccessKeyChange.Rotate("shop", hash("x"), 0, "");
         String refusal = registry.change(rotate, List.of(), cluster.now(), new ArrayList<>())
                 .refusal();
         assertTrue(refusal.contains("has no secret"), refusal);
@@ -188,11 +188,11 @@ class AccessKeyConvergenceTest {
         change(node, new AccessKeyChange.Install(FIRST, false));
         long end = cluster.now().wallMillis() + 50;
         Grant brief = new Grant("app", new TreeSet<>(List.of(Right.READ)), List.of("b"), end, 0, 0);
-        change(node, new AccessKeyChange.Add(brief, hash("a")));
+        change(node, new AccessKeyChange.Add(brief, hash("a"), ""));
         cluster.run(100);
         assertFalse(
                 node.accessKeys.named("app").getFirst().isValid(cluster.now().wallMillis()));
-        assertRefused("has reached its end", node, new AccessKeyChange.Rotate("app", hash("b"), 0));
+        assertRefused("has reached its end", node, new AccessKeyChange.Rotate("app", hash("b"), 0, ""));
         add(node, "app");
         assertEquals(1, node.accessKeys.named("app").size());
     }
@@ -209,7 +209,7 @@ class AccessKeyConvergenceTest {
     }
 
     private static void add(Process process, String name) {
-        change(process, new AccessKeyChange.Add(read(name), hash(name)));
+        change(process, new AccessKeyChange.Add(read(name), hash(name), ""));
     }
 
     private static void change(Process process, AccessKeyChange change) {

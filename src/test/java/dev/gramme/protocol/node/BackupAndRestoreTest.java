@@ -37,7 +37,10 @@ class BackupAndRestoreTest {
 
     /** Purges are off: restored tombstones have their original age, and would be purged during the test. */
     private final MiniCluster five = new MiniCluster(
-            5, 5, 3, DataPlaneSettings.defaults(new NodeId("n"), 1).withPurges(PurgeLimits.DEFAULT.withAge(0)));
+            5,
+            5,
+            3,
+            PlaneSettings.withPurges(PlaneSettings.defaults(new NodeId("n"), 1), PurgeLimits.DEFAULT.withAge(0)));
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})

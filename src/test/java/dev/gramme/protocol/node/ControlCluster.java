@@ -172,7 +172,7 @@ public final class ControlCluster {
             bridges.put(node(i), address(i));
         }
         bridges.remove(self);
-        Ring ring = Claim.claim(setup.partitions(), setup.replicas(), members);
+        Ring ring = Claim.first(setup.partitions(), setup.replicas(), members);
         return new ControlSettings(
                 self,
                 runId,

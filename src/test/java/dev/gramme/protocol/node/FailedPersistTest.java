@@ -98,12 +98,12 @@ class FailedPersistTest {
     }
 
     private DataPlane plane() {
-        Ring ring = Claim.claim(8, 2, List.of(new RingMember(SELF, "a", 100), new RingMember(PEER, "b", 100)));
+        Ring ring = Claim.first(8, 2, List.of(new RingMember(SELF, "a", 100), new RingMember(PEER, "b", 100)));
         SortedMap<NodeId, Liveness> liveness = new TreeMap<>();
         ring.memberIds().forEach(id -> liveness.put(id, Liveness.UP));
         ClusterView view = new ClusterView(ring, liveness);
         return new DataPlane(
-                DataPlaneSettings.defaults(SELF, 1),
+                PlaneSettings.defaults(SELF, 1),
                 0,
                 view,
                 disk,

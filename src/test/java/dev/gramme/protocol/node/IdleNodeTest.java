@@ -79,9 +79,9 @@ class IdleNodeTest {
             liveness.put(member, Liveness.UP);
             ring.add(new RingMember(member, "a", 100));
         }
-        ClusterView view = new ClusterView(Claim.claim(8, members.length, ring), liveness);
+        ClusterView view = new ClusterView(Claim.first(8, members.length, ring), liveness);
         return new DataPlane(
-                DataPlaneSettings.defaults(SELF, members.length),
+                PlaneSettings.defaults(SELF, members.length),
                 0,
                 view,
                 disk,

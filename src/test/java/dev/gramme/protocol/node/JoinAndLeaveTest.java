@@ -111,7 +111,7 @@ class JoinAndLeaveTest {
         ControlCluster one = new ControlCluster(1, 5);
         RingMember own = new RingMember(ControlCluster.node(2), "", RingMember.DEFAULT_WEIGHT);
         RingSnapshot alone = new RingSnapshot(Claim.first(32, 3, List.of(own)), null, List.of());
-        PersistedTopology kept = new PersistedTopology(alone, null, new BitSet(), new TreeMap<>(), 0);
+        PersistedTopology kept = new PersistedTopology(alone, null, new BitSet(), new TreeMap<>(), 0, false);
         Process lonely = one.startAt(2, ControlCluster.address(2), Setup.UNLISTED, kept);
         join(lonely, ControlCluster.address(1));
         one.run(6_000);
@@ -261,7 +261,7 @@ class JoinAndLeaveTest {
 
     private static PersistedTopology kept(Process process) {
         RingSnapshot table = new RingSnapshot(process.plane.view().ring(), null, List.of());
-        return new PersistedTopology(table, null, new BitSet(), new TreeMap<>(process.peers), 0);
+        return new PersistedTopology(table, null, new BitSet(), new TreeMap<>(process.peers), 0, false);
     }
 
     private static void join(Process process, String... seeds) {
@@ -286,7 +286,8 @@ class JoinAndLeaveTest {
         RingSnapshot grown = new RingSnapshot(Claim.change(founding, List.of(fourth, third)), null, List.of());
         TreeMap<NodeId, String> bridges = new TreeMap<>();
         bridges.put(ControlCluster.node(1), ControlCluster.address(1));
-        PersistedTopology kept = new PersistedTopology(grown, null, new BitSet(), bridges, founding.lineageIfFirst());
+        PersistedTopology kept =
+                new PersistedTopology(grown, null, new BitSet(), bridges, founding.lineageIfFirst(), false);
         Process foreign = one.startAt(4, ControlCluster.address(4), Setup.UNLISTED, kept);
         Ring ring = one.at(1).plane.view().ring();
         one.run(10_000);
@@ -303,7 +304,7 @@ class JoinAndLeaveTest {
                 .toList();
         RingSnapshot ring = new RingSnapshot(Claim.first(32, 3, members), null, List.of());
         for (int i = 1; i <= 4; i++) {
-            PersistedTopology kept = new PersistedTopology(ring, null, new BitSet(), new TreeMap<>(), 0);
+            PersistedTopology kept = new PersistedTopology(ring, null, new BitSet(), new TreeMap<>(), 0, false);
             cluster.startAt(i, ControlCluster.address(i), Setup.USUAL, kept);
         }
         cluster.run(2_000);

@@ -237,7 +237,7 @@ class MemberIdentityTest {
         TreeMap<NodeId, String> bridges = new TreeMap<>();
         bridges.put(ControlCluster.node(2), ControlCluster.address(2));
         PersistedTopology kept =
-                new PersistedTopology(new RingSnapshot(last, null, List.of()), null, new BitSet(), bridges, 0);
+                new PersistedTopology(new RingSnapshot(last, null, List.of()), null, new BitSet(), bridges, 0, false);
         ControlCluster two = new ControlCluster(2, 5);
         two.start(2, new Setup("test", 32, 2, 100, false));
         Process first = two.startAt(1, ControlCluster.address(1), Setup.UNLISTED, kept);

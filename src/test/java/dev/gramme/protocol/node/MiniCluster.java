@@ -107,7 +107,7 @@ public final class MiniCluster {
                 nodes,
                 nodes,
                 replicas,
-                DataPlaneSettings.defaults(new NodeId("n"), 1).withRequests(maxRequests, 4_096));
+                PlaneSettings.withRequests(PlaneSettings.defaults(new NodeId("n"), 1), maxRequests, 4_096));
     }
 
     /** @param inRing how many of the nodes are in the ring */
@@ -122,7 +122,7 @@ public final class MiniCluster {
             liveness.put(id, Liveness.UP);
             disks.put(id, new MemoryDisk(i));
         }
-        ring = Claim.claim(8, replicas, members);
+        ring = Claim.first(8, replicas, members);
         this.settings = settings;
         ids.forEach(this::start);
     }
@@ -133,7 +133,7 @@ public final class MiniCluster {
         planes.put(
                 id,
                 new DataPlane(
-                        settings.forNode(id),
+                        PlaneSettings.forNode(settings, id),
                         0,
                         view(id),
                         disk,

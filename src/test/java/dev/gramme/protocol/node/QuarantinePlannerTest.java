@@ -39,7 +39,7 @@ class QuarantinePlannerTest {
     private static final int P = 3;
     private static final long PROMISED = 5;
 
-    private final MiniCluster cluster = new MiniCluster(4, 3, 3, DataPlaneSettings.defaults(new NodeId("n"), 1));
+    private final MiniCluster cluster = new MiniCluster(4, 3, 3, PlaneSettings.defaults(new NodeId("n"), 1));
     /** Not in the ring, so its hints hold whole states. */
     private final NodeId self = cluster.ids.get(3);
 

@@ -48,7 +48,7 @@ class RemovedAccessKeysTest {
             cluster.run(2_000);
             for (int i = 0; i < 12; i++) {
                 String next = "k" + ++turn;
-                request(valid, new AccessKeyChange.Add(Grant.everything(next), secret(next)));
+                request(valid, new AccessKeyChange.Add(Grant.everything(next), secret(next), ""));
                 request(secret(next), new AccessKeyChange.Remove(name));
                 removed.add(valid);
                 valid = secret(next);
@@ -84,7 +84,8 @@ class RemovedAccessKeysTest {
             if (!removed.isEmpty()) {
                 Bytes secret = removed.get(random.nextInt(removed.size()));
                 Grant grant = Grant.everything("taken-back");
-                attempts.add(new AdminRequest(anyNode(), secret, new AccessKeyChange.Add(grant, secret("taken back"))));
+                attempts.add(
+                        new AdminRequest(anyNode(), secret, new AccessKeyChange.Add(grant, secret("taken back"), "")));
             }
             for (int i = 0; i < 5; i++) {
                 cluster.run(10);
@@ -138,7 +139,7 @@ class RemovedAccessKeysTest {
     }
 
     private static AccessKeyChange add(String name) {
-        return new AccessKeyChange.Add(Grant.everything(name), secret(name));
+        return new AccessKeyChange.Add(Grant.everything(name), secret(name), "");
     }
 
     /** A cluster whose members have the first key in their configuration, and in which it was removed. */

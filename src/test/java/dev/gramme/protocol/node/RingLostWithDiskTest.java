@@ -159,7 +159,8 @@ class RingLostWithDiskTest {
         Proposal leaving = new Proposal(1, N2, three.version(), without, new TreeSet<>());
         for (Phase phase : Phase.values()) {
             RingSnapshot table = new RingSnapshot(three, leaving, List.of());
-            RingManager back = ringManager(null, new PersistedTopology(table, phase, new BitSet(), new TreeMap<>(), 0));
+            RingManager back =
+                    ringManager(null, new PersistedTopology(table, phase, new BitSet(), new TreeMap<>(), 0, false));
             back.merge(new RingSnapshot(without, null, List.of()), 0, N2);
             assertEquals(phase != Phase.READY, topologyToPersist(back).incompleteBefore() > 0, phase.name());
         }
@@ -169,7 +170,7 @@ class RingLostWithDiskTest {
     void a_member_removed_after_a_change_in_which_it_stayed_hands_on_what_it_holds() {
         RingSnapshot table = new RingSnapshot(three, proposal(three, 4), List.of());
         RingManager back =
-                ringManager(null, new PersistedTopology(table, Phase.READY, new BitSet(), new TreeMap<>(), 0));
+                ringManager(null, new PersistedTopology(table, Phase.READY, new BitSet(), new TreeMap<>(), 0, false));
         Ring without = Claim.change(Claim.change(three, members(4)), members(4).subList(1, 4));
         back.merge(new RingSnapshot(without, null, List.of()), 0, N2);
         assertTrue(topologyToPersist(back).incompleteBefore() > 0);

@@ -140,7 +140,12 @@ class RingManagerTest {
         ringManager.merge(new RingSnapshot(grown, null, List.of()), first.lineageIfFirst(), N5);
         assertEquals(first.lineageIfFirst(), ringManager.lineage());
         PersistedTopology later = new PersistedTopology(
-                new RingSnapshot(grown, null, List.of()), null, new BitSet(), new TreeMap<>(), ringManager.lineage());
+                new RingSnapshot(grown, null, List.of()),
+                null,
+                new BitSet(),
+                new TreeMap<>(),
+                ringManager.lineage(),
+                false);
         assertEquals(
                 first.lineageIfFirst(),
                 ringManager(PersistedTopologyCodec.decode(PersistedTopologyCodec.encode(later)))
@@ -152,15 +157,15 @@ class RingManagerTest {
 
     @Test
     void a_ring_stored_without_a_lineage_gets_it_from_the_first_ring_or_from_others() {
-        PersistedTopology persisted =
-                new PersistedTopology(new RingSnapshot(first, null, List.of()), null, new BitSet(), new TreeMap<>(), 0);
+        PersistedTopology persisted = new PersistedTopology(
+                new RingSnapshot(first, null, List.of()), null, new BitSet(), new TreeMap<>(), 0, false);
         assertEquals(
                 first.lineageIfFirst(),
                 ringManager(PersistedTopologyCodec.decode(PersistedTopologyCodec.encode(persisted)))
                         .lineage());
         Ring grown = Claim.change(first, with(first, N5));
         RingManager later = ringManager(new PersistedTopology(
-                new RingSnapshot(grown, null, List.of()), null, new BitSet(), new TreeMap<>(), 0));
+                new RingSnapshot(grown, null, List.of()), null, new BitSet(), new TreeMap<>(), 0, false));
         assertEquals(0, later.lineage());
         assertEquals("", later.merge(new RingSnapshot(grown, null, List.of()), first.lineageIfFirst(), N5));
         assertEquals(first.lineageIfFirst(), later.lineage());

@@ -89,9 +89,9 @@ class StaleRequestGuardTest {
         liveness.put(SELF, Liveness.UP);
         liveness.put(PEER, Liveness.UP);
         ClusterView view = new ClusterView(
-                Claim.claim(8, 2, List.of(new RingMember(SELF, "a", 100), new RingMember(PEER, "b", 100))), liveness);
+                Claim.first(8, 2, List.of(new RingMember(SELF, "a", 100), new RingMember(PEER, "b", 100))), liveness);
         return new DataPlane(
-                DataPlaneSettings.defaults(SELF, 1),
+                PlaneSettings.defaults(SELF, 1),
                 0,
                 view,
                 disk,

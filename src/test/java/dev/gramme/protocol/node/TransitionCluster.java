@@ -41,7 +41,7 @@ public final class TransitionCluster {
 
     /** A cluster in which the first {@code ringSize} nodes are in the ring. */
     public static TransitionCluster of(int nodes, int ringSize) {
-        return of(nodes, ringSize, DataPlaneSettings.defaults(new NodeId("n"), 1));
+        return of(nodes, ringSize, PlaneSettings.defaults(new NodeId("n"), 1));
     }
 
     public static TransitionCluster of(int nodes, int ringSize, DataPlaneSettings like) {

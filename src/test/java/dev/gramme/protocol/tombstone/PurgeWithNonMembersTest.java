@@ -16,8 +16,8 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.FenceTimestamps;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.DataPlaneSettings;
 import dev.gramme.protocol.node.MiniCluster;
+import dev.gramme.protocol.node.PlaneSettings;
 import dev.gramme.protocol.node.admin.BackupSection;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,7 +31,10 @@ class PurgeWithNonMembersTest {
     private static final Key KEY = Key.of("b", "k");
 
     private final MiniCluster six = new MiniCluster(
-            6, 5, 3, DataPlaneSettings.defaults(new NodeId("n"), 1).withPurges(new PurgeLimits(AGE_MILLIS, 50, 5)));
+            6,
+            5,
+            3,
+            PlaneSettings.withPurges(PlaneSettings.defaults(new NodeId("n"), 1), new PurgeLimits(AGE_MILLIS, 50, 5)));
     private final NodeId left = six.ids.get(5);
     private final NodeId owner = six.owners(KEY).get(0);
     private final int partition = six.ring.partitionOf(KEY);

@@ -16,9 +16,9 @@ import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.DataPlaneSettings;
 import dev.gramme.protocol.node.MemoryDisk;
 import dev.gramme.protocol.node.MiniCluster;
+import dev.gramme.protocol.node.PlaneSettings;
 import dev.gramme.protocol.node.admin.BackupReply;
 import dev.gramme.protocol.node.admin.BackupSection;
 import dev.gramme.protocol.node.background.Gates;
@@ -31,7 +31,10 @@ class TombstonePurgeTest {
     private static final Key KEY = Key.of("b", "k");
 
     private final MiniCluster nodes = new MiniCluster(
-            5, 5, 3, DataPlaneSettings.defaults(new NodeId("n"), 1).withPurges(new PurgeLimits(AGE_MILLIS, 50, 5)));
+            5,
+            5,
+            3,
+            PlaneSettings.withPurges(PlaneSettings.defaults(new NodeId("n"), 1), new PurgeLimits(AGE_MILLIS, 50, 5)));
     private final List<NodeId> owners = nodes.owners(KEY);
     private final int partition = nodes.view().ring().partitionOf(KEY);
 
@@ -75,7 +78,10 @@ class TombstonePurgeTest {
     @Test
     void one_pass_purges_all_tombstones_of_a_partition_however_many() {
         MiniCluster alone = new MiniCluster(
-                1, 1, 1, DataPlaneSettings.defaults(new NodeId("n"), 1).withPurges(new PurgeLimits(1_500, 2_000, 5)));
+                1,
+                1,
+                1,
+                PlaneSettings.withPurges(PlaneSettings.defaults(new NodeId("n"), 1), new PurgeLimits(1_500, 2_000, 5)));
         int keys = 2_400;
         for (int i = 0; i < keys; i++) {
             Key key = Key.of("b", "k" + i);

@@ -14,6 +14,7 @@ import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.AllComplete;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
@@ -164,7 +165,7 @@ class PartitionCleanupTest {
     private static final class Disk implements TransferStore, Hints, PartialEffects {
         @Override
         public IncompletePartitions incompletePartitions() {
-            return IncompletePartitions.ALL_COMPLETE;
+            return new AllComplete();
         }
 
         final WriteWaiters writeWaiters = new WriteWaiters();

@@ -9,9 +9,9 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
-import dev.gramme.protocol.node.DataPlaneSettings;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.node.MiniCluster;
+import dev.gramme.protocol.node.PlaneSettings;
 import dev.gramme.protocol.node.TransitionCluster;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -26,7 +26,7 @@ abstract class TransferFixture {
 
     final List<MiniCluster.Flight> pulls = new ArrayList<>();
     final TransitionCluster four = TransitionCluster.of(
-            4, 3, DataPlaneSettings.defaults(new NodeId("n"), 1).withPulls(2, PAGE_BYTES));
+            4, 3, PlaneSettings.withPulls(PlaneSettings.defaults(new NodeId("n"), 1), 2, PAGE_BYTES));
     final MiniCluster nodes = four.nodes;
     final NodeId joiningNode = four.id(4);
 

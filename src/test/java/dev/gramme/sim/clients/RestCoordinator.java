@@ -114,7 +114,8 @@ final class RestCoordinator implements RequestCoordinator, Buckets, CausalContex
                 stored.coordinator(),
                 stored.acks(),
                 stored.hints(),
-                stored.siblings());
+                stored.siblings(),
+                0);
     }
 
     @Override

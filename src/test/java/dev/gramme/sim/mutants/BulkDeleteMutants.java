@@ -67,7 +67,7 @@ final class BulkDeleteMutants {
                         isCancelling = isLasting;
                         Dot dot = new Dot(1, 1);
                         PutOutcome pretended =
-                                new PutOutcome.Written(dot, 1, CausalContext.of(dot), new NodeId("n1"), 2, 0, 1);
+                                new PutOutcome.Written(dot, 1, CausalContext.of(dot), new NodeId("n1"), 2, 0, 1, 0);
                         client.after(1, now -> then.accept(pretended, now));
                     } else {
                         client.put(command, then);

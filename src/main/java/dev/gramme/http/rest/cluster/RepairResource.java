@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 @Path("/v1/cluster/repair")
 @Produces(MediaType.WILDCARD)
 public class RepairResource {
-    public static final String PATH = "/v1/cluster/repair";
 
     private static final String BUCKET = "bucket=";
 

@@ -29,11 +29,6 @@ import java.util.TreeMap;
 public final class Claim {
     private Claim() {}
 
-    /** Computes the first ring of a cluster, like {@link #first}. */
-    public static Ring claim(int partitions, int replicas, Collection<RingMember> members) {
-        return first(partitions, replicas, members);
-    }
-
     /**
      * Computes the first ring of a cluster, with version 1.
      *

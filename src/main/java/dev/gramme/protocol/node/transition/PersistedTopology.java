@@ -22,14 +22,4 @@ public record PersistedTopology(
         BitSet received,
         SortedMap<NodeId, String> bridges,
         long lineage,
-        boolean isLockAssumed) {
-    /** Of a node that has not lost its disk during the transition. */
-    public PersistedTopology(
-            RingSnapshot table,
-            @Nullable Phase phase,
-            BitSet received,
-            SortedMap<NodeId, String> bridges,
-            long lineage) {
-        this(table, phase, received, bridges, lineage, false);
-    }
-}
+        boolean isLockAssumed) {}

@@ -46,7 +46,7 @@ final class ScaleFigure {
 
     /** Some dozens for each node, as the documentation advises. */
     private static int partitions(int nodes) {
-        return Math.max(Ring.DEFAULT_PARTITIONS, Integer.highestOneBit(16 * nodes));
+        return Math.max(256, Integer.highestOneBit(16 * nodes));
     }
 
     private static String row(int nodes, int partitions) {

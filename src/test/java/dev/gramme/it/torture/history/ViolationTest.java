@@ -227,7 +227,7 @@ class ViolationTest {
 
     private PutOutcome written() {
         Dot dot = new Dot(1, operations.size() + 1L);
-        return new PutOutcome.Written(dot, circumstances.hybridTime(now()), CausalContext.of(dot), NODE, 2, 0, 1);
+        return new PutOutcome.Written(dot, circumstances.hybridTime(now()), CausalContext.of(dot), NODE, 2, 0, 1, 0);
     }
 
     private List<Write.Attempt> attempt(PutOutcome outcome) {

@@ -37,7 +37,7 @@ class ClaimTest {
         Random random = new Random(seed);
         int nodes = 1 + (seed % 4 == 0 ? random.nextInt(100) : random.nextInt(12));
         RandomCluster clusters = new RandomCluster(seed, nodes, 1 + random.nextInt(5), random.nextBoolean());
-        int replicas = random.nextInt(3) == 0 ? 1 + random.nextInt(5) : Ring.DEFAULT_REPLICAS;
+        int replicas = random.nextInt(3) == 0 ? 1 + random.nextInt(5) : 3;
         List<Ring> rings = new ArrayList<>();
         rings.add(Claim.first(16 << random.nextInt(7), replicas, clusters.members()));
         for (int i = 0; i < CHANGES; i++) {

@@ -20,11 +20,11 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.DataPlane;
-import dev.gramme.protocol.node.DataPlaneSettings;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.EmptyOutboxStore;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.node.MemoryDisk;
+import dev.gramme.protocol.node.PlaneSettings;
 import dev.gramme.protocol.node.background.BackgroundController;
 import dev.gramme.protocol.node.background.BackgroundPace;
 import java.util.List;
@@ -117,7 +117,7 @@ class LateForwardedPutsTest {
     }
 
     private static Ring ring(int replicas) {
-        return Claim.claim(8, replicas, List.of(new RingMember(SELF, "a", 100), new RingMember(PEER, "b", 100)));
+        return Claim.first(8, replicas, List.of(new RingMember(SELF, "a", 100), new RingMember(PEER, "b", 100)));
     }
 
     /**
@@ -136,7 +136,7 @@ class LateForwardedPutsTest {
         ClusterView view =
                 new ClusterView(Topology.settled(ring(replicas)), liveness, new TreeSet<>(), new TreeMap<>(), runIds);
         return new DataPlane(
-                DataPlaneSettings.defaults(SELF, 1),
+                PlaneSettings.defaults(SELF, 1),
                 0,
                 view,
                 disk,

@@ -18,6 +18,7 @@ import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.node.DataPlaneSettings;
 import dev.gramme.protocol.node.MiniCluster;
+import dev.gramme.protocol.node.PlaneSettings;
 import dev.gramme.protocol.node.TransitionCluster;
 import dev.gramme.protocol.tombstone.PurgeLimits;
 import java.util.List;
@@ -32,7 +33,7 @@ class PutsToJoiningNodesTest {
     private static final int TIMEOUT_MILLIS = 2_000;
 
     private static final DataPlaneSettings SETTINGS =
-            DataPlaneSettings.defaults(new NodeId("n"), 1).withPurges(new PurgeLimits(20_000, 50, 5));
+            PlaneSettings.withPurges(PlaneSettings.defaults(new NodeId("n"), 1), new PurgeLimits(20_000, 50, 5));
 
     private final TransitionCluster four = TransitionCluster.of(4, 3, SETTINGS);
     private final MiniCluster nodes = four.nodes;

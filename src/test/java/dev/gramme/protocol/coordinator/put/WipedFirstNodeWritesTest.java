@@ -19,9 +19,9 @@ import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.node.DataPlaneSettings;
 import dev.gramme.protocol.node.MemoryDisk;
 import dev.gramme.protocol.node.MiniCluster;
+import dev.gramme.protocol.node.PlaneSettings;
 import dev.gramme.protocol.tombstone.PurgeLimits;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -39,7 +39,8 @@ class WipedFirstNodeWritesTest {
             5,
             5,
             3,
-            DataPlaneSettings.defaults(new NodeId("n"), 1).withPurges(new PurgeLimits(PURGE_AFTER_MILLIS, 50, 5)));
+            PlaneSettings.withPurges(
+                    PlaneSettings.defaults(new NodeId("n"), 1), new PurgeLimits(PURGE_AFTER_MILLIS, 50, 5)));
     private final NodeId first = five.ids.get(0);
 
     private void alone() {

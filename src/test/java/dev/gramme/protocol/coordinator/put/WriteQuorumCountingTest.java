@@ -20,11 +20,11 @@ import dev.gramme.model.version.Now;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.DataPlane;
-import dev.gramme.protocol.node.DataPlaneSettings;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.EmptyOutboxStore;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.node.MemoryDisk;
+import dev.gramme.protocol.node.PlaneSettings;
 import dev.gramme.protocol.node.background.BackgroundController;
 import dev.gramme.protocol.node.background.BackgroundPace;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ class WriteQuorumCountingTest {
     private static final Key KEY = Key.of("b", "k");
     private static final Now NOW = new Now(1, 1_000);
 
-    private final Ring ring = Claim.claim(8, 3, members());
+    private final Ring ring = Claim.first(8, 3, members());
     private final List<NodeId> owners = ring.owners(ring.partitionOf(KEY));
     private final NodeId outsider = ring.memberIds().stream()
             .filter(n -> !owners.contains(n))
@@ -50,7 +50,7 @@ class WriteQuorumCountingTest {
     private final NodeId requester = owners.get(1);
     private final MemoryDisk disk = new MemoryDisk(9);
     private final DataPlane plane = new DataPlane(
-            DataPlaneSettings.defaults(outsider, 1),
+            PlaneSettings.defaults(outsider, 1),
             0,
             allUp(),
             disk,

@@ -443,7 +443,8 @@ class ClusterAdminTest {
                 Phase.PREPARED,
                 ringManager.topology().received(),
                 new TreeMap<>(),
-                ringManager.lineage());
+                ringManager.lineage(),
+                false);
         RingManager again = ringManager(PersistedTopologyCodec.decode(PersistedTopologyCodec.encode(persisted)));
         assertEquals(Phase.PREPARED, again.progress(NOW).phase());
         assertEquals(proposal().id(), again.progress(NOW).proposal());

@@ -27,7 +27,7 @@ class PersistedTopologyCodecTest {
         PersistedTopology changing = changing();
         assertEquals(changing, PersistedTopologyCodec.decode(PersistedTopologyCodec.encode(changing)));
         PersistedTopology fresh = new PersistedTopology(
-                new RingSnapshot(Ring.empty(256, 3), null, List.of()), null, new BitSet(), new TreeMap<>(), 0);
+                new RingSnapshot(Ring.empty(256, 3), null, List.of()), null, new BitSet(), new TreeMap<>(), 0, false);
         assertEquals(fresh, PersistedTopologyCodec.decode(PersistedTopologyCodec.encode(fresh)));
     }
 
@@ -73,6 +73,11 @@ class PersistedTopologyCodecTest {
         bridges.put(new NodeId("n1"), "10.0.0.1:7800");
         bridges.put(new NodeId("n2"), "[::1]:7800");
         return new PersistedTopology(
-                new RingSnapshot(ring, proposal, List.of()), Phase.RECEIVED, received, bridges, 0x1234_5678_9abc_def0L);
+                new RingSnapshot(ring, proposal, List.of()),
+                Phase.RECEIVED,
+                received,
+                bridges,
+                0x1234_5678_9abc_def0L,
+                false);
     }
 }

@@ -11,9 +11,9 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.RingSnapshot;
-import dev.gramme.protocol.node.DataPlaneSettings;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.MiniCluster;
+import dev.gramme.protocol.node.PlaneSettings;
 import dev.gramme.protocol.node.TransitionCluster;
 import dev.gramme.protocol.tombstone.PurgeLimits;
 import java.util.BitSet;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  */
 class RestartBeforePreparedTest {
     private final TransitionCluster four = TransitionCluster.of(
-            4, 4, DataPlaneSettings.defaults(new NodeId("n"), 1).withPurges(new PurgeLimits(20_000, 50, 5)));
+            4, 4, PlaneSettings.withPurges(PlaneSettings.defaults(new NodeId("n"), 1), new PurgeLimits(20_000, 50, 5)));
     private final MiniCluster nodes = four.nodes;
     private final NodeId gainer = nodes.nonOwner(Key.of("b", "k"));
 
@@ -43,7 +43,7 @@ class RestartBeforePreparedTest {
         RingSnapshot table = new RingSnapshot(four.settled, four.proposal, List.of());
         RingTransition standing =
                 new RingTransition(gainer, 2, Ring.empty(four.settled.partitions(), 3), TransitionRules.UNANIMITY);
-        standing.resume(new PersistedTopology(table, null, new BitSet(), new TreeMap<>(), 0));
+        standing.resume(new PersistedTopology(table, null, new BitSet(), new TreeMap<>(), 0, false));
         standing.advance(new TreeMap<>());
         assertNull(standing.phase());
         standing.caughtUp(0, standing.topology().epoch());
