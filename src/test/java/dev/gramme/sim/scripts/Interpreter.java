@@ -91,7 +91,7 @@ final class Interpreter {
 
     private Terms ifIs(String value) {
         Dot dot = Objects.requireNonNull(dots.get(value), value + " was never written");
-        return new Terms(Terms.Kind.WRITE, new Terms.Tags(false, List.of(dot)), null);
+        return new Terms(false, new Terms.Tags(false, List.of(dot)), null);
     }
 
     private void put(String value, String via, Terms terms) {
@@ -112,7 +112,7 @@ final class Interpreter {
 
     private PutCommand command(Content content, Terms terms) {
         return isStrong
-                ? new PutCommand(key, CausalContext.EMPTY, 0, content, OPTIONS).withTerms(terms)
+                ? new PutCommand(key, CausalContext.EMPTY, 0, content, OPTIONS).withMode(terms)
                 : new PutCommand(key, context, 0, content, OPTIONS);
     }
 

@@ -7,6 +7,7 @@ import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.CommandCodec;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.PurgeReply;
@@ -51,7 +52,7 @@ final class Notation {
     String message(Message message) {
         return switch (message) {
             case Message.CoordinatePut put ->
-                "coordinate " + content(put.command().content());
+                "coordinate " + content(CommandCodec.contentOf(put.command().action()));
             case Message.CoordinatePutReply reply -> outcome(reply.outcome());
             case Message.ReplicaPut put ->
                 "put " + state(put.state()) + (put.hintFor() == null ? "" : " as a hint for " + name(put.hintFor()));
