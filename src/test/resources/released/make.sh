@@ -1,16 +1,17 @@
 #!/usr/bin/env bash
-# Makes the fixtures in the directory 4312e567 beside this script with the program of that commit:
+# Makes the fixtures in the directory 976330dd beside this script with the program of that commit:
 #
-#   git worktree add --detach ../released 4312e567 && ../released/gramme --version     # builds it
+#   git worktree add --detach ../released 976330dd && ../released/gramme --version     # builds it
 #   src/test/resources/released/make.sh ../released
 #
-# This takes three minutes, and needs the ports 22501 to 22514 of loopback, git, curl, zip and unzip. The fixtures of
-# 8d6e875, which had fewer features, are from the script in commit 85476ebd.
+# This takes three minutes, and needs the ports 22501 to 22514 of loopback, git, curl 7.75 or later, zip and unzip.
+# The fixtures of 8d6e875 are from the script in commit 85476ebd, and those of 4312e567 from the one in 976330dd.
 set -eu
 unset CDPATH
 
 released=$(cd "$1" && pwd)
-here=$(cd "$(dirname "$0")" && pwd)/4312e567
+here=$(cd "$(dirname "$0")" && pwd)/976330dd
+mkdir -p "$here"
 work=$(mktemp -d)
 export JAVA_HOME=$("$released/gramme" jdk)
 export GRAMME_JAVA_OPTS="-Xmx256m -XX:TieredStopAtLevel=1"
@@ -32,7 +33,7 @@ start() {
   shift
   # shellcheck disable=SC2086
   "$released/gramme" server --node-id "n$n" --cluster released --partitions 8 --replicas 3 --loops 1 --data "$work/n$n" \
-    --http "127.0.0.1:2250$n" --bridge "127.0.0.1:2251$n" ${peers[$n]} "$@" >>"$work/n$n.out" 2>&1 &
+    --dynamodb --http "127.0.0.1:2250$n" --bridge "127.0.0.1:2251$n" ${peers[$n]} "$@" >>"$work/n$n.out" 2>&1 &
   pid[$n]=$!
 }
 ready() { until command curl -sf -o /dev/null "$(url "$1")/q/health/ready"; do sleep 0.2; done; }
@@ -49,6 +50,22 @@ put() {
 }
 delete() { curl -sf -X DELETE "$(url "$1")/v1/kv/$2"; }
 bucket() { curl -sf -o /dev/null -X PUT -H 'Content-Type: application/json' -d "$3" "$(url "$1")/v1/buckets/$2"; }
+patch() { curl -sf -X PATCH -H 'Content-Type: application/json' -d "$3" "${@:4}" "$(url "$1")/v1/kv/$2"; }
+# dynamodb NODE OPERATION JSON
+dynamodb() {
+  command curl -sf -o /dev/null --aws-sigv4 aws:amz:local:dynamodb --user "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" \
+    -H 'Content-Type: application/x-amz-json-1.0' -H "X-Amz-Target: DynamoDB_20120810.$2" -d "$3" "$(url "$1")/"
+}
+# table NAME IS-ALWAYS-WRITABLE
+table() {
+  dynamodb 1 CreateTable '{"TableName":"'"$1"'","BillingMode":"PAY_PER_REQUEST",
+    "Tags":[{"Key":"gramme:always-writable","Value":"'"$2"'"}],
+    "AttributeDefinitions":[{"AttributeName":"id","AttributeType":"S"},{"AttributeName":"nr","AttributeType":"N"},
+      {"AttributeName":"city","AttributeType":"S"}],
+    "KeySchema":[{"AttributeName":"id","KeyType":"HASH"},{"AttributeName":"nr","KeyType":"RANGE"}],
+    "GlobalSecondaryIndexes":[{"IndexName":"by-city","KeySchema":[{"AttributeName":"city","KeyType":"HASH"}],
+      "Projection":{"ProjectionType":"ALL"}}]}'
+}
 many() { printf "$1%.0s" $(seq "$2"); }
 files_bytes() { du -sb "$work/n$1/partitions" | cut -f 1; }
 
@@ -82,6 +99,54 @@ write() {
   printf '\x00\x01\xfe\xff' | curl -sf -X PUT --data-binary @- "$(url "$b")/v1/kv/bytes/$name%E2%82%AC"
   put "$a" "bytes/$name-empty" '' >/dev/null
   put "$a" "bytes/$name-big" "$(many 'big ' 2000)" >/dev/null
+  # The first node owns half of the partitions, so one key of a kind would not be enough.
+  for i in 1 2 3; do
+    write_document "$name-$i" "$a" "$b"
+    write_strong_keys "$name-$i" "$a" "$b"
+    write_records "$name-$i" "$a" "$b"
+    write_items "$name-$i" "$a" "$b"
+  done
+}
+
+write_document() {
+  local key=profiles/$1 a=$2 b=$3 context name
+  patch "$a" "$key" '{"set":{"/name":"Ann"},"add":{"/items":["tea","milk"]},"increment":{"/visits":1}}'
+  context=$(curl -sf -o /dev/null -D - "$(url "$a")/v1/kv/$key" | tr -d '\r' | sed -n 's/^gramme-context: //Ip')
+  # Two clients have read the same document, and each writes it back with another name.
+  for name in Anna Anne; do
+    curl -sf -X PUT -H 'Content-Type: application/json' -H "Gramme-Context: $context" \
+      -d '{"items":["tea","milk"],"name":"'$name'","visits":1}' "$(url "$a")/v1/kv/$key"
+  done
+  patch "$b" "$key" '{"add":{"/items":["jam"]},"discard":{"/items":["tea"]},"increment":{"/visits":2.5}}' \
+    -H 'Idempotency-Key: counts once'
+}
+
+write_strong_keys() {
+  local key=accounts/$1 a=$2 b=$3
+  put "$a" "$key" '{"seats":2}' -H 'If-None-Match: *' >/dev/null
+  patch "$b" "$key" '{"if":{"/seats":{"atLeast":1}},"increment":{"/seats":-1}}' -H 'Idempotency-Key: sold once'
+  put "$a" "$key-deleted" 'soon gone' >/dev/null
+  delete "$b" "$key-deleted"
+  put "$a" "$key-lease" worker -H 'If-None-Match: *' -H 'Gramme-Ttl: 315360000' >/dev/null
+}
+
+# The bucket has an index, in which the second record moves and the third one is deleted.
+write_records() {
+  local key=orders/$1 a=$2 b=$3 day
+  for day in 01 02 03; do put "$a" "$key/2026-01-$day" '{"city":"Rome","total":'"1$day"'}' >/dev/null; done
+  delete "$b" "$key/2026-01-02"
+  put "$b" "$key/2026-01-02" '{"city":"Oslo","total":102}' >/dev/null
+  delete "$b" "$key/2026-01-03"
+}
+
+write_items() {
+  local key='"id":{"S":"'$1'"},"nr":{"N":"7"}' a=$2 b=$3 table
+  for table in stock visits; do
+    dynamodb "$a" PutItem '{"TableName":"'$table'","Item":{'"$key"',"city":{"S":"Rome"},"hits":{"N":"1"},
+      "tags":{"SS":["a"]},"raw":{"B":"AP8="},"more":{"M":{"list":{"L":[{"BOOL":true},{"NULL":true}]}}}}}'
+    dynamodb "$b" UpdateItem '{"TableName":"'$table'","Key":{'"$key"'},"UpdateExpression":"ADD hits :two, tags :b",
+      "ExpressionAttributeValues":{":two":{"N":"2"},":b":{"SS":["b"]}}}'
+  done
 }
 
 # keep NAME DIRECTORY CLASS ARGUMENTS...: packs the directory, and lists a copy of it, because opening changes it
@@ -96,14 +161,25 @@ keep() {
 }
 
 # The listing classes as they were when these fixtures were added: later ones may need classes that the released program
-# does not have.
+# does not have. They are changed to use the released program's packages, and its name for the outbox.
 mkdir "$work/classes" "$work/sources"
+root=$(git -C "$here" rev-parse --show-toplevel)
 added=$(git -C "$here" log --diff-filter=A --format=%h -1 -- killed.zip)
-git -C "$(git -C "$here" rev-parse --show-toplevel)" archive "$added" src/test/java/dev/gramme | tar x -C "$work/sources"
-tests=$work/sources/src/test/java/dev/gramme
+for file in project/released/{Listing,Release}.java cli/backup/BackupListing.java; do
+  path=src/test/java/dev/gramme/$file
+  copy=$work/sources/${file##*/}
+  if [ -n "$added" ]; then git -C "$root" show "$added:$path"; else cat "$root/$path"; fi >"$copy"
+  sed -i 's/[.]outboxStore()/.debts()/' "$copy"
+  for import in $(sed -n 's/^import \(dev[.]gramme[.].*\);/\1/p' "$copy"); do
+    class=${import##*.}
+    package=$(find "$released/src/main/java" -name "$class.java" -exec sed -n 's/^package \(.*\);/\1/p' {} +)
+    if [ -n "$package" ] && [ ! -f "$released/src/main/java/${import//.//}.java" ]; then
+      sed -i "s/^import $import;/import $package.$class;/" "$copy"
+    fi
+  done
+done
 classes="$work/classes:$released/target/quarkus-app/app/gramme.jar:$released/target/quarkus-app/lib/main/*"
-"$JAVA_HOME/bin/javac" -proc:none -d "$work/classes" -cp "$classes" \
-  "$tests"/released/{Listing,Release}.java "$tests/cli/backup/BackupListing.java"
+"$JAVA_HOME/bin/javac" -proc:none -d "$work/classes" -cp "$classes" "$work"/sources/*.java
 
 # Prints the help of a command and of those below it.
 help() {
@@ -122,13 +198,20 @@ for n in 1 2 3; do ready $n; done
 gramme key init --data "$work/n1" --out "$GRAMME_KEY"
 for n in 2 3; do until curl -sf -o /dev/null "$(url $n)/v1/keys"; do sleep 0.2; done; done
 for name in shop removed; do
-  gramme key add $name --bucket carts,team-* --right read,write --requests-per-second 500 --url "$(url 2)" >/dev/null
+  gramme key add $name --bucket 'carts,team-*,orders/ann-*' --right read,write --requests-per-second 500 --url "$(url 2)" >/dev/null
 done
+signing=$(gramme key add tables --right read,write,admin --bucket '*' --dynamodb --url "$(url 1)")
+eval "$(grep '^AWS_' <<<"$signing")"
 gramme key rotate shop --url "$(url 1)" >/dev/null
 gramme key remove removed --url "$(url 3)"
 bucket 1 latest '{"conflictPolicy":"last-write-wins","w":3}'
 bucket 2 sessions '{"ttlSeconds":300000000}'
 bucket 3 newest '{"resolve":"latest"}'
+bucket 1 profiles '{"conflictPolicy":"merge"}'
+bucket 2 accounts '{"consistency":"strong"}'
+bucket 3 orders '{"records":true,"indexes":{"city":["/city","/total"]}}'
+table stock false
+table visits true
 start 4 --collect-after 2
 until gramme cluster commit --yes --watch --url "$(url 1)"; do sleep 0.5; done
 ready 4
@@ -140,11 +223,14 @@ for i in $(seq 16); do put 1 "bulk/$i" "$(many 'deleted in the background ' 4000
 for n in 1 2 3 4; do stop $n; done
 for n in 1 2 3 4; do start $n --collect-after 0; done
 for n in 1 2 3 4; do ready $n; done
+for n in 1 2; do until curl -sf -o /dev/null "$(url $n)/v1/kv/orders?index=city&equals=Rome"; do sleep 0.2; done; done
+for n in 1 2; do until [ "$(curl -s -o /dev/null -w '%{http_code}' "$(url $n)/v1/kv/accounts/none")" = 404 ]; do sleep 0.2; done; done
 full=$(files_bytes 1)
 gramme delete bulk --all --yes --url "$(url 2)"
 write early 1 2
 put 1 "bytes/large" "$(many 'so large that a backup reads only what has changed beside it ' 2000)" >/dev/null
 sleep 2 # until the second of "for a second" is over
+for n in 1 2 3 4; do until [ "$(metric $n gramme_index_debts)" = 0 ]; do sleep 0.2; done; done
 gramme backup --to "$work/backup" --url "$(url 1)"
 for i in $(seq 16); do put 1 "plain/between-backups-$i" "a change" >/dev/null; done
 gramme backup --to "$work/backup" --url "$(url 1)"
@@ -154,7 +240,8 @@ curl -s "$(url 1)/q/metrics" | grep '^gramme_' | grep -v '_bucket{.*le="[0-9]' |
 keep backup "$work/backup" dev.gramme.cli.backup.BackupListing
 
 # After another clean shutdown, and when the files are compacted, all that follows is in the log only, with hints for the
-# fourth node, and at last for the third. Without these two, a background delete has to wait.
+# fourth node, and at last for the third. Without these two, a background delete has to wait, and so do the updates of
+# index entries that both of them own.
 stop 1
 start 1 --collect-after 0
 ready 1
@@ -162,14 +249,16 @@ until [ "$(files_bytes 1)" -lt $((full / 2)) ]; do sleep 0.5; done
 crash 4
 write late 1 2
 crash 3
+for i in 1 2 3 4 5 6 7 8; do put 1 "orders/pending-$i/2026-02-01" '{"city":"City '$i'","total":1}' >/dev/null; done
 curl -sf -o /dev/null -X DELETE "$(url 1)/v1/kv/plain?prefix=late"
 until curl -sf "$(url 1)/v1/deletes/plain" | grep waitingFor; do sleep 0.5; done
 crash 1
-keep killed "$work/n1" dev.gramme.released.Listing n1
+keep killed "$work/n1" dev.gramme.project.released.Listing n1
+grep -q '^pending update' "$here/killed.txt"
 start 1 --collect-after 0
 ready 1
 stop 1
-keep closed "$work/n1" dev.gramme.released.Listing n1
+keep closed "$work/n1" dev.gramme.project.released.Listing n1
 
 # The program itself, without its libraries, which each build has, and without the pages that show its API.
 mkdir "$work/program"

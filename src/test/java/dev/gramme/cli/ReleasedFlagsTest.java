@@ -28,13 +28,14 @@ class ReleasedFlagsTest {
     @EnumSource
     void every_command_still_has_its_flags(Release release) {
         List<String> missing = new ArrayList<>();
-        CommandLine command = Main.commandLine();
+        CommandLine root = Main.commandLine();
+        CommandLine command = root;
         int flags = 0;
         for (String line : release.lines("help")) {
             Matcher heading = COMMAND.matcher(line);
             Matcher option = OPTION.matcher(line);
             if (heading.matches()) {
-                command = Main.commandLine();
+                command = root;
                 for (String name : heading.group(1).strip().split(" ")) {
                     command =
                             name.isEmpty() ? command : command.getSubcommands().get(name);

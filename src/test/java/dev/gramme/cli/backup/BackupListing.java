@@ -4,11 +4,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.api.Bucket;
 import dev.gramme.api.Json;
 import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.project.released.Listing;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Lists the whole content of a backup, one item per line. Each released program printed such a list for its own backup,
@@ -41,6 +45,17 @@ public final class BackupListing {
                             page.records().forEach(each -> lines.add(Listing.record(each.key(), each.state()))));
         }
         return lines;
+    }
+
+    /** Returns the keys of the newest backup in {@code directory}, with their states. */
+    public static Map<Key, VersionSet> states(Path directory) throws IOException {
+        Manifest manifest = Manifest.read(directory, Manifest.names(directory).getLast());
+        Map<Key, VersionSet> states = new TreeMap<>();
+        for (BackupManifest.File file : manifest.files()) {
+            new BackedUpPartition(directory, manifest, file)
+                    .read((page, bytes) -> page.records().forEach(each -> states.put(each.key(), each.state())));
+        }
+        return states;
     }
 
     /** Leaves out the fields that a release did not have, if they have their defaults. */

@@ -4,14 +4,20 @@ import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.Grant;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Register;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -35,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Lists everything in a data directory, one line for each thing. Each released program made the lists of its fixtures
- * with a version of this class ({@code make.sh} beside the fixtures).
+ * with a version of this class ({@code make.sh} beside the fixtures). A line mentions a feature only if it is used,
+ * so the lists of releases without that feature stay valid.
  */
 public final class Listing {
     private static final int PAGE_BYTES = 4_096;
@@ -58,12 +65,17 @@ public final class Listing {
     static List<String> of(NodeStorage storage) {
         List<String> lines = new ArrayList<>();
         ring(lines, Objects.requireNonNull(storage.loadTopology()));
-        buckets(lines, Objects.requireNonNull(storage.loadBuckets()));
+        buckets(lines, buckets(storage));
         accessKeys(lines, storage.loadAccessKeys(() -> {}));
         for (int partition = 0; partition < Release.PARTITIONS; partition++) {
             lines.add("partition " + partition + " collected=" + storage.store().purgedFence(partition) + " promised="
                     + storage.store().promisedFence(partition));
             records(lines, storage.store(), partition);
+            for (Key entry : storage.outboxStore().list(partition, null, Integer.MAX_VALUE)) {
+                VersionSet pending =
+                        Objects.requireNonNull(storage.outboxStore().read(partition, entry));
+                lines.add("pending update " + record(entry, pending));
+            }
         }
         hints(lines, storage.hints());
         return lines;
@@ -109,13 +121,27 @@ public final class Listing {
         }
     }
 
-    private static void buckets(List<String> lines, byte[] blob) {
-        if (!(MessageCodec.decode(Bytes.of(blob)) instanceof Message.BucketTable table)) {
+    static List<BucketProperties> buckets(NodeStorage storage) {
+        Bytes blob = Bytes.of(Objects.requireNonNull(storage.loadBuckets()));
+        if (!(MessageCodec.decode(blob) instanceof Message.BucketTable table)) {
             throw new MalformedException("no bucket properties");
         }
-        for (BucketProperties each : table.buckets()) {
+        return table.buckets();
+    }
+
+    private static void buckets(List<String> lines, List<BucketProperties> buckets) {
+        for (BucketProperties each : buckets) {
             lines.add("bucket " + each.bucket() + " " + each.policy() + " r=" + each.r() + " w=" + each.w() + " ttl="
-                    + each.ttlSeconds() + " time=" + each.time() + (each.resolvesToLatest() ? " resolve=latest" : ""));
+                    + each.ttlSeconds() + " time=" + each.time() + (each.resolvesToLatest() ? " resolve=latest" : "")
+                    + (each.hasRecords() ? " records" : ""));
+            for (Index index : each.indexes().all()) {
+                lines.add("index " + index.name() + " " + index.fields() + " time=" + index.createdTime() + " built="
+                        + index.isBuilt());
+            }
+            TableDefinition table = each.table();
+            if (table != null) {
+                lines.add("table " + table.text() + " deleted=" + table.isDeleted());
+            }
         }
     }
 
@@ -135,15 +161,20 @@ public final class Listing {
                 .append(" limits=" + grant.requestsPerSecond() + "," + grant.bytesPerSecond());
         key.secrets()
                 .forEach((dot, secret) -> line.append(" | ")
-                        .append(dot(dot) + " hash=" + text(secret.hash()) + " ends=" + secret.endsMillis()));
+                        .append(dot(dot) + " hash=" + text(secret.hash()) + " ends=" + secret.endsMillis())
+                        .append(grant.signs() ? " signs=" + secret.forSigning() : ""));
         return line.toString();
     }
 
-    /** A key and its state: the context, each sibling, and each write that is known to be replaced. */
+    /**
+     * A key and its state: the context, each sibling, each write that is known to be replaced, the ballots of a strong
+     * key, and a document as readers see it.
+     */
     public static String record(Key key, VersionSet state) {
         StringBuilder line = new StringBuilder(key.bucket())
                 .append('/')
                 .append(text(key.name()))
+                .append(key.isRecord() ? "/" + text(key.sort()) : "")
                 .append(' ')
                 .append(context(state.context()));
         state.siblings().forEach(sibling -> line.append(" | ").append(version(sibling)));
@@ -156,7 +187,25 @@ public final class Listing {
                     .append(" key=")
                     .append(Long.toHexString(gone.keyHash()));
         }
+        Register register = state.register();
+        if (register != null) {
+            line.append(" | accepted=" + ballot(register.accepted()) + " promised=" + ballot(register.promised()))
+                    .append(" requests=" + text(register.requests()));
+        }
+        if (state.values().stream().anyMatch(value -> value.content().isOfDocument())) {
+            Bytes json = DocumentState.resolve(state, ConflictPolicy.MERGE)
+                    .values()
+                    .getFirst()
+                    .content()
+                    .value();
+            line.append(" | document " + new String(json.array(), StandardCharsets.UTF_8))
+                    .append(" hides " + DocumentState.of(state).conflicts());
+        }
         return line.toString();
+    }
+
+    private static String ballot(Ballot ballot) {
+        return ballot.time() + ":" + Long.toHexString(ballot.actor()) + ":" + ballot.step();
     }
 
     private static String context(CausalContext context) {

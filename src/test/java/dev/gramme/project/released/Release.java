@@ -14,7 +14,8 @@ import java.util.zip.ZipInputStream;
 /** The released programs, with their fixtures in {@code src/test/resources/released}. */
 public enum Release {
     FIRST("8d6e875"),
-    SECOND("4312e567");
+    SECOND("4312e567"),
+    THIRD("976330dd");
 
     /** The settings with which each released program wrote its fixtures. */
     public static final String CLUSTER = "released";

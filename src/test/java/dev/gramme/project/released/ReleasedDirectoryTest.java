@@ -2,6 +2,7 @@ package dev.gramme.project.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
@@ -21,8 +22,9 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Opens data directories of the released programs, and must read in them what those programs read. The fixtures are
@@ -36,8 +38,13 @@ class ReleasedDirectoryTest {
     @TempDir
     private Path directory;
 
+    static Stream<Arguments> directories() {
+        return Stream.of(Release.values())
+                .flatMap(release -> Stream.of(Arguments.of(release, "closed"), Arguments.of(release, "killed")));
+    }
+
     @ParameterizedTest
-    @CsvSource({"FIRST, closed", "FIRST, killed", "SECOND, closed", "SECOND, killed"})
+    @MethodSource("directories")
     void every_entry_of_a_released_program_is_read_and_survives_the_next_start(Release release, String name) {
         release.unpack(name, directory);
         List<String> expected = release.lines(name);
@@ -52,7 +59,7 @@ class ReleasedDirectoryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"FIRST, closed", "FIRST, killed", "SECOND, closed", "SECOND, killed"})
+    @MethodSource("directories")
     void all_keys_are_listed_once_the_index_is_built(Release release, String name) {
         release.unpack(name, directory);
         Set<String> expected = new TreeSet<>();
@@ -77,10 +84,11 @@ class ReleasedDirectoryTest {
     private static Set<Key> listed(NodeStorage storage, int partition, Set<String> buckets) {
         Set<Key> listed = new TreeSet<>();
         for (String bucket : buckets) {
-            KeyRange range = KeyRange.all(bucket);
+            KeyRange range = KeyRange.all(bucket)
+                    .in(BucketProperties.defaults(bucket, Release.REPLICAS).withRecords());
             KeyPage page = storage.store().list(partition, range, Integer.MAX_VALUE, false, NOW);
             assertThat(page.last()).isNull();
-            page.keys().forEach(key -> listed.add(new Key(bucket, key.name().key())));
+            page.keys().forEach(key -> listed.add(Key.of(bucket, key.name(), Release.PARTITIONS)));
         }
         return listed;
     }
