@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.gramme.it.harness.AcknowledgedKey;
 import dev.gramme.it.harness.Draining;
+import dev.gramme.it.harness.EveryKindOfData;
 import dev.gramme.it.harness.Figures;
 import dev.gramme.it.harness.Load;
 import dev.gramme.it.harness.LoadPeriod;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,69 +49,95 @@ class RollingUpgradeIT {
     @EnumSource
     void a_cluster_is_upgraded_node_by_node_under_load_without_losing_a_write(Release release) throws Exception {
         Program.Build released = ReleasedProgram.unpack(release, directory.resolve("released"));
-        String[] flags = {"--partitions", "16", "--drain-timeout", "2000"};
+        boolean hasEveryKind = release.compareTo(Release.THIRD) >= 0;
+        String[] flags = ("--partitions 8 --drain-timeout 2000" + (hasEveryKind ? " --dynamodb" : "")).split(" ");
         try (TestCluster cluster = TestCluster.start(released, directory, id -> Place.onLoopback(), 3, flags);
                 Load load = Load.start(cluster, "", 6, 60, "released")) {
-            assertOk(cluster.node(1)
-                    .put(
-                            "/v1/buckets/" + LATEST,
-                            "{\"conflictPolicy\":\"last-write-wins\"}",
-                            "Content-Type",
-                            "application/json"));
+            Members.awaitAllUp(cluster);
+            assertOk(setPolicy(cluster.node(1), LATEST, "last-write-wins"));
+            Optional<EveryKindOfData> data =
+                    hasEveryKind ? Optional.of(new EveryKindOfData(cluster.node(1))) : Optional.empty();
+            data.ifPresent(all -> changeAndReadEverywhere(cluster, all));
             load.awaitRequests(REQUESTS_PER_STEP);
             for (TestNode node : List.copyOf(cluster.nodes())) {
                 LoadPeriod upgrade = load.period("upgrade of " + node.id());
-                Draining.of(cluster, node);
-                node.upgradeTo(Program.own()).start().awaitReady();
-                cluster.remember(node);
-                Members.awaitAllUp(cluster);
+                upgrade(cluster, node);
                 if (node.id().equals("n1")) {
-                    undo(cluster, node, released);
-                    HttpResponse<String> refused = mergeDocuments(node);
-                    assertThat(refused.statusCode()).isEqualTo(400);
-                    assertThat(refused.body()).contains(DOES_NOT_MERGE);
-                }
-                load.awaitRequests((int) upgrade.operations() + REQUESTS_PER_STEP);
-                for (TestNode asked : cluster.nodes()) {
-                    String key = "after-" + node.id() + "-at-" + asked.id();
-                    assertSiblingsAreMergedAndDeleted(cluster, asked, "/v1/kv/carts/" + key);
-                    assertOneWriteWins(cluster, "/v1/kv/" + LATEST + "/" + key);
-                    if (release != Release.FIRST) {
-                        assertManyKeysAreDeletedAtOnce(cluster, asked, "/v1/kv/" + key);
+                    goBack(cluster, node, released);
+                    upgrade(cluster, node);
+                    if (!hasEveryKind) {
+                        assertDocumentsAreRefused(node);
                     }
                 }
+                int requestsSoFar = (int) upgrade.operations();
+                assertNodesWorkTogether(cluster, release, "after-" + node.id());
+                data.ifPresent(all -> changeAndReadEverywhere(cluster, all));
+                load.awaitRequests(requestsSoFar + REQUESTS_PER_STEP);
             }
             List<AcknowledgedKey> acknowledged = load.stop();
             Figures.show("rolling-upgrade-" + release, load.table());
             assertThat(load.wrong()).isEmpty();
             Members.awaitNoHints(cluster);
             ReadBack.everywhere(cluster.nodes(), acknowledged, "?r=2");
-            assertReleasedProgramStaysOutOnceDocumentsAreMerged(cluster, released);
+            if (!hasEveryKind) {
+                assertReleasedProgramStaysOutOnceDocumentsAreMerged(cluster, released);
+            }
         }
     }
 
-    /** Goes back to the released program, as the manual says, and then upgrades the node again. */
-    private static void undo(TestCluster cluster, TestNode node, Program.Build released) throws InterruptedException {
-        Draining.of(cluster, node);
-        node.wipe();
-        node.upgradeTo(released).start().awaitReady();
-        cluster.remember(node);
-        Members.awaitComplete(cluster);
+    private static void upgrade(TestCluster cluster, TestNode node) throws InterruptedException {
         Draining.of(cluster, node);
         node.upgradeTo(Program.own()).start().awaitReady();
         cluster.remember(node);
         Members.awaitAllUp(cluster);
     }
 
-    private static HttpResponse<String> mergeDocuments(TestNode node) {
-        return node.put("/v1/buckets/profiles", "{\"conflictPolicy\":\"merge\"}", "Content-Type", "application/json");
+    /** Goes back to the released program, as the manual says. */
+    private static void goBack(TestCluster cluster, TestNode node, Program.Build released) throws InterruptedException {
+        Draining.of(cluster, node);
+        node.wipe();
+        node.upgradeTo(released).start().awaitReady();
+        cluster.remember(node);
+        Members.awaitComplete(cluster);
+    }
+
+    private static void changeAndReadEverywhere(TestCluster cluster, EveryKindOfData data) {
+        cluster.nodes().forEach(data::change);
+        cluster.nodes().forEach(data::assertReadAt);
+    }
+
+    /** The background deletes run during the other checks, so that the test rarely waits for them. */
+    private static void assertNodesWorkTogether(TestCluster cluster, Release release, String step) {
+        List<Runnable> deletes = new ArrayList<>();
+        if (release != Release.FIRST) {
+            cluster.nodes()
+                    .forEach(asked ->
+                            deletes.add(deleteManyKeys(cluster, asked, "/v1/kv/" + step + "-at-" + asked.id())));
+        }
+        for (TestNode asked : cluster.nodes()) {
+            String key = step + "-at-" + asked.id();
+            assertSiblingsAreMergedAndDeleted(cluster, asked, "/v1/kv/carts/" + key);
+            assertOneWriteWins(cluster, "/v1/kv/" + LATEST + "/" + key);
+        }
+        deletes.forEach(Runnable::run);
+    }
+
+    private static HttpResponse<String> setPolicy(TestNode node, String bucket, String policy) {
+        return node.put(
+                "/v1/buckets/" + bucket, "{\"conflictPolicy\":\"" + policy + "\"}", "Content-Type", "application/json");
+    }
+
+    private static void assertDocumentsAreRefused(TestNode node) {
+        HttpResponse<String> refused = setPolicy(node, "profiles", "merge");
+        assertThat(refused.statusCode()).isEqualTo(400);
+        assertThat(refused.body()).contains(DOES_NOT_MERGE);
     }
 
     private static void assertReleasedProgramStaysOutOnceDocumentsAreMerged(TestCluster cluster, Program.Build released)
             throws InterruptedException {
-        assertOk(mergeDocuments(cluster.node(1)));
+        assertOk(setPolicy(cluster.node(1), "profiles", "merge"));
         TestNode last = cluster.node(3);
-        last.stop();
+        last.kill9();
         last.wipe();
         last.upgradeTo(released).start();
         assertThat(last.awaitEnd()).as(last.log()).isEqualTo(REFUSED);
@@ -140,20 +168,24 @@ class RollingUpgradeIT {
         }
     }
 
-    /** Any node carries out the delete that another one has begun, whatever their versions. */
-    private static void assertManyKeysAreDeletedAtOnce(TestCluster cluster, TestNode asked, String bucket) {
+    /**
+     * Begins a background delete, and returns the check that it ends. Any node carries out the delete that another one
+     * has begun, whatever their versions.
+     */
+    private static Runnable deleteManyKeys(TestCluster cluster, TestNode asked, String bucket) {
         for (int i = 0; i < 5; i++) {
             assertOk(asked.put(bucket + "/" + i, "one of many"));
         }
         HttpResponse<String> begun = assertOk(asked.send(bucket + "?all=true", HttpRequest.Builder::DELETE));
         String progress = begun.headers().firstValue("Location").orElseThrow();
-        for (TestNode reader : cluster.nodes()) {
-            await().atMost(Duration.ofMinutes(1))
+        return () -> cluster.nodes().forEach(reader -> {
+            await().pollDelay(Duration.ZERO)
+                    .atMost(Duration.ofMinutes(1))
                     .until(() -> reader.get(progress).body().contains("\"state\":\"done\""));
             assertThat(Values.of(reader.get(bucket + "/0")))
                     .as("at %s", reader.id())
                     .isEmpty();
-        }
+        });
     }
 
     private static void assertOneWriteWins(TestCluster cluster, String path) {

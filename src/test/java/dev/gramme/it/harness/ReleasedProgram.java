@@ -1,7 +1,5 @@
 package dev.gramme.it.harness;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-
 import dev.gramme.project.released.Release;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +10,7 @@ import java.util.stream.Stream;
 
 /**
  * The released programs. Their own classes, and those that Quarkus generated for them, are kept as fixtures; the
- * libraries come from this build.
+ * libraries come from this build. A released program runs on the JVM even if this build is a native binary.
  *
  * <p>A library with a newer version replaces the older one. If a released program ever fails with a newer library,
  * add the old one to the fixture.
@@ -24,7 +22,6 @@ public final class ReleasedProgram {
 
     /** Unpacks the program below {@code directory}. */
     public static Program.Build unpack(Release release, Path directory) throws IOException {
-        assumeTrue(!Program.isNative(), "a native build has no libraries for a released program");
         release.unpack("program", directory);
         for (String library : Files.readAllLines(directory.resolve("libraries.txt"))) {
             Path wanted = directory.resolve(library);
