@@ -17,6 +17,7 @@
       <!-- Not all of deploy: a builder may have private keys in deploy/certificates. -->
       <includes>
         <include>LICENSE</include><include>README.md</include><include>docs/**</include>
+        <include>src/test/resources/scripts/*.txt</include>
         <include>deploy/README.md</include><include>deploy/compose.yaml</include>
         <include>deploy/kubernetes*/**</include><include>deploy/systemd/**</include>
         <include>examples/*.js</include><include>examples/package.json</include>

@@ -83,13 +83,13 @@ final class PartitionPurge {
         candidates.clear();
         latestMillis = 0;
         participantsHash = PurgeRoundNodes.hash(view);
-        deadlineNanos = event.nanosIn(PurgeScheduler.ROUND_TIMEOUT_MILLIS);
+        deadlineNanos = event.nanosIn(PurgeRounds.ROUND_TIMEOUT_MILLIS);
         ask(sender, event);
     }
 
     /** Sends the request of the round's current step to all members that have not answered it. */
     void ask(PurgeRound.RequestSender sender, EventContext event) {
-        retryNanos = event.nanosIn(PurgeScheduler.RETRY_MILLIS);
+        retryNanos = event.nanosIn(PurgeRounds.RETRY_MILLIS);
         if (round != null) {
             round.send(sender);
         }

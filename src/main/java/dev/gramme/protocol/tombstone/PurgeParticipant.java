@@ -68,7 +68,7 @@ final class PurgeParticipant {
             }
             case PurgeRequest.Raise raise -> {
                 if (!limits.isOff()) {
-                    raise(new Awaited(from, raise, event.nanosIn(2 * PurgeScheduler.RETRY_MILLIS)), runId, event);
+                    raise(new Awaited(from, raise, event.nanosIn(2 * PurgeRounds.RETRY_MILLIS)), runId, event);
                 }
             }
             case PurgeRequest.Commit commit -> commit(from, commit, event);

@@ -7,9 +7,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds keys to purge by reading all data of the partitions that one loop leads, page by page. It pauses between pages
- * unless there is much to purge, and between passes. {@link PurgeScheduler} leads the rounds. Not thread-safe.
+ * unless there is much to purge, and between passes. {@link PurgeRounds} leads the rounds. Not thread-safe.
  */
-final class PurgePass {
+final class PurgePass implements PurgeRounds.Listener {
     /** Pause after a member has said that it does not purge, which only a restart with another setting changes. */
     static final int NOT_PURGING_PAUSE_MILLIS = 60_000;
 
@@ -46,7 +46,7 @@ final class PurgePass {
         this.partition = loop;
     }
 
-    void tick(PurgeScheduler rounds, EventContext event) {
+    void tick(PurgeRounds rounds, EventContext event) {
         if (!started) {
             started = true;
             nextScanNanos = event.nanosIn(limits.pageGapMillis());
@@ -67,19 +67,21 @@ final class PurgePass {
         return pagesWithoutKeys < QUIET_PAGES;
     }
 
-    void slowDown() {
+    @Override
+    public void givenUp() {
         pagesWithoutKeys = QUIET_PAGES;
     }
 
     /** Pauses the pass, which then goes back to the first partition that was refused. */
-    void pause(int first, EventContext event) {
+    @Override
+    public void refused(int first, EventContext event) {
         nextScanNanos = event.nanosIn(Math.min(NOT_PURGING_PAUSE_MILLIS, limits.passGapMillis()));
         pagesWithoutKeys = QUIET_PAGES;
         partition = Math.min(partition, first);
     }
 
     /** Reads the next page. Returns whether there may be another one to read in this event. */
-    private boolean scan(PurgeScheduler rounds, EventContext event) {
+    private boolean scan(PurgeRounds rounds, EventContext event) {
         if (!rounds.canLead(event.cluster().view())) {
             pagesWithoutKeys = QUIET_PAGES;
             nextScanNanos = event.nanosIn(limits.pageGapMillis());
@@ -104,7 +106,7 @@ final class PurgePass {
     }
 
     /** The partition to read from: one that waits for no round, or else a new one. Null if there is none now. */
-    private @Nullable PartitionPurge next(PurgeScheduler rounds, Ring settled) {
+    private @Nullable PartitionPurge next(PurgeRounds rounds, Ring settled) {
         PartitionPurge begun = rounds.awaitingPage(settled);
         if (begun != null) {
             return begun;

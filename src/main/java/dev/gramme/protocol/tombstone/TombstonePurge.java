@@ -25,7 +25,10 @@ public final class TombstonePurge {
     private final NodeId self;
     private final FenceJournal journal;
     private final PurgeParticipant participant;
-    private final PurgeScheduler scheduler;
+    private final PurgeLimits limits;
+    private final PurgeRounds rounds;
+    private final RecentDeletePurge recentDeletes;
+    private final PurgePass pass;
     private final FenceDiscovery discovery;
     private final PartitionFences fences;
     /** Messages of this node to itself, which are handled when the current step is over. */
@@ -51,8 +54,10 @@ public final class TombstonePurge {
         this.fences = fences;
         this.journal = new FenceJournal(self, purgeStore, fences, this::writeEnded);
         this.participant = new PurgeParticipant(self, purgeStore, fences, journal, limits, this::reply);
-        this.scheduler =
-                new PurgeScheduler(self, loop, loops, limits, purgeStore, fences, backgroundBudget, this::request);
+        this.limits = limits;
+        this.pass = new PurgePass(loop, loops, limits, purgeStore, backgroundBudget);
+        this.rounds = new PurgeRounds(self, purgeStore, fences, this::request, pass);
+        this.recentDeletes = new RecentDeletePurge(rounds, limits, purgeStore, backgroundBudget);
         this.discovery = new FenceDiscovery(self, loop, loops, limits.isOff(), fences, journal, first);
     }
 
@@ -64,7 +69,7 @@ public final class TombstonePurge {
 
     /** Whether there is much to purge, so that this loop needs frequent ticks. */
     public boolean isBusy() {
-        return scheduler.isBusy();
+        return recentDeletes.isWaiting() || (pass.isFindingKeys() && rounds.hasRoom());
     }
 
     /** Whether this loop knows all the fences that the node must know before it reports itself prepared. */
@@ -120,7 +125,7 @@ public final class TombstonePurge {
             if (!ownRequests.isEmpty()) {
                 participant.handle(self, ownRequests.remove(), runId, event);
             } else {
-                scheduler.replied(self, ownReplies.remove(), event);
+                rounds.replied(self, ownReplies.remove(), event);
             }
         }
         current = null;
@@ -146,7 +151,12 @@ public final class TombstonePurge {
             journal.tick(event);
             discovery.tick(event);
             participant.tick(runId, event);
-            scheduler.tick(event);
+            if (!limits.isOff()) {
+                rounds.tick(event);
+                // After a refusal, recent deletes wait for the end of the pass's pause.
+                recentDeletes.tick(rounds.isRefused() && !pass.isDue(event), event);
+                pass.tick(rounds, event);
+            }
         });
     }
 
@@ -160,7 +170,7 @@ public final class TombstonePurge {
                 discovery.replied(from, keys, event.out());
             }
             if (reply instanceof PurgeReply purgeReply) {
-                scheduler.replied(from, purgeReply, event);
+                rounds.replied(from, purgeReply, event);
             }
         });
     }
@@ -169,7 +179,7 @@ public final class TombstonePurge {
     public void written(List<Mutation> mutations, EventContext event) {
         for (Mutation mutation : mutations) {
             if (mutation instanceof Mutation.SetState set && isDeleted(set.state())) {
-                scheduler.deleted(set.partition(), set.key(), event);
+                recentDeletes.deleted(set.partition(), set.key(), event);
             }
         }
     }

@@ -83,7 +83,7 @@ class PurgeParticipantTest {
         store.hasOlderRequests = true;
         member.purge.handle(B, new PurgeRequest.Raise(1, P, RING.hash(), 9, 0, runId), member.event());
         store.hasOlderRequests = false;
-        member.nanos += 2_000_000L * PurgeScheduler.RETRY_MILLIS;
+        member.nanos += 2_000_000L * PurgeRounds.RETRY_MILLIS;
         member.purge.tick(member.event());
         assertEquals(List.of(), store.records);
     }

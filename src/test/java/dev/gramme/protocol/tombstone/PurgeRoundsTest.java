@@ -29,7 +29,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** The first owner of a partition looks for keys to purge and leads rounds. */
-class PurgeSchedulerTest {
+class PurgeRoundsTest {
     private final PurgeFixture fixture = new PurgeFixture();
     private final RecordingPurgeStore store = fixture.store;
 
@@ -75,7 +75,7 @@ class PurgeSchedulerTest {
         store.page = new PurgeStore.Page(List.of(new KeyDigest(KEY, 3)), 0, null);
         PurgeFixture.Node leader = fixture.node(A, Topology.settled(ring(64, A)));
         leader.pass(1_000);
-        assertEquals(PurgeScheduler.MAX_ROUNDS, store.records.size(), "promises on their way to the disk");
+        assertEquals(PurgeRounds.MAX_ROUNDS, store.records.size(), "promises on their way to the disk");
     }
 
     @Test
@@ -136,7 +136,7 @@ class PurgeSchedulerTest {
             leader.purge.replied(
                     owner, new PurgeReply.Keys(request.id(), ReplicaStatus.OK, 0, 0, 1, List.of(0)), leader.event());
         }
-        leader.pass(PurgeScheduler.ROUND_TIMEOUT_MILLIS);
+        leader.pass(PurgeRounds.ROUND_TIMEOUT_MILLIS);
         assertEquals(List.of(D), store.reports.getFirst().waitedFor());
     }
 }

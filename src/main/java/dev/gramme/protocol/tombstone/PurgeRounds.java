@@ -1,10 +1,8 @@
 package dev.gramme.protocol.tombstone;
 
 import dev.gramme.model.ring.ClusterView;
-import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.PurgeReport;
@@ -16,12 +14,20 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leads the purge rounds of one loop, for the partitions whose first owner is this node. It starts rounds for the
- * deletes that it remembers, and {@link PurgePass} finds the others. A round waits for other nodes and for the disk, so
- * rounds of several partitions are under way at the same time. Not thread-safe.
+ * Leads the purge rounds of one loop, for the partitions whose first owner is this node. {@link RecentDeletePurge} and
+ * {@link PurgePass} bring the keys. A round waits for other nodes and for the disk, so rounds of several partitions are
+ * in progress at the same time. Not thread-safe.
  */
-final class PurgeScheduler {
-    private static final System.Logger LOG = System.getLogger(PurgeScheduler.class.getName());
+final class PurgeRounds {
+    /** Hears of rounds that have failed. */
+    interface Listener {
+        void givenUp();
+
+        /** A member does not purge, so all rounds have ended. {@code first} is the lowest of their partitions. */
+        void refused(int first, EventContext event);
+    }
+
+    private static final System.Logger LOG = System.getLogger(PurgeRounds.class.getName());
     /** A node that has not answered is asked again after this time. */
     static final int RETRY_MILLIS = 500;
     /** A round is given up after this time. Some node is down, or keeps a hint that it can't deliver. */
@@ -29,22 +35,11 @@ final class PurgeScheduler {
     /** The most partitions with a round under way. */
     static final int MAX_ROUNDS = 16;
 
-    /** The most rounds for remembered keys that one event starts, so that requests need not wait long. */
-    private static final int ROUNDS_PER_TICK = 4;
-    /** The cost of purging a remembered key, so low that purges keep pace with deletes at the lowest rate. */
-    private static final int KEY_COST_BYTES = 32;
-
     private final NodeId self;
-    private final PurgeLimits limits;
     private final PurgeStore purgeStore;
     private final PartitionFences fences;
-    private final BackgroundBudget backgroundBudget;
     private final PurgeRound.RequestSender sender;
-    private final PurgePass pass;
-
-    private final RecentDeletes recentDeletes = new RecentDeletes();
-    /** Whether recent deletes wait for their turn. */
-    private boolean isDeleteWaiting;
+    private final Listener listener;
 
     /** The partitions that are being purged. */
     private final List<PartitionPurge> begun = new ArrayList<>();
@@ -53,34 +48,21 @@ final class PurgeScheduler {
     /** The members that the log has reported as not purging. */
     private final SortedSet<NodeId> notPurging = new TreeSet<>();
 
-    PurgeScheduler(
+    PurgeRounds(
             NodeId self,
-            int loop,
-            int loops,
-            PurgeLimits limits,
             PurgeStore purgeStore,
             PartitionFences fences,
-            BackgroundBudget backgroundBudget,
-            PurgeRound.RequestSender sender) {
+            PurgeRound.RequestSender sender,
+            Listener listener) {
         this.self = self;
-        this.limits = limits;
         this.purgeStore = purgeStore;
         this.fences = fences;
-        this.backgroundBudget = backgroundBudget;
         this.sender = sender;
-        this.pass = new PurgePass(loop, loops, limits, purgeStore, backgroundBudget);
-    }
-
-    void tick(EventContext event) {
-        if (!limits.isOff()) {
-            checkRounds(event);
-            purgeRecentDeletes(event);
-            pass.tick(this, event);
-        }
+        this.listener = listener;
     }
 
     /** Gives up rounds that can't succeed, and asks silent members again. */
-    private void checkRounds(EventContext event) {
+    void tick(EventContext event) {
         ClusterView view = event.cluster().view();
         for (PartitionPurge each : List.copyOf(begun)) {
             PurgeRound round = each.round();
@@ -95,14 +77,18 @@ final class PurgeScheduler {
         }
     }
 
-    /**
-     * Whether there is much to purge, so that this loop needs frequent ticks. Replies drive the rounds that are under
-     * way.
-     */
-    boolean isBusy() {
-        return isDeleteWaiting
-                || (pass.isFindingKeys()
-                        && (begun.size() < MAX_ROUNDS || begun.stream().anyMatch(each -> each.round() == null)));
+    /** Whether a page of keys could be added now. */
+    boolean hasRoom() {
+        return begun.size() < MAX_ROUNDS || begun.stream().anyMatch(each -> each.round() == null);
+    }
+
+    int size() {
+        return begun.size();
+    }
+
+    /** Whether the latest round was refused by a member that does not purge. */
+    boolean isRefused() {
+        return !notPurging.isEmpty();
     }
 
     /** Whether a round can succeed now: it needs every member, and a ring that does not change. */
@@ -117,42 +103,7 @@ final class PurgeScheduler {
         return TombstonePurge.isLeader(self, which, settled) && !purgeStore.isIncomplete(which);
     }
 
-    /**
-     * Notes that this node is writing a state which is nothing but deletes. If these are to wait for longer than a pass
-     * takes, passes find them as soon.
-     */
-    void deleted(int which, Key key, EventContext event) {
-        if (limits.ageMillis() <= limits.passGapMillis()
-                && leads(which, event.cluster().view().topology().settled())) {
-            recentDeletes.add(which, key, event.now().wallMillis());
-        }
-    }
-
-    /** Starts rounds for remembered keys. They wait about as long as for a pass, so that a round has more of them. */
-    private void purgeRecentDeletes(EventContext event) {
-        ClusterView view = event.cluster().view();
-        long before = event.now().wallMillis() - limits.ageMillis();
-        isDeleteWaiting = false;
-        if (!notPurging.isEmpty() && !pass.isDue(event)) {
-            return;
-        }
-        for (int i = 0; i < ROUNDS_PER_TICK; i++) {
-            int next = recentDeletes.next(before - limits.passGapMillis() / 2, which -> !isBegun(which));
-            isDeleteWaiting = next >= 0 && canLead(view);
-            // One place stays free for the pass.
-            if (!isDeleteWaiting || begun.size() >= MAX_ROUNDS - 1 || !backgroundBudget.isOpen(event.nanos())) {
-                return;
-            }
-            List<Key> keys = recentDeletes.take(next, before, PurgeRound.KEYS_PER_ROUND);
-            backgroundBudget.used((long) keys.size() * KEY_COST_BYTES, event.nanos());
-            PartitionPurge purge = leads(next, view.topology().settled()) ? begin(next) : null;
-            if (purge != null) {
-                add(purgeStore.purgeable(next, keys, event.now().wallMillis(), limits.ageMillis()), purge, event);
-            }
-        }
-    }
-
-    private boolean isBegun(int which) {
+    boolean isBegun(int which) {
         return begun.stream().anyMatch(each -> each.partition == which);
     }
 
@@ -222,7 +173,8 @@ final class PurgeScheduler {
         NodeId member = round.notPurging();
         if (member != null) {
             // The other rounds would fail too.
-            pass.pause(begun.stream().mapToInt(each -> each.partition).min().orElse(purge.partition), event);
+            listener.refused(
+                    begun.stream().mapToInt(each -> each.partition).min().orElse(purge.partition), event);
             begun.clear();
             warnOnce(member);
         } else if (committed) {
@@ -232,7 +184,7 @@ final class PurgeScheduler {
                 begun.remove(purge);
             }
         } else {
-            pass.slowDown();
+            listener.givenUp();
             begun.remove(purge);
         }
     }
