@@ -3,9 +3,9 @@ package dev.gramme.cli.backup;
 import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.api.backup.BackupOverview;
 import dev.gramme.api.backup.BackupResult;
+import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.MemberAddress;
-import dev.gramme.cli.Output;
 import dev.gramme.cli.ProgressLine;
 import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Units;
@@ -23,20 +23,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.LongAdder;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code gramme backup}: copies the cluster's data into a directory. */
 @Command(
         name = "backup",
-        mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
             "Back up a cluster into a directory, while the cluster serves clients.",
@@ -48,18 +42,9 @@ import picocli.CommandLine.Spec;
             "0:every partition is in the backup",
             "4:the backup is incomplete; the messages and the manifest say what is missing"
         })
-public final class BackupCommand implements Callable<Integer> {
+public final class BackupCommand extends ClientCommand {
     private static final int MAX_CONCURRENCY = 64;
     private static final long SECOND_TRY_MILLIS = 2_000;
-
-    @Spec
-    private @Nullable CommandSpec spec;
-
-    @Mixin
-    private RestClient restClient = new RestClient();
-
-    @Mixin
-    private Output output = new Output();
 
     @Option(
             names = "--to",

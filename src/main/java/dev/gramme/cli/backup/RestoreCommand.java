@@ -2,11 +2,10 @@ package dev.gramme.cli.backup;
 
 import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.api.backup.RestoreResult;
+import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KnownKey;
-import dev.gramme.cli.Output;
 import dev.gramme.cli.ProgressLine;
-import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Units;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.PurgeFences;
@@ -20,20 +19,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code gramme restore}: merges a backup into a cluster. */
 @Command(
         name = "restore",
-        mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
             "Restore a backup into a cluster, while the cluster serves clients.",
@@ -45,19 +39,10 @@ import picocli.CommandLine.Spec;
             "0:all records have reached their owners, or with --verify-only: the backup is undamaged",
             "4:the restore was refused or has stopped"
         })
-public final class RestoreCommand implements Callable<Integer> {
+public final class RestoreCommand extends ClientCommand {
     private static final int MAX_CONCURRENCY = 64;
     /** So many restored values must be unknown before the cluster counts as another one. */
     private static final int MAX_UNKNOWN = 3;
-
-    @Spec
-    private @Nullable CommandSpec spec;
-
-    @Mixin
-    private RestClient restClient = new RestClient();
-
-    @Mixin
-    private Output output = new Output();
 
     @Option(
             names = "--from",

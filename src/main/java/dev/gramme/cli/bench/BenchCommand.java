@@ -1,9 +1,9 @@
 package dev.gramme.cli.bench;
 
 import dev.gramme.api.BenchReport;
+import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KeyArguments;
-import dev.gramme.cli.Output;
 import dev.gramme.cli.OwnExecutable;
 import dev.gramme.cli.ProblemText;
 import dev.gramme.cli.RequestFlags;
@@ -22,35 +22,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code gramme bench}: puts load on a running cluster and measures its latency. */
 @Command(
         name = "bench",
         customSynopsis = "gramme bench [OPTIONS]",
-        mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
             "Put load on a running cluster, and measure its latency.",
             "With --rate, requests start at a fixed rate, and latency counts from when a request was due."
         })
-public final class BenchCommand implements Callable<Integer> {
-    @Spec
-    private @Nullable CommandSpec spec;
-
-    @Mixin
-    private RestClient restClient = new RestClient();
-
+public final class BenchCommand extends ClientCommand {
     @Mixin
     private RequestFlags flags = new RequestFlags();
 
@@ -140,9 +130,6 @@ public final class BenchCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description = "Write the latencies of each second to this file, in HdrHistogram's interval log format.")
     private @Nullable Path latencyLog;
-
-    @Mixin
-    private Output output = new Output();
 
     @Override
     public Integer call() throws InterruptedException {

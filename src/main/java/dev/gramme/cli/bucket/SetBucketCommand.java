@@ -2,41 +2,29 @@ package dev.gramme.cli.bucket;
 
 import dev.gramme.api.Bucket;
 import dev.gramme.api.BucketChange;
+import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.Output;
-import dev.gramme.cli.RestClient;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code gramme bucket set}: changes a bucket's properties. */
 @Command(
         name = "set",
-        mixinStandardHelpOptions = true,
         description = {
             "Change the properties of a bucket.",
             "Properties that you leave out stay as they are. The other nodes hear of the change soon after."
         },
         exitCodeList = {"0:changed", "4:failed: nothing was changed"})
-public final class SetBucketCommand implements Callable<Integer> {
-    @Spec
-    private @Nullable CommandSpec spec;
-
-    @Mixin
-    private RestClient restClient = new RestClient();
-
+public final class SetBucketCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "BUCKET", description = "Name of the bucket.")
     private String bucket = "";
 
@@ -88,9 +76,6 @@ public final class SetBucketCommand implements Callable<Integer> {
 
     @Option(names = "--drop-index", paramLabel = "NAME", description = "Drop an index.")
     private List<String> droppedIndexes = new ArrayList<>();
-
-    @Mixin
-    private Output output = new Output();
 
     @Override
     public Integer call() {

@@ -1,26 +1,22 @@
 package dev.gramme.cli.bulk;
 
 import dev.gramme.api.ExportResult;
+import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KeyArguments;
-import dev.gramme.cli.Output;
 import dev.gramme.cli.ProgressLine;
-import dev.gramme.cli.RestClient;
 import dev.gramme.cli.backup.BackedUpBucket;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code gramme export}: writes the values of a bucket as JSON lines, which {@code gramme import} reads back. */
 @Command(
         name = "export",
-        mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
             "Write all values of a bucket to a file or to standard output, for gramme import.",
@@ -30,7 +26,7 @@ import picocli.CommandLine.Parameters;
                     + " overwritten by mistake can be imported again."
         },
         exitCodeList = {"0:all values were exported", "4:the export failed, and there is no file"})
-public final class ExportCommand implements Callable<Integer> {
+public final class ExportCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "BUCKET", description = "Name of the bucket.")
     private String bucket = "";
 
@@ -43,12 +39,6 @@ public final class ExportCommand implements Callable<Integer> {
                     "File to write, compressed if it ends with .gz (default: standard output). It appears when the"
                             + " export is complete.")
     private String file = "";
-
-    @Mixin
-    private RestClient restClient = new RestClient();
-
-    @Mixin
-    private Output output = new Output();
 
     @Option(
             names = "--prefix",

@@ -1,12 +1,11 @@
 package dev.gramme.cli.bulk;
 
 import dev.gramme.api.ImportResult;
+import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KnownKey;
-import dev.gramme.cli.Output;
 import dev.gramme.cli.ProgressLine;
 import dev.gramme.cli.RequestFlags;
-import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Units;
 import dev.gramme.cli.bulk.RecordWrite.OtherValues;
 import dev.gramme.cli.input.ImportRecord;
@@ -28,22 +27,18 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code gramme import}: writes the records of a file or a stream. */
 @Command(
         name = "import",
         customSynopsis = "gramme import (--bucket=BUCKET | --table=TABLE) [OPTIONS] FILE",
-        mixinStandardHelpOptions = true,
         sortOptions = false,
         description = {
             "Write the records of a file or of standard input.",
@@ -57,24 +52,15 @@ import picocli.CommandLine.Spec;
                     + " again."
         },
         exitCodeList = {"0:every record was acknowledged", "4:the import has stopped; the same command continues it"})
-public final class ImportCommand implements Callable<Integer> {
+public final class ImportCommand extends ClientCommand {
     private static final int MAX_CONCURRENCY = 8_192;
     private static final int IDENTITY_BYTES = 12;
     private static final int MAX_SKIPPED_SHOWN = 10;
     /** Some of the first records may have been skipped, or deleted long ago. */
     private static final int MAX_FIRST_KEYS = 10;
 
-    @Spec
-    private @Nullable CommandSpec spec;
-
     @Parameters(index = "0", paramLabel = "FILE", description = "File to import, or '-' for standard input.")
     private String file = "";
-
-    @Mixin
-    private RestClient restClient = new RestClient();
-
-    @Mixin
-    private Output output = new Output();
 
     @Mixin
     private RequestFlags flags = new RequestFlags();

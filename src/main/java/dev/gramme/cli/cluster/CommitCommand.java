@@ -2,22 +2,18 @@ package dev.gramme.cli.cluster;
 
 import dev.gramme.api.cluster.Plan;
 import dev.gramme.api.cluster.RingRequest;
+import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.Output;
 import dev.gramme.cli.OwnExecutable;
-import dev.gramme.cli.RestClient;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code gramme cluster commit}: starts a planned change. */
 @Command(
         name = "commit",
-        mixinStandardHelpOptions = true,
         description = {
             "Start the planned change.",
             "Without the name of a plan, show the current plan and ask for confirmation."
@@ -27,13 +23,7 @@ import picocli.CommandLine.Parameters;
             "1:the plan was not confirmed, or with --watch: the change was withdrawn",
             "4:refused, or no node answered"
         })
-final class CommitCommand implements Callable<Integer> {
-    @Mixin
-    private RestClient restClient = new RestClient();
-
-    @Mixin
-    private Output output = new Output();
-
+final class CommitCommand extends ClientCommand {
     @Parameters(
             paramLabel = "PLAN",
             arity = "0..1",

@@ -2,35 +2,25 @@ package dev.gramme.cli.cluster;
 
 import dev.gramme.api.cluster.ClusterStatus;
 import dev.gramme.api.cluster.RingRequest;
+import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.Output;
 import dev.gramme.cli.OwnExecutable;
-import dev.gramme.cli.RestClient;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code gramme cluster join}: tells a new node where to find its cluster. */
 @Command(
         name = "join",
-        mixinStandardHelpOptions = true,
         description = {
             "Tell a new node where to find its cluster.",
             "Send this command to the new node, which must not hold any data yet. The node becomes a member when a"
                     + " plan that includes it is committed."
         })
-final class JoinCommand implements Callable<Integer> {
+final class JoinCommand extends ClientCommand {
     private static final int POLL_MILLIS = 300;
     private static final long TIMEOUT_SECONDS = 15;
-
-    @Mixin
-    private RestClient restClient = new RestClient();
-
-    @Mixin
-    private Output output = new Output();
 
     @Parameters(
             paramLabel = "SEED",

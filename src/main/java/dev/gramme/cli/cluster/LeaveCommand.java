@@ -2,30 +2,20 @@ package dev.gramme.cli.cluster;
 
 import dev.gramme.api.cluster.Plan;
 import dev.gramme.api.cluster.RingRequest;
+import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.Output;
-import dev.gramme.cli.RestClient;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code gramme cluster leave}: stages that a node hands over its partitions and leaves. */
 @Command(
         name = "leave",
-        mixinStandardHelpOptions = true,
         description = {
             "Stage the departure of a node, which hands over its partitions first.",
             "Prints the resulting plan. Nothing changes until it is committed."
         })
-final class LeaveCommand implements Callable<Integer> {
-    @Mixin
-    private RestClient restClient = new RestClient();
-
-    @Mixin
-    private Output output = new Output();
-
+final class LeaveCommand extends ClientCommand {
     @Parameters(paramLabel = "NODE", arity = "0..1", description = "Node that leaves (default: the node at --url).")
     private @Nullable String node;
 

@@ -2,12 +2,9 @@ package dev.gramme.cli.cluster;
 
 import dev.gramme.api.cluster.Plan;
 import dev.gramme.api.cluster.RingRequest;
+import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.Output;
-import dev.gramme.cli.RestClient;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -16,19 +13,12 @@ import picocli.CommandLine.Parameters;
  */
 @Command(
         name = "remove",
-        mixinStandardHelpOptions = true,
         description = {
             "Stage the removal of a dead node.",
             "The new owners of its partitions copy them from the other replicas. Prints the resulting plan. Nothing"
                     + " changes until it is committed."
         })
-final class RemoveCommand implements Callable<Integer> {
-    @Mixin
-    private RestClient restClient = new RestClient();
-
-    @Mixin
-    private Output output = new Output();
-
+final class RemoveCommand extends ClientCommand {
     @Option(
             names = "--force",
             required = true,

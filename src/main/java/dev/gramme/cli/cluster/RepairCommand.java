@@ -3,9 +3,9 @@ package dev.gramme.cli.cluster;
 import dev.gramme.api.cluster.ClusterRepairs;
 import dev.gramme.api.cluster.RepairSums;
 import dev.gramme.api.cluster.Repairs;
+import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.MemberAddress;
-import dev.gramme.cli.Output;
 import dev.gramme.cli.ProgressLine;
 import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Table;
@@ -17,19 +17,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code gramme repair}: shows the results of anti-entropy between the members, and can start a full comparison. */
 @Command(
         name = "repair",
-        mixinStandardHelpOptions = true,
         description = {
             "Show the results of anti-entropy, or repair everything now.",
             "By default, show what every member of the ring has compared and repaired since its start. With --now,"
@@ -41,13 +38,10 @@ import picocli.CommandLine.Option;
             "1:with --watch: a comparison failed",
             "4:one or more members did not answer"
         })
-public final class RepairCommand implements Callable<Integer> {
+public final class RepairCommand extends ClientCommand {
     static final String PATH = "/v1/cluster/repair";
     private static final int POLL_MILLIS = 500;
     private static final int BAR_WIDTH = 24;
-
-    @Mixin
-    private RestClient restClient = new RestClient();
 
     @Option(names = "--node", description = "Ask only the node at --url, not every member of the ring.")
     private boolean nodeAlone;
@@ -62,9 +56,6 @@ public final class RepairCommand implements Callable<Integer> {
             names = {"-w", "--watch"},
             description = "Show the progress until the repair is complete.")
     private boolean watch;
-
-    @Mixin
-    private Output output = new Output();
 
     private final List<Node> nodes = new ArrayList<>();
     /** The members that did not answer, each with its error. */

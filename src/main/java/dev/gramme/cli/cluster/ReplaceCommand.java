@@ -2,30 +2,20 @@ package dev.gramme.cli.cluster;
 
 import dev.gramme.api.cluster.Plan;
 import dev.gramme.api.cluster.RingRequest;
+import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.Output;
-import dev.gramme.cli.RestClient;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code gramme cluster replace}: stages that a new node takes the place of a dead one. */
 @Command(
         name = "replace",
-        mixinStandardHelpOptions = true,
         description = {
             "Stage the replacement of a dead node by a new one.",
             "NEW takes over exactly the partitions of OLD, and copies them from the other replicas. Prints the"
                     + " resulting plan. Nothing changes until it is committed."
         })
-final class ReplaceCommand implements Callable<Integer> {
-    @Mixin
-    private RestClient restClient = new RestClient();
-
-    @Mixin
-    private Output output = new Output();
-
+final class ReplaceCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "OLD", description = "Node that is down and will not come back.")
     private String old = "";
 

@@ -1,27 +1,20 @@
 package dev.gramme.cli.cluster;
 
 import dev.gramme.api.cluster.Scrub;
+import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.Output;
 import dev.gramme.cli.ProgressLine;
-import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Table;
 import dev.gramme.cli.Units;
 import java.util.Objects;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code gramme scrub}: shows the damage found on a node's disk, and can start a full check. */
 @Command(
         name = "scrub",
-        mixinStandardHelpOptions = true,
         description = {
             "Show the damage found on a node's disk, or check the disk now.",
             "By default, show what the node at --url has found since its start. With --now, the node reads everything"
@@ -33,16 +26,10 @@ import picocli.CommandLine.Spec;
             "1:with --watch: damage was found",
             "4:no node answered, or with --watch: the check ended early"
         })
-public final class ScrubCommand implements Callable<Integer> {
+public final class ScrubCommand extends ClientCommand {
     private static final String PATH = "/v1/cluster/scrub";
     private static final int POLL_MILLIS = 500;
     private static final int BAR_WIDTH = 24;
-
-    @Spec
-    private @Nullable CommandSpec spec;
-
-    @Mixin
-    private RestClient restClient = new RestClient();
 
     @Option(names = "--now", description = "Check everything now.")
     private boolean now;
@@ -54,9 +41,6 @@ public final class ScrubCommand implements Callable<Integer> {
             names = {"-w", "--watch"},
             description = "Show the progress until the check is complete.")
     private boolean watch;
-
-    @Mixin
-    private Output output = new Output();
 
     @Override
     public Integer call() throws InterruptedException {

@@ -2,22 +2,15 @@ package dev.gramme.cli.cluster;
 
 import dev.gramme.api.cluster.ClusterStatus;
 import dev.gramme.api.cluster.RingHead;
+import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.Output;
-import dev.gramme.cli.RestClient;
 import java.util.Objects;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code gramme status} and {@code gramme cluster status}: show the ring, the change under way and the members. */
 @Command(
         name = "status",
-        mixinStandardHelpOptions = true,
         description = {
             "Show the ring, its members, and the changes that are staged or under way.",
             "Everything is shown as the node at --url sees it. 'gramme status' and 'gramme cluster status' show the"
@@ -28,22 +21,13 @@ import picocli.CommandLine.Spec;
             "1:gramme status: a member is not up, or its disk is full. With --watch: the change was withdrawn",
             "4:no node answered"
         })
-public final class StatusCommand implements Callable<Integer> {
+public final class StatusCommand extends ClientCommand {
     static final String PATH = "/v1/cluster/status";
-
-    @Mixin
-    private RestClient restClient = new RestClient();
-
-    @Mixin
-    private Output output = new Output();
 
     @Option(
             names = {"-w", "--watch"},
             description = "Show the progress of the change under way until it is complete.")
     private boolean watch;
-
-    @Spec
-    private @Nullable CommandSpec spec;
 
     @Override
     public Integer call() throws InterruptedException {

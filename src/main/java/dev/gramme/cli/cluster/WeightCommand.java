@@ -2,29 +2,19 @@ package dev.gramme.cli.cluster;
 
 import dev.gramme.api.cluster.Plan;
 import dev.gramme.api.cluster.RingRequest;
+import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.Output;
-import dev.gramme.cli.RestClient;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code gramme cluster weight}: stages a new weight for a node. */
 @Command(
         name = "weight",
-        mixinStandardHelpOptions = true,
         description = {
             "Stage a new weight for a node, its capacity relative to the others.",
             "Prints the resulting plan. Nothing changes until it is committed."
         })
-final class WeightCommand implements Callable<Integer> {
-    @Mixin
-    private RestClient restClient = new RestClient();
-
-    @Mixin
-    private Output output = new Output();
-
+final class WeightCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "NODE", description = "Node to change.")
     private String node = "";
 

@@ -1,30 +1,20 @@
 package dev.gramme.cli.key;
 
 import dev.gramme.api.access.AccessKeyList;
+import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.Output;
-import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Table;
 import dev.gramme.model.text.Printable;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code gramme key list}: shows all keys, without their secrets. */
 @Command(
         name = "list",
-        mixinStandardHelpOptions = true,
         description = "Show all keys, without their secrets.",
         exitCodeList = {"0:shown", "4:no node answered"})
-final class ListKeysCommand implements Callable<Integer> {
-    @Mixin
-    private RestClient restClient = new RestClient();
-
-    @Mixin
-    private Output output = new Output();
-
+final class ListKeysCommand extends ClientCommand {
     @Override
     public Integer call() {
         AccessKeyList all = restClient.get(KeyGroup.PATH, AccessKeyList.class);

@@ -1,29 +1,19 @@
 package dev.gramme.cli.key;
 
 import dev.gramme.api.access.RemovedKey;
+import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KeyArguments;
-import dev.gramme.cli.Output;
-import dev.gramme.cli.RestClient;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code gramme key remove}: removes a key for good. */
 @Command(
         name = "remove",
-        mixinStandardHelpOptions = true,
         description =
                 "Remove a key. All nodes refuse it within seconds, and those that are away as soon as they are back.",
         exitCodeList = {"0:removed", "4:failed: the key is still valid"})
-final class RemoveKeyCommand implements Callable<Integer> {
-    @Mixin
-    private RestClient restClient = new RestClient();
-
-    @Mixin
-    private Output output = new Output();
-
+final class RemoveKeyCommand extends ClientCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "The key's name.")
     private String name = "";
 

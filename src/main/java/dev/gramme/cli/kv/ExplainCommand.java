@@ -1,31 +1,20 @@
 package dev.gramme.cli.kv;
 
 import dev.gramme.api.Explanation;
+import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KeyArguments;
-import dev.gramme.cli.Output;
-import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Table;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
 /** {@code gramme explain}: shows a key's preference list and what each replica holds. */
-@Command(
-        name = "explain",
-        mixinStandardHelpOptions = true,
-        description = "Show which nodes are responsible for a key, and what each of them holds.")
-public final class ExplainCommand implements Callable<Integer> {
-    @Mixin
-    private RestClient restClient = new RestClient();
-
+@Command(name = "explain", description = "Show which nodes are responsible for a key, and what each of them holds.")
+public final class ExplainCommand extends ClientCommand {
     @Mixin
     private KeyArguments key = new KeyArguments();
-
-    @Mixin
-    private Output output = new Output();
 
     @Override
     public Integer call() {

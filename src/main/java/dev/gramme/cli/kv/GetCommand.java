@@ -1,15 +1,14 @@
 package dev.gramme.cli.kv;
 
 import dev.gramme.api.Siblings;
+import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KeyArguments;
-import dev.gramme.cli.Output;
 import dev.gramme.cli.ProblemText;
 import dev.gramme.cli.RequestFlags;
 import dev.gramme.cli.RestClient;
 import dev.gramme.model.text.Printable;
 import java.net.http.HttpResponse;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -17,7 +16,6 @@ import picocli.CommandLine.Option;
 /** {@code gramme get}: prints the value to standard output, and everything else to standard error. */
 @Command(
         name = "get",
-        mixinStandardHelpOptions = true,
         description = {
             "Print the value of a key or record.",
             "If the key has siblings, print all of them, and the context with which a put replaces them. --json prints"
@@ -29,10 +27,7 @@ import picocli.CommandLine.Option;
             "3:the key has siblings",
             "4:the request failed"
         })
-public final class GetCommand implements Callable<Integer> {
-    @Mixin
-    private RestClient restClient = new RestClient();
-
+public final class GetCommand extends ClientCommand {
     @Mixin
     private KeyArguments key = new KeyArguments();
 
@@ -49,9 +44,6 @@ public final class GetCommand implements Callable<Integer> {
             description = "Print a document together with the values that later concurrent ones hide. Only for buckets"
                     + " with the conflict policy 'merge'.")
     private boolean conflicts;
-
-    @Mixin
-    private Output output = new Output();
 
     @Override
     public Integer call() {

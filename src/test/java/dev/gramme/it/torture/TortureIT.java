@@ -126,7 +126,7 @@ class TortureIT {
         }
     }
 
-    /** Starts the workloads that the last release knows, upgrades it, and starts the others. */
+    /** Starts the plain workloads, upgrades the last release if the run is long enough, and starts the others. */
     private void startWorkloads(
             Workloads workloads, Stage stage, Clients clients, KeyRequests requests, RandomFaults faults)
             throws Exception {
