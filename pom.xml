@@ -386,27 +386,7 @@
       <activation><property><name>!quick</name></property></activation>
       <build>
         <plugins>
-          <plugin>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <version>${antrun-plugin.version}</version>
-            <executions>
-              <execution>
-                <id>package-contents</id>
-                <phase>package</phase>
-                <goals><goal>run</goal></goals>
-                <configuration>
-                  <target>
-                    <exec executable="src/main/packages/contents.sh" failonerror="true">
-                      <arg value="${java.home}"/><arg value="${project.build.directory}"/>
-                    </exec>
-                    <loadfile property="package.architecture" srcFile="${project.build.directory}/package-architecture"><filterchain><striplinebreaks/></filterchain></loadfile>
-                    <loadfile property="package.seconds" srcFile="${project.build.directory}/package-seconds"><filterchain><striplinebreaks/></filterchain></loadfile>
-                  </target>
-                  <exportAntProperties>true</exportAntProperties>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
+          <!-- First, because plugins of one phase run in this order, and the packages need the program. -->
           <plugin>
             <groupId>${quarkus.platform.group-id}</groupId>
             <artifactId>quarkus-maven-plugin</artifactId>
@@ -424,6 +404,27 @@
                     <quarkus.package.jar.enabled>false</quarkus.package.jar.enabled>
                     <quarkus.native.additional-build-args>${native.build-args}</quarkus.native.additional-build-args>
                   </properties>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <version>${antrun-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>package-contents</id>
+                <phase>package</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <target>
+                    <exec executable="src/main/packages/contents.sh" failonerror="true">
+                      <arg value="${java.home}"/><arg value="${project.build.directory}"/>
+                    </exec>
+                    <loadfile property="package.architecture" srcFile="${project.build.directory}/package-architecture"><filterchain><striplinebreaks/></filterchain></loadfile>
+                    <loadfile property="package.seconds" srcFile="${project.build.directory}/package-seconds"><filterchain><striplinebreaks/></filterchain></loadfile>
+                  </target>
+                  <exportAntProperties>true</exportAntProperties>
                 </configuration>
               </execution>
             </executions>
