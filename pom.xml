@@ -25,6 +25,7 @@
     <spotless-plugin.version>3.11.0</spotless-plugin.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <error-prone.version>2.50.0</error-prone.version>
+    <error-prone.warnings>-XepDisableWarningsInGeneratedCode</error-prone.warnings>
     <nullaway.version>0.14.3</nullaway.version>
     <forbiddenapis.version>3.11</forbiddenapis.version>
     <jacoco.version>0.8.15</jacoco.version>
@@ -203,7 +204,7 @@
                     <arg>--should-stop=ifError=FLOW</arg>
                     <!-- JDK 21's javac reads type-use annotations from class files only when told so. -->
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:MissingSummary:OFF -Xep:DoNotCallSuggester:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.gramme -XepOpt:NullAway:JSpecifyMode=true</arg>
+                    <arg>-Xplugin:ErrorProne ${error-prone.warnings} -Xep:MissingSummary:OFF -Xep:DoNotCallSuggester:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.gramme -XepOpt:NullAway:JSpecifyMode=true</arg>
                   </compilerArgs>
                   <annotationProcessorPaths>
                     <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
@@ -264,14 +265,14 @@
                 <configuration>
                   <forkCount>2</forkCount>
                   <runOrder>alphabetical</runOrder>
-                  <excludes><exclude>**/*$*</exclude><exclude>dev/gramme/http/**</exclude></excludes>
+                  <excludes><exclude>**/*$*</exclude><exclude>dev/gramme/http/**</exclude><exclude>**/LogSetupTest.java</exclude></excludes>
                 </configuration>
               </execution>
               <execution>
                 <id>rest-test</id>
                 <phase>test</phase>
                 <goals><goal>test</goal></goals>
-                <configuration><includes><include>dev/gramme/http/**/*Test.java</include></includes></configuration>
+                <configuration><includes><include>dev/gramme/http/**/*Test.java</include><include>**/LogSetupTest.java</include></includes></configuration>
               </execution>
             </executions>
           </plugin>
@@ -285,6 +286,8 @@
       <properties>
         <excludedGroups>slow</excludedGroups>
         <it.test>SmokeIT</it.test>
+        <!-- Warnings fail no build, and take most of the time of Error Prone. -->
+        <error-prone.warnings>-XepDisableAllWarnings</error-prone.warnings>
       </properties>
       <build>
         <plugins>

@@ -75,6 +75,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -127,6 +128,7 @@ public class MemoryNode
     private @Nullable PutOutcome nextPut;
     private @Nullable CompletableFuture<Void> puts;
     private int heldPuts;
+    private int resets;
     private @Nullable GetOutcome nextGet;
     private @Nullable ListOutcome nextList;
     private @Nullable RuntimeException failure;
@@ -161,8 +163,19 @@ public class MemoryNode
         return new RestLimits(new NodeConfig(setting -> Optional.empty()), this);
     }
 
+    /** Returns how often this node was reset. */
+    synchronized int resets() {
+        return resets;
+    }
+
+    /** Sends a request, unless the node has been reset since. Then the request never gets an answer. */
+    synchronized Object unlessReset(int resetsBefore, Callable<Object> request) throws Exception {
+        return resets == resetsBefore ? request.call() : Uni.createFrom().nothing();
+    }
+
     /** Forgets all data and all faults. */
     public synchronized void reset() {
+        resets++;
         incomplete = 0;
         store.clear();
         putsTogether.clear();

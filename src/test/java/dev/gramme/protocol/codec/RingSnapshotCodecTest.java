@@ -26,6 +26,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RingSnapshotCodecTest {
@@ -60,6 +61,7 @@ class RingSnapshotCodecTest {
     }
 
     @Test
+    @Tag("slow")
     void a_mutated_table_is_malformed_or_encodes_to_the_same_bytes() {
         Random random = new Random(7);
         int faithful = 0;

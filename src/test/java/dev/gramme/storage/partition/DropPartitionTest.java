@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -162,6 +163,7 @@ class DropPartitionTest {
     }
 
     @Test
+    @Tag("slow")
     void a_crash_at_any_operation_of_the_disk_leaves_what_was_acknowledged() throws IOException {
         int died = 0;
         boolean survived = false;
@@ -323,6 +325,7 @@ class DropPartitionTest {
     }
 
     @Test
+    @Tag("slow")
     void readers_see_the_last_drop_and_write_during_checkpoints() throws InterruptedException {
         Random random = new Random(12);
         Map<String, VersionSet> expected = new TreeMap<>();
