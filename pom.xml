@@ -11,6 +11,7 @@
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <argLine></argLine>
+    <it.jvm></it.jvm>
     <quarkus.platform.group-id>io.quarkus.platform</quarkus.platform.group-id>
     <quarkus.platform.artifact-id>quarkus-bom</quarkus.platform.artifact-id>
     <quarkus.platform.version>3.33.2</quarkus.platform.version>
@@ -158,7 +159,7 @@
           <forkCount>1</forkCount>
           <runOrder>alphabetical</runOrder>
           <!-- Tests read damaged files as a node does, which runs without H2's own assertions. -->
-          <argLine>@{argLine} -da:org.h2...</argLine>
+          <argLine>@{argLine} -da:org.h2... ${it.jvm}</argLine>
           <systemPropertyVariables>
             <native.image.path>${project.build.directory}/${project.build.finalName}-runner</native.image.path>
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
@@ -278,6 +279,13 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+
+    <!-- The process tests leave the cores to the nodes. Measurements are chosen by -Dit.test, and keep both compilers. -->
+    <profile>
+      <id>all-process-tests</id>
+      <activation><property><name>!it.test</name></property></activation>
+      <properties><it.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</it.jvm></properties>
     </profile>
 
     <!-- ./gramme test: leaves out the tests that are tagged "slow", draws fewer seeds, and starts one real cluster. -->

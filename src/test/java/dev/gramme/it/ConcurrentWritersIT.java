@@ -30,7 +30,7 @@ class ConcurrentWritersIT {
 
     @BeforeAll
     static void start() {
-        cluster = TestCluster.start(directory, 5);
+        cluster = TestCluster.start(directory, 5, "--partitions", "32");
     }
 
     @AfterAll

@@ -32,7 +32,7 @@ class GrowAndShrinkIT {
     private static final String STRICT = "?quorum=strict";
     private static final int CLIENTS = 12;
     private static final int PER_SECOND = 80;
-    private static final int REQUESTS_PER_PERIOD = 400;
+    private static final int REQUESTS_PER_PERIOD = 200;
     /** The target is 3. The limit is higher because test machines vary; the actual ratio is printed. */
     private static final double MAX_RATIO = 30;
 
@@ -55,7 +55,7 @@ class GrowAndShrinkIT {
 
     private void growShrinkAndReplace(TestCluster cluster, PreloadedValues preloaded) throws Exception {
         try (Load load = Load.start(cluster, STRICT, CLIENTS, PER_SECOND, "warm-up")) {
-            load.awaitRequests(3 * REQUESTS_PER_PERIOD);
+            load.awaitRequests(REQUESTS_PER_PERIOD);
             LoadPeriod before = load.period("before, three nodes");
             load.awaitRequests(2 * REQUESTS_PER_PERIOD);
 

@@ -35,7 +35,7 @@ class KillAllIT {
     @Test
     void every_acknowledged_write_survives_the_crash_of_all_nodes() throws InterruptedException {
         Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
-        try (TestCluster cluster = TestCluster.start(directory, 5, "--durability", "sync")) {
+        try (TestCluster cluster = TestCluster.start(directory, 5, "--durability", "sync", "--partitions", "32")) {
             AtomicBoolean stopped = new AtomicBoolean();
             try (ExecutorService writers = Executors.newVirtualThreadPerTaskExecutor()) {
                 for (int i = 0; i < WRITERS; i++) {

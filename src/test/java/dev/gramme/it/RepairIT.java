@@ -28,7 +28,7 @@ class RepairIT {
 
     @Test
     void a_node_with_a_wiped_disk_has_all_its_data_again_after_a_repair() throws IOException, InterruptedException {
-        try (TestCluster cluster = TestCluster.start(directory, 3)) {
+        try (TestCluster cluster = TestCluster.start(directory, 3, "--partitions", "32")) {
             for (int i = 0; i < KEYS; i++) {
                 String key = "k" + i;
                 TestNode asked = cluster.node(1 + i % 3);

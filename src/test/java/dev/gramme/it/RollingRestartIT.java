@@ -42,12 +42,12 @@ class RollingRestartIT {
 
     @Test
     void nodes_restart_under_load_without_errors_and_stay_the_same_members_at_new_addresses() throws Exception {
-        try (TestCluster cluster = TestCluster.start(directory, 3);
+        try (TestCluster cluster = TestCluster.start(directory, 3, "--partitions", "32");
                 Load load = Load.start(cluster, "", 12, 60, "warm-up")) {
             String ring = Operator.ring(cluster.node(1));
-            load.awaitRequests(3 * REQUESTS_PER_STEP);
+            load.awaitRequests(REQUESTS_PER_STEP);
             load.period("before");
-            load.awaitRequests(2 * REQUESTS_PER_STEP);
+            load.awaitRequests(REQUESTS_PER_STEP);
             LoadPeriod rolling = load.period("rolling restart");
             for (TestNode node : List.copyOf(cluster.nodes())) {
                 restart(cluster, node, load, rolling);

@@ -50,7 +50,7 @@ class SplitBrainIT {
     @Test
     void after_a_split_every_node_has_the_writes_of_both_sides_and_the_same_ring() throws Exception {
         try (Namespaces network = Namespaces.make(directory, NODES_ON_THE_LEFT);
-                TestCluster cluster = TestCluster.start(directory, network, NODES)) {
+                TestCluster cluster = TestCluster.start(directory, network, NODES, "--partitions", "32")) {
             List<TestNode> left = cluster.nodes().subList(0, NODES_ON_THE_LEFT);
             List<TestNode> right = cluster.nodes().subList(NODES_ON_THE_LEFT, NODES);
             Members.awaitAllUp(cluster);
