@@ -16,7 +16,7 @@ import java.lang.reflect.Proxy;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Runs the real background deletes on the fake node. They end with its reset, so that none writes into a later test. */
+/** Runs the real background deletes on the fake node. They end with its reset, so none writes into a later test. */
 @Mock
 @ApplicationScoped
 public class MemoryDeletes implements BulkDeletes {
