@@ -46,8 +46,7 @@ class ClusterHealthIT {
     @Test
     void probes_distinguish_the_trouble_of_a_node_from_that_of_others() throws Exception {
         try (Namespaces network = Namespaces.make(directory, NODES_ON_THE_LEFT);
-                TestCluster cluster = TestCluster.start(
-                        directory, network, NODES, "--drain-timeout", DRAIN_MILLIS, "--partitions", "32")) {
+                TestCluster cluster = TestCluster.start(directory, network, NODES, "--drain-timeout", DRAIN_MILLIS)) {
             List<TestNode> all = cluster.nodes();
             List<TestNode> others = all.subList(0, NODES - 1);
             TestNode troubled = all.get(NODES - 1);

@@ -34,7 +34,7 @@ class DocumentsIT {
     @Test
     void each_acknowledged_change_is_there_once_after_kills_and_pauses_and_a_split() throws Exception {
         try (Namespaces network = Namespaces.make(directory, NODES_ON_THE_LEFT);
-                TestCluster cluster = TestCluster.start(directory, network, NODES, "--partitions", "32");
+                TestCluster cluster = TestCluster.start(directory, network, NODES);
                 DocumentLoad load = DocumentLoad.start(cluster, CLIENTS, GAP)) {
             load.awaitAcknowledged(cluster.nodes(), SOME);
             List<TestNode> owners = owners(cluster);

@@ -47,7 +47,7 @@ class WordListIT {
     void every_word_is_read_back_after_an_import_through_a_killed_and_a_paused_node() throws Exception {
         Assumptions.assumeTrue(Files.exists(WORDS), "needs " + WORDS + " (apt-get install wamerican)");
         Path words = Files.write(directory.resolve("words"), sample(Files.readAllLines(WORDS)));
-        try (TestCluster cluster = TestCluster.start(directory, 5, "--partitions", "32");
+        try (TestCluster cluster = TestCluster.start(directory, 5);
                 ExecutorService background = Executors.newVirtualThreadPerTaskExecutor()) {
             String[] command = {
                 "import", words.toString(), "--bucket", "words", "--concurrency", "192", "--url", cluster.urls()

@@ -30,7 +30,7 @@ public final class TestCluster implements AutoCloseable {
 
     /**
      * Starts the nodes n1, n2, … with their data below {@code directory}, and waits until all are ready. Each partition
-     * costs a file and several exchanges, so most tests ask for fewer than the default.
+     * costs a file and several exchanges, so many tests ask for fewer than the default.
      */
     public static TestCluster start(Path directory, int size, String... flags) {
         return start(directory, id -> Place.onLoopback(), size, flags);
