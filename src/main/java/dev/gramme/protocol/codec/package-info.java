@@ -64,6 +64,7 @@
  *       access keys that are limited to a prefix of keys, and those of certificates; older members get the table
  *       without them. It also adds documents that merge themselves, their changes, and the conflict policy {@code
  *       merge}. Older members get none of these, and are refused while a bucket has this policy.
+ *   <li><b>Format 14</b> is not released yet, and may still grow.
  * </ul>
  */
 @NullMarked
