@@ -1,5 +1,6 @@
 package dev.gramme.model.bucket;
 
+import dev.gramme.model.json.JsonPointers;
 import dev.gramme.model.version.Bytes;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -16,7 +17,6 @@ public record Index(String name, List<String> fields, long createdTime, boolean 
     public static final int MAX_POINTER_BYTES = 1_024;
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
-    private static final Pattern BAD_TILDE = Pattern.compile("~(?![01])");
 
     public Index {
         fields = List.copyOf(fields);
@@ -52,7 +52,7 @@ public record Index(String name, List<String> fields, long createdTime, boolean 
             if (Bytes.utf8(field).size() > MAX_POINTER_BYTES) {
                 return "a field of the index " + name + " has more than " + MAX_POINTER_BYTES + " bytes";
             }
-            if (!field.startsWith("/") || BAD_TILDE.matcher(field).find()) {
+            if (field.isEmpty() || !JsonPointers.objection(field).isEmpty()) {
                 return "the field '" + field + "' of the index " + name + " is no JSON Pointer: write a slash before"
                         + " each name, as in /address/city, and within a name ~0 for ~ and ~1 for /";
             }

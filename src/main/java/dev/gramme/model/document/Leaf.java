@@ -1,8 +1,8 @@
 package dev.gramme.model.document;
 
+import dev.gramme.model.json.JsonPointers;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ReplacedWrite;
-import java.util.regex.Pattern;
 
 /**
  * A piece of JSON at its place in a document, without its history.
@@ -22,8 +22,6 @@ record Leaf(String path, Kind kind, String text) {
 
     /** Marks a document as an object, so that it stays one without fields. */
     static final Leaf ROOT = value("", EMPTY_OBJECT);
-
-    private static final Pattern UNKNOWN_ESCAPE = Pattern.compile("~(?![01])");
 
     enum Kind {
         /** The whole value of its field. Of several, the latest is shown. */
@@ -45,6 +43,11 @@ record Leaf(String path, Kind kind, String text) {
         return text.length() <= MAX_TRACE
                 ? this
                 : new Leaf(path, kind, "#" + Long.toHexString(ReplacedWrite.hash(Bytes.utf8(text))));
+    }
+
+    /** Whether this is a trace with a hash in place of the text. */
+    boolean isHashed() {
+        return text.startsWith("#");
     }
 
     boolean isElement() {
@@ -69,13 +72,9 @@ record Leaf(String path, Kind kind, String text) {
 
     /** @throws RefusedChangeException if the text is not a JSON Pointer, or too long */
     static String path(String pointer) {
-        if (!pointer.isEmpty() && pointer.charAt(0) != '/') {
-            throw new RefusedChangeException(
-                    "'" + pointer + "' is not the path of a field: it must begin with a slash, as in /" + pointer);
-        }
-        if (pointer.indexOf('~') >= 0 && UNKNOWN_ESCAPE.matcher(pointer).find()) {
-            throw new RefusedChangeException(
-                    "'" + pointer + "' is not the path of a field: write ~0 for a tilde in a name, and ~1 for a slash");
+        String objection = JsonPointers.objection(pointer);
+        if (!objection.isEmpty()) {
+            throw new RefusedChangeException("'" + pointer + "' is not the path of a field: " + objection);
         }
         return DocumentLimits.checkPath(
                 checkName(pointer).replace('/', SEPARATOR).replace("~1", "/").replace("~0", "~"));
