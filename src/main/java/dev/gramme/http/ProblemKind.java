@@ -81,11 +81,6 @@ public enum ProblemKind {
             "Restore a newer backup, or restore this one into another cluster. To restore it here anyway, use gramme"
                     + " restore --return-deleted: then values that were deleted since the backup come back."),
     PRECONDITION_FAILED(412, "The key does not meet the condition", "Read the key again, then decide."),
-    RENEWAL_WITH_BODY(
-            413,
-            "This bucket takes no PATCH with a body",
-            "Here PATCH only renews a value's expiry: leave the body out. To change the value, use PUT. To change parts of"
-                    + " JSON documents with PATCH, set the bucket's conflictPolicy to merge, or use a strong bucket."),
     VALUE_TOO_LARGE(413, "The value is too large", "Split the value over several keys, or compress it."),
     BODY_TOO_LARGE(413, "The body is too large", "Send only what the operation needs."),
     BATCH_TOO_LARGE(413, "The batch is too large", "Send fewer operations at once, or read large values one by one."),
@@ -93,6 +88,11 @@ public enum ProblemKind {
             413, "The metadata is too large", "Put large metadata into the value, or under a key of its own."),
     KEY_TOO_LONG(414, "The key is too long", "Use a shorter key, for example a hash of this one."),
     UNSUPPORTED_TYPE(415, "The operation does not accept this content type", "Send application/json."),
+    RENEWAL_WITH_BODY(
+            415,
+            "This bucket takes no PATCH with a body",
+            "Here PATCH only renews a value's expiry: leave the body out. To change the value, use PUT. To change parts of"
+                    + " JSON documents with PATCH, set the bucket's conflictPolicy to merge, or use a strong bucket."),
     IDEMPOTENCY_KEY_REUSED(
             422,
             "The Idempotency-Key was used for another write",

@@ -7,6 +7,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.Arrays;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +58,18 @@ public final class RequestBody {
         }
         return Uni.createFrom()
                 .emitter(emitter -> new RequestBody(request, maxBytes, maxMillis, tooLarge, emitter).start());
+    }
+
+    /** Reads a body that must be empty. The other conditions are those of {@link #read}. */
+    public static Uni<Bytes> readEmpty(HttpServerRequest request, int maxMillis, Supplier<Problem> otherwise) {
+        try {
+            return read(request, 0, maxMillis, ProblemKind.BODY_TOO_LARGE)
+                    .onFailure(e -> e instanceof ProblemException refused
+                            && refused.problem().kind() == ProblemKind.BODY_TOO_LARGE)
+                    .transform(e -> otherwise.get().toException());
+        } catch (ProblemException announced) {
+            throw otherwise.get().toException();
+        }
     }
 
     /** Whether the headers announce a body. */

@@ -76,7 +76,7 @@ class RenewalResourceTest {
                 .body("ben")
                 .patch(KEY)
                 .then()
-                .statusCode(413)
+                .statusCode(415)
                 .body("hint", containsString("PUT"));
         given().patch(KEY).then().statusCode(400).body("hint", containsString("ttlSeconds"));
         given().header("Gramme-Ttl", "never").patch(KEY).then().statusCode(400);

@@ -2,6 +2,7 @@ package dev.gramme.http.rest.kv;
 
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.KeyPathFilter;
+import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestBody;
@@ -160,7 +161,17 @@ public class KvWrites {
         HttpServerRequest request = http.request();
         MultiMap headers = request.headers();
         // A client that sends a body wants to change the value, which a renewal does not do.
-        Uni<Bytes> nothing = RequestBody.read(request, 0, limits.bodyMillis(), ProblemKind.RENEWAL_WITH_BODY);
+        Uni<Bytes> nothing = RequestBody.readEmpty(
+                request,
+                limits.bodyMillis(),
+                () -> Problem.of(
+                                ProblemKind.RENEWAL_WITH_BODY,
+                                "the bucket " + key.bucket() + " has the conflictPolicy "
+                                        + buckets.properties(key.bucket())
+                                                .policy()
+                                                .text()
+                                        + ", so no part of a value can be changed")
+                        .withOutcome(Problem.FAILED));
         Conditions conditions = Conditions.of(headers);
         int bucketTtl = buckets.properties(key.bucket()).ttlSeconds();
         RequestOptions options = RequestOptionsParser.parse(request.query(), buckets.replicas(), null)

@@ -276,7 +276,8 @@ class DocumentResourceTest {
         json("{\"increment\":{\"/visits\":1}}")
                 .patch("/v1/kv/b/k")
                 .then()
-                .statusCode(413)
+                .statusCode(415)
+                .body("detail", containsString("the bucket b has the conflictPolicy siblings"))
                 .body("hint", containsString("conflictPolicy to merge"));
     }
 
