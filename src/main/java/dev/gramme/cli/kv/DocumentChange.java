@@ -1,18 +1,24 @@
 package dev.gramme.cli.kv;
 
 import dev.gramme.api.Json;
+import dev.gramme.model.json.JsonNumber;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Builds the JSON that changes a document, from flags such as {@code --set /name=Ann}. */
 final class DocumentChange {
-    private static final Pattern CONDITION = Pattern.compile("(.*?)(!=|<=|>=|=|<|>)(.*)", Pattern.DOTALL);
+    /** Also takes the signs of other languages whole, such as {@code !==} and {@code =~}, so that they are refused. */
+    private static final Pattern SIGN = Pattern.compile("(?:\\s[-+*^$|&!~]++\\s*+|[!~]*+)[=<>](?:\\s*+[=<>]|[!~])*+");
+
+    /** As a text, such a value would differ from the field, and a test with {@code !=} would pass. */
+    private static final Pattern UNCLEAR_VALUE =
+            Pattern.compile("'.*'|\".*|.*(?:&&|\\|\\||\\s(?i:and|or)\\s)\\s*+/.*", Pattern.DOTALL);
+
     private static final Map<String, String> TESTS = Map.of(
             "=", "equals", "!=", "notEquals", "<", "lessThan", "<=", "atMost", ">", "greaterThan", ">=", "atLeast");
 
@@ -42,15 +48,26 @@ final class DocumentChange {
 
     /** Adds a condition. Several tests of one field become one object. */
     void condition(String flag) {
-        Matcher parts = CONDITION.matcher(flag);
-        if (!parts.matches()) {
+        Matcher sign = SIGN.matcher(flag);
+        if (!sign.find()) {
             throw new IllegalArgumentException(
                     "--if needs a path, a sign and a value, such as '/seats>=1', not '" + flag + "'");
         }
-        String test = quoted(Objects.requireNonNull(TESTS.get(parts.group(2)))) + ':' + json(parts.group(3));
+        String name = TESTS.get(sign.group().strip());
+        if (name == null) {
+            throw new IllegalArgumentException(
+                    "--if does not know the sign '" + sign.group().strip() + "' in '" + flag
+                            + "': use =, !=, <, <=, > or >=, and put a text that begins with a sign in double quotes");
+        }
+        String value = flag.substring(sign.end()).strip();
+        if (!isJson(value) && UNCLEAR_VALUE.matcher(value).matches()) {
+            throw new IllegalArgumentException("--if can't tell the value in '" + flag
+                    + "': put a text in double quotes, and give each condition its own --if");
+        }
+        String test = quoted(name) + ':' + json(value);
         operations
-                .computeIfAbsent("if", name -> new LinkedHashMap<>())
-                .merge(parts.group(1), test, (before, next) -> before + ',' + next);
+                .computeIfAbsent("if", operation -> new LinkedHashMap<>())
+                .merge(flag.substring(0, sign.start()).strip(), test, (before, next) -> before + ',' + next);
     }
 
     private void only(String operation, String path, String value) {
@@ -65,21 +82,36 @@ final class DocumentChange {
             throw new IllegalArgumentException(
                     "--" + operation + " needs a path and a value, such as /name=Ann, not '" + flag + "'");
         }
-        return flag.substring(0, equals);
+        String path = flag.substring(0, equals).strip();
+        if (path.endsWith(" +") || path.endsWith(" -")) {
+            throw new IllegalArgumentException(
+                    "--" + operation + " knows only the sign =, not the one in '" + flag + "'");
+        }
+        return path;
     }
 
+    /** A space after the sign belongs to the value, unless there is one before the sign too. */
     private static String value(String flag) {
-        return flag.substring(flag.indexOf('=') + 1);
+        int equals = flag.indexOf('=');
+        String value = flag.substring(equals + 1);
+        return equals > 0 && Character.isWhitespace(flag.charAt(equals - 1)) ? value.strip() : value;
     }
 
     /** Returns the text itself if it is JSON, else the JSON of a text. */
     private static String json(String text) {
+        return isJson(text) ? text : quoted(text);
+    }
+
+    private static boolean isJson(String text) {
+        if (JsonNumber.parse(text) != null) {
+            return true;
+        }
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         try {
             Json.read(bytes, 0, bytes.length, Object.class);
-            return text;
-        } catch (IOException e) {
-            return quoted(text);
+            return true;
+        } catch (IOException | NumberFormatException e) {
+            return false;
         }
     }
 

@@ -63,7 +63,7 @@ public final class UpdateCommand implements Callable<Integer> {
             paramLabel = "CONDITION",
             description =
                     "Change the document only if a field compares so, such as '/seats>=1'. The signs are =, !=, <, <=, >"
-                            + " and >=. The bucket must be strong.")
+                            + " and >=, and may have spaces around them. The path can lead into an array, as in /seats/0/state. The bucket must be strong.")
     private List<String> conditions = List.of();
 
     @Option(

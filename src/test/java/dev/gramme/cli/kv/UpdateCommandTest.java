@@ -11,6 +11,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code gramme update}, and the flag with which {@code gramme get} shows hidden values of a document. */
 class UpdateCommandTest {
@@ -70,7 +73,50 @@ class UpdateCommandTest {
         assertThat(update().err()).contains("Give at least one of --set");
         assertThat(update("--set", "/name").err()).contains("--set needs a path and a value, such as /name=Ann");
         assertThat(update("--set", "/a=1", "--set", "/a=2").err()).contains("--set /a is given twice");
+        assertThat(update("--increment", "/a += 1").err()).contains("--increment knows only the sign =");
         assertThat(update("--add", "/a").status()).isEqualTo(2);
+        assertThat(node.asked).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            /state != done       | "/state":{"notEquals":"done"}
+            /state!= "a b "      | "/state":{"notEquals":"a b "}
+            /n >= 1              | "/n":{"atLeast":1}
+            /n>-1e99999999999    | "/n":{"greaterThan":-1e99999999999}
+            /first name=Ann Lee  | "/first name":{"equals":"Ann Lee"}
+            /a~0=http://b?c=d    | "/a~0":{"equals":"http://b?c=d"}
+            /tag = "<b>"         | "/tag":{"equals":"<b>"}
+            """)
+    void spaces_around_a_sign_belong_to_neither_side(String condition, String json) {
+        update("--if", condition, "--set", "/name = Ann");
+
+        assertThat(node.asked.getFirst().body()).isEqualTo("{\"set\":{\"/name\":\"Ann\"},\"if\":{" + json + "}}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "/a!==b",
+                "/a==b",
+                "/a <> b",
+                "/a=>1",
+                "/a > = 1",
+                "/a=~b",
+                "/a~=b",
+                "/a ! = b",
+                "/a=!b",
+                "/a is b",
+                "/a != 'b'",
+                "/a != \"b",
+                "/a != b && /c = d",
+                "/a != b OR /c = d"
+            })
+    void a_condition_that_is_not_understood_is_wrong_usage(String condition) {
+        Terminal.Run run = update("--if", condition, "--set", "/a=1");
+
+        assertThat(run.status()).isEqualTo(2);
+        assertThat(run.err()).contains(condition);
         assertThat(node.asked).isEmpty();
     }
 
