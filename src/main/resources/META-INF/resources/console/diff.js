@@ -3,7 +3,7 @@
 const MAX_LINES = 600;
 const MAX_COMPARED = 3;
 /** Strings, signs, and everything else of JSON. */
-const TOKENS = /"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g;
+export const TOKENS = /"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g;
 
 /** Returns the lines of a value. JSON gets a line for each field; its numbers and texts stay as they are. */
 export function linesOf(text) {
@@ -31,6 +31,22 @@ function layOut(tokens) {
     if (token === ',' || ((token === '{' || token === '[') && !isEmpty)) out += line();
   });
   return out;
+}
+
+/**
+ * Restores the line ends of a text that was edited in a textarea, which turns all of them into LF. A line that was there
+ * before keeps its own, and a new line gets that of the first one.
+ */
+export function withLineEndsOf(original, edited) {
+  const pieces = original.split(/(\r\n|\r|\n)/);
+  const ends = new Map();
+  for (let i = pieces.length - 3; i >= 0; i -= 2) {
+    if (!ends.has(pieces[i])) ends.set(pieces[i], []);
+    ends.get(pieces[i]).push(pieces[i + 1]);
+  }
+  const lines = edited.split('\n');
+  const last = lines.pop();
+  return lines.map((line) => line + (ends.get(line)?.pop() ?? pieces[1] ?? '\n')).join('') + last;
 }
 
 /** Returns whether each line is missing in all others. A comma at the end makes no difference. */

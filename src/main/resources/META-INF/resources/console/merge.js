@@ -1,35 +1,74 @@
 // Proposes one value for several siblings.
 
-import { linesOf } from './diff.js';
-
-/** JavaScript would round these. */
-const LONG_NUMBER = /[0-9]{16}/;
+import { linesOf, TOKENS } from './diff.js';
 
 /**
- * Returns the union of lists, and all fields of objects. Of two other values the later one wins.
+ * Returns the union of lists, and all fields of objects. Of two other values within them the later one wins. Numbers
+ * and texts stay as they are written.
  *
  * @param texts the earliest first
+ * @returns undefined unless all are JSON objects, or all are JSON arrays
  */
 export function merged(texts) {
   try {
-    if (texts.some((text) => LONG_NUMBER.test(text))) return texts.at(-1);
-    return linesOf(JSON.stringify(texts.map((text) => JSON.parse(text)).reduce(both))).join('\n');
+    const values = texts.map(parse);
+    if (!values.every(Array.isArray) && !values.every(isObject)) return undefined;
+    return linesOf(written(values.reduce(both))).join('\n');
   } catch {
-    return texts.at(-1);
+    return undefined;
   }
+}
+
+/** Returns an object as a Map, and a number, text or word as its JSON, because JSON.parse rounds numbers. */
+function parse(text) {
+  // Throws unless the tokens are in a valid order.
+  JSON.parse(text);
+  const tokens = text.match(TOKENS).filter((token) => token !== ',' && token !== ':');
+  let next = 0;
+  const value = () => {
+    const token = tokens[next++];
+    if (token !== '[' && token !== '{') return token;
+    const items = [];
+    while (tokens[next] !== ']' && tokens[next] !== '}')
+      items.push(token === '[' ? value() : [JSON.parse(value()), value()]);
+    next++;
+    if (token === '[') return items;
+    const fields = new Map(items);
+    if (fields.size < items.length) throw new Error('An object has a field twice.');
+    return fields;
+  };
+  return value();
 }
 
 function both(earlier, later) {
   if (Array.isArray(earlier) && Array.isArray(later)) {
-    const known = new Set(earlier.map((element) => JSON.stringify(element)));
-    return [...earlier, ...later.filter((element) => !known.has(JSON.stringify(element)))];
+    // An element is repeated as often as in the list that has it most often.
+    const unmatched = new Map();
+    const count = (key, more) => unmatched.set(key, (unmatched.get(key) ?? 0) + more).get(key);
+    earlier.forEach((element) => count(identity(element), 1));
+    return [...earlier, ...later.filter((element) => count(identity(element), -1) < 0)];
   }
   if (!isObject(earlier) || !isObject(later)) return later;
-  // Without a prototype, because a field may be named __proto__.
-  const all = Object.assign(Object.create(null), earlier);
-  for (const name of Object.keys(later))
-    all[name] = Object.hasOwn(earlier, name) ? both(earlier[name], later[name]) : later[name];
+  const all = new Map(earlier);
+  later.forEach((value, name) => all.set(name, earlier.has(name) ? both(earlier.get(name), value) : value));
   return all;
 }
 
-const isObject = (value) => value !== null && typeof value === 'object' && !Array.isArray(value);
+function written(value) {
+  if (Array.isArray(value)) return `[${value.map(written)}]`;
+  if (isObject(value)) return `{${[...value].map(([name, field]) => `${JSON.stringify(name)}:${written(field)}`)}}`;
+  return value;
+}
+
+/** Returns the same text for equal values, as the nodes define them: 1.0 is 1, and fields have no order. */
+function identity(value) {
+  if (Array.isArray(value)) return `[${value.map(identity)}]`;
+  if (isObject(value))
+    return `{${[...value].map(([name, field]) => `${JSON.stringify(name)}:${identity(field)}`).sort()}}`;
+  const [, sign, whole, fraction = '', exponent = 0] = value.match(/^(-?)(\d+)(?:\.(\d+))?(?:e(.+))?$/i) ?? [];
+  if (whole === undefined) return JSON.stringify(JSON.parse(value));
+  const digits = (whole + fraction).match(/[1-9](?:\d*[1-9])?/);
+  return digits ? `${sign}0.${digits[0]}e${BigInt(exponent) + BigInt(whole.length - digits.index)}` : '0';
+}
+
+const isObject = (value) => value instanceof Map;

@@ -167,6 +167,19 @@ class ConsoleIT {
     }
 
     @Test
+    void a_value_that_is_saved_unchanged_keeps_its_line_ends() {
+        String text = "one\r\ntwo\nthree\r\n";
+        node.put("/v1/kv/notes/lines", text, "Content-Type", "text/plain");
+        tab.open(consoleOf(node), "key", "bucket", "notes", "key", "lines");
+        tab.see("#text", "three");
+        tab.click("#change summary");
+        tab.click("#save");
+        tab.see("#note-action", "The value is written");
+
+        assertThat(node.get("/v1/kv/notes/lines?r=3").body()).isEqualTo(text);
+    }
+
+    @Test
     void a_value_of_1_MiB_is_uploaded_shown_downloaded_and_deleted() throws IOException {
         String text = "0123456789abcde\n".repeat(MIB / 16);
         Path file = Files.writeString(directory.resolve("file"), text);

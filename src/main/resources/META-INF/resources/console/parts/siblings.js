@@ -9,6 +9,9 @@ import { download, kept, write } from '../values.js';
 import { editor, facts, SHOWN_CHARACTERS } from './value.js';
 
 const SHOWN_SIBLINGS = 12;
+const ALL_SIBLINGS =
+  'This proposal has the fields and list elements of all siblings. Where they contradict each other, it has the latest value.';
+const ONLY_LATEST = "These siblings can't be combined, so this proposal is only the latest one.";
 
 /** The name of a version on this page: A, B, C … */
 export const letter = (index) => (index < 26 ? String.fromCharCode(65 + index) : String(index + 1));
@@ -20,6 +23,7 @@ export function siblings({ page, bucket, key, found, removal }) {
   const texts = versions.filter((version) => !version.deleted).map((version) => version.text);
   const latest = versions.findLast((version) => !version.deleted);
   const isText = texts.length && !texts.includes(undefined);
+  const proposal = isText ? merged(texts) : undefined;
   const keep = (version) =>
     page.run(async () => {
       await write(bucket, key, found, { ...kept(version), base64: version.base64 });
@@ -60,10 +64,10 @@ export function siblings({ page, bucket, key, found, removal }) {
       ${
         isText
           ? html`<p class="quiet">
-                This proposal has the fields and list elements of all siblings. Where they contradict each other, it has
-                the latest value. Correct it, and write it: it replaces exactly these siblings.
+                ${proposal === undefined ? ONLY_LATEST : ALL_SIBLINGS} Correct it, and write it: it replaces exactly
+                these siblings.
               </p>
-              ${editor({ page, bucket, key, found, text: merged(texts), base: kept(latest), action: 'Write the merged value' })}`
+              ${editor({ page, bucket, key, found, text: proposal ?? latest.text, base: kept(latest), action: 'Write the merged value' })}`
           : html`<p>Not all siblings are text. Keep one of them, or merge them in your program.</p>`
       }
       <p><button class="danger" id="delete" @click=${removal}>Delete all siblings</button></p>

@@ -4,7 +4,7 @@ import { bytes, duration, time } from '../format.js';
 import { html, nothing } from '../lib.js';
 import { nameOf } from '../keys.js';
 import { download, kept, write } from '../values.js';
-import { linesOf } from '../diff.js';
+import { linesOf, withLineEndsOf } from '../diff.js';
 
 /** A browser shows this much text at once. */
 export const SHOWN_CHARACTERS = 20_480;
@@ -88,7 +88,7 @@ export function editor({ page, bucket, key, found, text, base, action }) {
       ...others,
       ...lifetime,
       contentType: fields.type.value,
-      text: fields.text.value,
+      text: withLineEndsOf(text, fields.text.value),
     });
     page.reload();
     return 'The value is written.';

@@ -1,0 +1,77 @@
+package dev.gramme.http.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.testing.JavaScript;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the console's functions that convert values in Node.js. */
+@Tag("slow")
+class ConsoleScriptsTest {
+    private static final Path CONSOLE = Path.of("src/main/resources/META-INF/resources/console");
+    private static final String IMPORTS = """
+            import { equal } from 'node:assert/strict';
+            import { withLineEndsOf } from './diff.js';
+            import { merged } from './merge.js';
+            const merge = (...texts) => merged(texts)?.replace(/\\n *|(?<=":) /g, '');
+            """;
+
+    @TempDir
+    private Path directory;
+
+    private void assertPasses(String script) throws IOException, InterruptedException {
+        JavaScript.requirePrograms("node");
+        for (String file : List.of("diff.js", "merge.js")) {
+            Files.copy(CONSOLE.resolve(file), directory.resolve(file));
+        }
+        Files.writeString(directory.resolve("package.json"), "{\"type\":\"module\"}");
+        Files.writeString(directory.resolve("test.js"), IMPORTS + script);
+        JavaScript.ProgramResult result = JavaScript.run(directory, List.of("node", "test.js"));
+        assertThat(result.status()).as(result.printed()).isZero();
+    }
+
+    @Test
+    void a_proposal_has_the_fields_and_elements_of_all_siblings_as_they_are_written() throws Exception {
+        assertPasses("""
+                equal(merge('{"items":["tea"],"at":1769860800000000}', '{"items":["milk"],"at":1769860800000000}'),
+                  '{"items":["tea","milk"],"at":1769860800000000}');
+                equal(merge('{"a":1234567890.123456789,"b":1.50}', '{"c":1e999,"d":-0,"e":"\\\\u00e9"}'),
+                  '{"a":1234567890.123456789,"b":1.50,"c":1e999,"d":-0,"e":"\\\\u00e9"}');
+                equal(merge('{"b":{"x":1},"2":[],"__proto__":1}', '{"1":{},"b":{"x":",","y":"]"}}'),
+                  '{"b":{"x":",","y":"]"},"2":[],"__proto__":1,"1":{}}');
+                """);
+    }
+
+    @Test
+    void a_proposal_joins_equal_elements_and_keeps_repeated_ones() throws Exception {
+        assertPasses("""
+                equal(merge('[10,0,{"a":1,"b":2},"a"]', '[1.0E+1,-0.0,{"b":2.0,"a":1},"\\\\u0061","10",-10]'),
+                  '[10,0,{"a":1,"b":2},"a","10",-10]');
+                equal(merge('[9007199254740992]', '[9007199254740993]'), '[9007199254740992,9007199254740993]');
+                equal(merge('["tea"]', '["tea","tea"]', '["tea","milk"]'), '["tea","tea","milk"]');
+                """);
+    }
+
+    @Test
+    void there_is_no_proposal_that_would_lack_a_sibling() throws Exception {
+        assertPasses("""
+                for (const other of ['note', '', '7', '[1]', '{"a":1,"a":2}']) equal(merge(other, '{"b":1}'), undefined);
+                """);
+    }
+
+    @Test
+    void an_edited_text_keeps_its_line_ends() throws Exception {
+        assertPasses("""
+                for (const text of ['', 'a', 'a\\r\\nb\\r\\n', 'a\\rb', 'a\\r\\na\\na\\r\\r\\n\\nb'])
+                  equal(withLineEndsOf(text, text.replace(/\\r\\n?/g, '\\n')), text);
+                equal(withLineEndsOf('a\\r\\nb\\nc', 'new\\na\\nb\\nc\\nd'), 'new\\r\\na\\r\\nb\\nc\\r\\nd');
+                equal(withLineEndsOf('a', 'a\\nb'), 'a\\nb');
+                """);
+    }
+}
