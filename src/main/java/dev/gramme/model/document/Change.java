@@ -71,6 +71,13 @@ public final class Change {
                 "", operations.getFirst() instanceof Operation.Write write ? write.leaves() : List.of(), isBack)));
     }
 
+    /** See {@link ReadDocument#spelledAsRead}. */
+    Change spelledAs(ReadDocument read) {
+        return isWrittenBack() && operations.getFirst() instanceof Operation.Write write
+                ? put(read.spelledAsRead(write.leaves()))
+                : this;
+    }
+
     /**
      * Reads an object with the operations {@code set}, {@code remove}, {@code increment}, {@code add} and {@code
      * discard}, each with the fields that it changes. The conditions stand under {@code if}.

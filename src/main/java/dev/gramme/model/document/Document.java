@@ -209,8 +209,10 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
             throw new RefusedChangeException(OUTDATED);
         }
         boolean isInformed = knows(read);
-        DocumentEditor editor = new DocumentEditor(this, isWhole ? readBy(read) : asItIs());
-        changed.forEach(one -> editor.apply(isInformed ? one : UninformedWrite.of(one)));
+        ReadDocument asRead = isWhole ? readBy(read) : asItIs();
+        DocumentEditor editor = new DocumentEditor(this, asRead);
+        changed.forEach(one -> editor.apply(
+                isInformed ? new Stamped(one.change().spelledAs(asRead), one.stamp()) : UninformedWrite.of(one)));
         Dot last = changed.getLast().stamp().dot();
         RecentChanges recent =
                 changes.with(isInformed ? keys : keys.uninformedOf(read)).trimmed(wallMillis);

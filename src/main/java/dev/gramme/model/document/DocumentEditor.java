@@ -1,5 +1,6 @@
 package dev.gramme.model.document;
 
+import dev.gramme.model.json.JsonValues;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import java.math.BigDecimal;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Carries out changes of a document. All of them see the document as it was before. */
 final class DocumentEditor {
@@ -33,6 +35,9 @@ final class DocumentEditor {
     private final Set<String> objects = new HashSet<>();
     /** Paths that these changes have made sets. */
     private final Set<String> sets = new HashSet<>();
+
+    /** The identities of elements that these sets had more than once as arrays, and that were not discarded. */
+    private final Map<String, Set<String>> repeats = new TreeMap<>();
 
     /** By their paths. */
     private final Map<String, List<Tally.Point>> increments = new TreeMap<>();
@@ -57,6 +62,11 @@ final class DocumentEditor {
                 && tally.isTaken()
                 && forgotten.covers(tally.takings().getLast().by()));
         change.change().operations().forEach(this::apply);
+        repeats.forEach((path, left) -> {
+            if (!left.isEmpty()) {
+                throw refused(path, "it has repeated elements, which add and discard would drop. Replace it with set");
+            }
+        });
     }
 
     private void apply(Operation operation) {
@@ -65,7 +75,7 @@ final class DocumentEditor {
             case Operation.MakeObject object -> makeObject(object.path());
             case Operation.Increment increment -> increment(increment.path(), increment.amount());
             case Operation.Add add -> add(add.path(), add.elements());
-            case Operation.Discard discard -> discard(discard.path(), new HashSet<>(discard.elements()));
+            case Operation.Discard discard -> discard(discard.path(), discard.elements());
         }
     }
 
@@ -243,17 +253,23 @@ final class DocumentEditor {
         });
     }
 
-    private void discard(String path, Set<String> elements) {
+    private void discard(String path, List<String> elements) {
+        String array = before.arrayAround(path);
+        if (array != null) {
+            throw refused(array, "it has no fields");
+        }
         if (before.at(path) == null && !before.hasFieldsWithin(path)) {
             return;
         }
         makeSet(path);
+        Set<String> discarded = elements.stream().map(JsonValues::identity).collect(Collectors.toSet());
+        repeats.getOrDefault(path, new HashSet<>()).removeAll(discarded);
         boolean isAnyLeft = false;
         for (int i = 0; i < parts.size(); i++) {
             Part part = parts.get(i);
             if (part.isLive() && part.leaf().path().equals(path)) {
-                boolean isDiscarded =
-                        part.leaf().isElement() && elements.contains(part.leaf().text());
+                boolean isDiscarded = part.leaf().isElement()
+                        && discarded.contains(JsonValues.identity(part.leaf().text()));
                 parts.set(i, isDiscarded ? part.removedBy(stamp) : part);
                 isAnyLeft |= !isDiscarded;
             }
@@ -276,10 +292,15 @@ final class DocumentEditor {
         Stamp written = field.written();
         parts.replaceAll(
                 part -> part.leaf().path().equals(path) && !part.leaf().isElement() ? part.removedBy(stamp) : part);
-        List<String> elements =
-                JsonReader.elements(field.text()).stream().distinct().toList();
+        Map<String, String> elements = new LinkedHashMap<>();
+        for (String element : JsonReader.elements(field.text())) {
+            String identity = JsonValues.identity(element);
+            if (elements.putIfAbsent(identity, element) != null) {
+                repeats.computeIfAbsent(path, p -> new HashSet<>()).add(identity);
+            }
+        }
         DocumentLimits.checkValues(elements.size());
-        elements.forEach(element -> parts.add(new Part(Leaf.element(path, element), written)));
+        elements.values().forEach(element -> parts.add(new Part(Leaf.element(path, element), written)));
     }
 
     /** Prepares to write a field: a missing document becomes an object. */

@@ -1,5 +1,6 @@
 package dev.gramme.model.document;
 
+import dev.gramme.model.json.JsonValues;
 import dev.gramme.model.version.Bytes;
 import java.util.HashSet;
 import java.util.List;
@@ -22,6 +23,11 @@ final class DocumentLimits {
     static final int MAX_HISTORY_BYTES = 1 << 20;
     /** The encoded document. The versions of three coordinators fit into one frame of the transport together. */
     static final int MAX_STORED_BYTES = 4 << 20;
+
+    /** Below both of these lengths, a document stays far from the limits of {@link JsonReader}. */
+    private static final int SHORT_PATH = 40;
+
+    private static final int SHORT_ARRAY = 1_000;
 
     private static final String WHAT_TO_DO = ": remove something, or spread it over several keys";
 
@@ -68,6 +74,26 @@ final class DocumentLimits {
             throw new RefusedChangeException("the document would take " + encoded.bytes.size()
                     + " bytes with its paths and hidden values; the limit is " + MAX_STORED_BYTES + WHAT_TO_DO);
         }
+        if (document.parts().stream().anyMatch(part -> part.isLive() && mayBeDeep(part.leaf()))
+                || document.tallies().stream().anyMatch(tally -> tally.path().length() > SHORT_PATH)) {
+            checkReadable(DocumentDecoder.json(encoded.bytes));
+        }
+    }
+
+    private static boolean mayBeDeep(Leaf leaf) {
+        return leaf.path().length() > SHORT_PATH
+                || (leaf.text().length() > SHORT_ARRAY && leaf.text().charAt(0) != '"');
+    }
+
+    /** A path and a value that are each within the limits of a request may exceed them together. */
+    private static void checkReadable(Bytes json) {
+        try {
+            if (!json.isEmpty()) {
+                JsonReader.leaves(json);
+            }
+        } catch (RefusedChangeException e) {
+            throw new RefusedChangeException("the document would be unreadable: " + e.getMessage());
+        }
     }
 
     /** @throws RefusedChangeException if a document may not have so many values */
@@ -84,7 +110,7 @@ final class DocumentLimits {
         for (Part part : document.parts()) {
             Leaf leaf = part.leaf();
             if (part.isLive() && !leaf.equals(Leaf.ROOT)) {
-                places.add(leaf.isElement() ? leaf : Leaf.value(leaf.path(), ""));
+                places.add(Leaf.value(leaf.path(), leaf.isElement() ? JsonValues.identity(leaf.text()) : ""));
             }
         }
         document.tallies().stream().filter(Tally::isLive).forEach(tally -> places.add(Leaf.value(tally.path(), "")));

@@ -9,14 +9,17 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The document that the siblings of a key make together. Plain JSON, written before the bucket merged documents, counts
- * as a document. Any other value counts only until there is a document.
+ * as a document. Any other value stays a sibling of the document, until a client that has read it replaces it.
  */
 public final class DocumentState {
     private static final String JSON = "application/json";
@@ -24,20 +27,20 @@ public final class DocumentState {
     private final Document document;
     private final SortedMap<String, String> metadata;
     private final long expiresMillis;
-    private final @Nullable Version plain;
+    private final List<Version> plain;
     private final @Nullable Bytes encoded;
 
     /**
      * @param metadata of the latest version of the document
-     * @param expiresMillis the last expiry of all values; 0 for never
-     * @param plain the latest value that is no JSON; null if there is none
+     * @param expiresMillis the last expiry of its versions; 0 for never
+     * @param plain the values that are no JSON, and so no part of the document
      * @param encoded the document's bytes; null unless a change has just made it
      */
     private DocumentState(
             Document document,
             SortedMap<String, String> metadata,
             long expiresMillis,
-            @Nullable Version plain,
+            List<Version> plain,
             @Nullable Bytes encoded) {
         this.document = document;
         this.metadata = metadata;
@@ -48,27 +51,58 @@ public final class DocumentState {
 
     public static DocumentState of(VersionSet state) {
         Document document = Document.EMPTY;
-        Version plain = null;
+        List<Version> plain = new ArrayList<>(0);
         long expiresMillis = -1;
         for (Version sibling : state.siblings()) {
             Document one = documentOf(sibling);
             document = document.merge(one);
-            if (!sibling.content().tombstone()) {
+            if (sibling.content().tombstone()) {
+                continue;
+            }
+            if (one.isAbsent()) {
+                plain.add(sibling);
+            } else {
                 expiresMillis = later(expiresMillis, sibling.content().expiresMillis());
-                boolean isPlain = one.isAbsent() && (plain == null || sibling.isLaterThan(plain));
-                plain = isPlain ? sibling : plain;
             }
         }
-        Version latest = state.latestValue();
+        Version latest = latestExcept(plain, state);
         return new DocumentState(
                         document,
                         latest == null
                                 ? Collections.emptySortedMap()
-                                : latest.content().metadata(),
+                                : latest.content().userMetadata(),
                         Math.max(0, expiresMillis),
                         plain,
                         null)
                 .knowing(state.context());
+    }
+
+    private static @Nullable Version latestExcept(List<Version> plain, VersionSet state) {
+        return state.values().stream()
+                .filter(value -> !plain.contains(value))
+                .reduce((one, other) -> other.isLaterThan(one) ? other : one)
+                .orElse(null);
+    }
+
+    /** Whether this sibling is no JSON, and so no part of the document. */
+    public boolean isPlain(Dot sibling) {
+        return plain.stream().anyMatch(value -> value.dot().equals(sibling));
+    }
+
+    /**
+     * Returns the siblings that the version of a change replaces. It contains the whole document. A value that is no
+     * JSON is replaced only if it has expired, or if the client has read it and writes or deletes the whole key.
+     *
+     * @param state from which this document was merged
+     */
+    public CausalContext replacedBy(Action action, CausalContext seen, VersionSet state, long wallMillis) {
+        boolean isWhole = !plain.isEmpty() && Change.of(action).isWhole();
+        return CausalContext.EMPTY.withDots(state.siblings().stream()
+                .filter(sibling -> !isPlain(sibling.dot())
+                        || sibling.content().isExpired(wallMillis)
+                        || (isWhole && seen.covers(sibling.dot())))
+                .map(Version::dot)
+                .toList());
     }
 
     /** Returns the same document of a key that also knows the changes of {@code context}. */
@@ -153,7 +187,8 @@ public final class DocumentState {
                 .map(one -> new Document.Stamped(Change.of(one.action()), new Stamp(one.dot(), time)))
                 .toList();
         Change change = changes.getFirst().change();
-        if (before.isAbsent() && !isExpired && plain != null && !change.isWhole()) {
+        boolean hasPlain = plain.stream().anyMatch(value -> !value.content().isExpired(wallMillis));
+        if (before.isAbsent() && hasPlain && !change.isWhole()) {
             throw new RefusedChangeException(
                     "the value is no JSON document, so no part of it can be changed: replace it with PUT");
         }
@@ -163,10 +198,11 @@ public final class DocumentState {
             DocumentLimits.check(after);
         }
         if (before.isAbsent() || change.isWhole()) {
-            return new DocumentState(after.document(), metadataOf(first), first.expiresMillis(), null, after.bytes());
+            return new DocumentState(
+                    after.document(), metadataOf(first), first.expiresMillis(), List.of(), after.bytes());
         }
         long expires = change.isRenewal() ? later(expiresMillis, first.expiresMillis()) : expiresMillis;
-        return new DocumentState(after.document(), metadata, expires, null, after.bytes());
+        return new DocumentState(after.document(), metadata, expires, List.of(), after.bytes());
     }
 
     private static SortedMap<String, String> metadataOf(Action action) {
@@ -203,8 +239,8 @@ public final class DocumentState {
     }
 
     /**
-     * Returns the state as readers see it: a document is one version with plain JSON. In a bucket that no longer merges
-     * documents, each version of one is a sibling.
+     * Returns the state as readers see it: a document is one version with plain JSON, and values that are no JSON are
+     * its siblings. In a bucket that no longer merges documents, each version of one is a sibling.
      */
     public static VersionSet resolve(VersionSet state, ConflictPolicy policy) {
         if (state.siblings().isEmpty()
@@ -218,7 +254,7 @@ public final class DocumentState {
             return new VersionSet(state.context(), List.of(shown(first)), state.replaced());
         }
         if (policy == ConflictPolicy.MERGE) {
-            return new VersionSet(state.context(), List.of(of(state).shown(state)), state.replaced());
+            return new VersionSet(state.context(), of(state).shown(state), state.replaced()).resolve(policy);
         }
         VersionSet resolved = state.resolve(policy);
         List<Version> plain = resolved.siblings().stream()
@@ -242,18 +278,21 @@ public final class DocumentState {
                                 false,
                                 DocumentDecoder.json(content.value()),
                                 JSON,
-                                content.metadata(),
+                                content.userMetadata(),
                                 Bytes.EMPTY,
                                 content.expiresMillis()));
     }
 
-    private Version shown(VersionSet state) {
-        Version latest = state.latestValue();
+    private List<Version> shown(VersionSet state) {
+        Version latest = latestExcept(plain, state);
         if (latest == null || document.isAbsent()) {
-            return plain != null ? plain : withContent(state.siblings().getLast(), Content.delete());
+            return plain.isEmpty() ? List.of(withContent(state.siblings().getLast(), Content.delete())) : plain;
         }
         Bytes json = Bytes.utf8(document.view().toJson());
-        return withContent(latest, new Content(false, json, JSON, metadata, Bytes.EMPTY, expiresMillis));
+        Version merged = withContent(latest, new Content(false, json, JSON, metadata, Bytes.EMPTY, expiresMillis));
+        return Stream.concat(Stream.of(merged), plain.stream())
+                .sorted(Comparator.comparing(Version::dot))
+                .toList();
     }
 
     private static Version withContent(Version version, Content content) {

@@ -66,8 +66,29 @@ final class DocumentView {
         return toJson(new ShownTexts());
     }
 
-    /** Returns one field as JSON, with all that is within it; empty if there is none. */
+    /** Returns the path of the array into which this path leads; null if it leads into none. */
+    @Nullable
+    String arrayAround(String path) {
+        for (int end = path.lastIndexOf(Leaf.SEPARATOR); end >= 0; end = path.lastIndexOf(Leaf.SEPARATOR, end - 1)) {
+            String parent = path.substring(0, end);
+            FieldView field = at(parent);
+            if (field != null) {
+                return !hasFieldsWithin(parent) && field.text().startsWith("[") ? parent : null;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Returns one field or element as JSON, with all that is within it; empty if there is none.
+     *
+     * @throws RefusedChangeException if a step into an array is not a position
+     */
     String toJson(String path) {
+        String array = arrayAround(path);
+        if (array != null) {
+            return JsonReader.within(toJson(array), array, path);
+        }
         SortedMap<String, FieldView> within = fields.subMap(path, path + (char) (Leaf.SEPARATOR + 1));
         StringBuilder json = new StringBuilder();
         if (!within.isEmpty()) {
@@ -148,7 +169,7 @@ final class DocumentView {
     SortedMap<String, List<String>> conflicts() {
         SortedMap<String, List<String>> conflicts = new TreeMap<>();
         fields.forEach((path, field) -> {
-            List<String> others = field.others();
+            List<String> others = field.others(hasFieldsWithin(path));
             if (!others.isEmpty()) {
                 conflicts.put(Leaf.pointer(path), others);
             }

@@ -1,6 +1,8 @@
 package dev.gramme.model.document;
 
 import com.fasterxml.jackson.core.JsonToken;
+import dev.gramme.model.json.JsonNumber;
+import dev.gramme.model.json.JsonValues;
 import dev.gramme.model.version.Bytes;
 import java.io.IOException;
 import java.util.Arrays;
@@ -87,26 +89,27 @@ record FieldCondition(String path, Test test, String operand) {
     }
 
     private boolean hasElement(String field) {
+        String wanted = JsonValues.identity(operand);
         return field.startsWith("[")
-                && JsonReader.elements(field).stream().anyMatch(element -> isSame(element, operand));
+                && JsonReader.elements(field).stream().map(JsonValues::identity).anyMatch(wanted::equals);
     }
 
     private static boolean isSame(String one, String other) {
-        return one.equals(other) || order(one, other).orElse(1) == 0;
+        return JsonValues.identity(one).equals(JsonValues.identity(other));
     }
 
-    /** Compares two numbers by their values, and two texts by their bytes. Nothing else has an order. */
+    /** Compares two numbers, or two texts. Nothing else has an order. */
     private static OptionalInt order(String one, String other) {
-        if (Numbers.isCountable(one) && Numbers.isCountable(other)) {
-            return OptionalInt.of(Numbers.parse(one).compareTo(Numbers.parse(other)));
+        if (one.startsWith("\"") && other.startsWith("\"")) {
+            return OptionalInt.of(JsonValues.compareTexts(text(one), text(other)));
         }
-        return one.startsWith("\"") && other.startsWith("\"")
-                ? OptionalInt.of(text(one).compareTo(text(other)))
-                : OptionalInt.empty();
+        JsonNumber first = JsonNumber.parse(one);
+        JsonNumber second = JsonNumber.parse(other);
+        return first == null || second == null ? OptionalInt.empty() : OptionalInt.of(first.compareTo(second));
     }
 
-    private static Bytes text(String json) {
-        return Bytes.utf8(JsonReader.read(Bytes.utf8(json), JsonReader::texts).getFirst());
+    private static String text(String json) {
+        return JsonReader.read(Bytes.utf8(json), JsonReader::texts).getFirst();
     }
 
     @Override

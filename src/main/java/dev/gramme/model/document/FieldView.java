@@ -1,11 +1,13 @@
 package dev.gramme.model.document;
 
+import dev.gramme.model.json.JsonValues;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * things. Elements are shown before a number, a number before other values, and of these the latest.
  */
 final class FieldView {
-    /** The same element may be there several times, added by different changes. */
+    /** The same element may be there several times, added by different changes, also with other digits. */
     private final List<String> elements = new ArrayList<>();
 
     private final List<Part> values = new ArrayList<>(1);
@@ -55,7 +57,7 @@ final class FieldView {
             char before = '[';
             Set<String> written = HashSet.newHashSet(elements.size());
             for (String element : elements) {
-                if (!written.add(element)) {
+                if (!written.add(JsonValues.identity(element))) {
                     continue;
                 }
                 json.append(before);
@@ -93,14 +95,20 @@ final class FieldView {
         return latest;
     }
 
-    /** Returns the values that concurrent changes have written and that are not shown, the latest first. */
-    List<String> others() {
+    /**
+     * Returns the values that concurrent changes have written and that are not shown, the latest first.
+     *
+     * @param isObject whether there are fields within this one. They hide all of its own values
+     */
+    List<String> others(boolean isObject) {
         Part shown = isSet() ? null : latest(isCounted);
-        return values.stream()
-                .filter(value -> value != shown && !isMark(value.leaf().text()))
+        Stream<String> others = values.stream()
+                .filter(value -> value != shown)
                 .sorted((a, b) -> b.written().compareTo(a.written()))
-                .map(value -> value.leaf().text())
-                .distinct()
+                .map(value -> value.leaf().text());
+        Set<String> listed = new HashSet<>();
+        return Stream.concat(isObject ? Stream.of(text()) : Stream.empty(), others)
+                .filter(text -> !isMark(text) && listed.add(JsonValues.identity(text)))
                 .toList();
     }
 

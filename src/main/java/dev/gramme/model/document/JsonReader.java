@@ -3,9 +3,11 @@ package dev.gramme.model.document;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import dev.gramme.model.json.JsonValues;
 import dev.gramme.model.version.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -13,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads JSON as leaves. An array whose elements are different texts is a set, because such arrays mostly hold names and
@@ -69,6 +72,40 @@ final class JsonReader {
     /** Returns the elements of a compact array, each as compact JSON. */
     static List<String> elements(String array) {
         return read(Bytes.utf8(array), JsonReader::elements);
+    }
+
+    /**
+     * Returns the value at a path within a compact array, as compact JSON; empty if there is none.
+     *
+     * @param path begins with {@code arrayPath}
+     * @throws RefusedChangeException if a step into an array is not a position
+     */
+    static String within(String array, String arrayPath, String path) {
+        JsonPointer rest = JsonPointer.compile(Leaf.pointer(path.substring(arrayPath.length())));
+        return read(Bytes.utf8(array), json -> json.find(rest, path));
+    }
+
+    /** Reads the value at which the parser stands, and returns the piece of it that the pointer names. */
+    private String find(@Nullable JsonPointer rest, String path) throws IOException {
+        if (rest != null && rest.matches()) {
+            return compact();
+        }
+        StringBuilder found = new StringBuilder(0);
+        if (rest == null) {
+            parser.skipChildren();
+        } else if (token() == JsonToken.START_OBJECT) {
+            forEachField(name -> found.append(find(rest.matchProperty(name), path)));
+        } else if (token() == JsonToken.START_ARRAY) {
+            if (!rest.mayMatchElement()) {
+                throw new RefusedChangeException(
+                        Leaf.pointer(path) + " leads into an array, and '" + rest.getMatchingProperty()
+                                + "' is not a position in it: write a number, 0 for the first element");
+            }
+            for (int i = 0; parser.nextToken() != JsonToken.END_ARRAY; i++) {
+                found.append(find(rest.matchElement(i), path));
+            }
+        }
+        return found.toString();
     }
 
     JsonToken token() {
@@ -177,7 +214,7 @@ final class JsonReader {
         return elements;
     }
 
-    /** Reads the value at which the parser stands as compact JSON. Equal objects have equal texts. */
+    /** Reads the value at which the parser stands as compact JSON. See {@link JsonValues}. */
     String compact() throws IOException {
         return switch (parser.currentToken()) {
             case START_OBJECT -> {

@@ -55,8 +55,9 @@ public final class PlainDocument {
                     .map(leaf -> new Part(leaf, BEFORE))
                     .toList();
         } catch (RefusedChangeException e) {
-            throw new RefusedChangeException(
-                    "the value is no JSON document, so no part of it can be changed: replace it with PUT");
+            throw new RefusedChangeException("the value is no JSON document"
+                    + (e.isTooLarge() ? " within the limits (" + e.getMessage() + ")" : "")
+                    + ", so no part of it can be changed: replace it with PUT");
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.gramme.model.document;
 
+import dev.gramme.model.json.JsonValues;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import java.math.BigDecimal;
@@ -93,7 +94,29 @@ final class ReadDocument {
         return values;
     }
 
-    /** Equal values have equal texts: 1.0 is 1. */
+    /**
+     * Returns the leaves that the client writes back. If others have replaced a value since, and the client has only
+     * spelled its numbers differently, it gets the spelling that was read, and so counts as unchanged.
+     */
+    List<Leaf> spelledAsRead(List<Leaf> written) {
+        Map<String, Leaf> replaced = new HashMap<>();
+        for (Part part : parts) {
+            Leaf leaf = part.leaf();
+            if (!part.isLive() && !leaf.isElement() && !leaf.isHashed() && contains(part)) {
+                replaced.put(leaf.path(), leaf);
+            }
+        }
+        return written.stream()
+                .map(leaf -> {
+                    Leaf read = leaf.isElement() ? null : replaced.get(leaf.path());
+                    return read != null && JsonValues.identity(read.text()).equals(JsonValues.identity(leaf.text()))
+                            ? read
+                            : leaf;
+                })
+                .toList();
+    }
+
+    /** Equal counters have equal texts: 1.0 is 1. Merges depend on this, so all versions must compute the same. */
     static String comparable(Leaf leaf) {
         return Numbers.isCountable(leaf.text())
                 ? Numbers.text(Numbers.parse(leaf.text()))

@@ -46,7 +46,7 @@ final class DocumentWriter {
     }
 
     /**
-     * Merges the siblings that this node holds, changes the result, and replaces exactly these siblings by it. If the
+     * Merges the siblings that this node holds, changes the result, and replaces the merged siblings by it. If the
      * document remembers an earlier attempt of a change, that change does nothing.
      *
      * @param commands changes of one key, in the order in which they came
@@ -85,8 +85,8 @@ final class DocumentWriter {
                 .getAsLong();
         DocumentState changed = document.with(minted, seen, time, event.now().wallMillis());
         Content content = changed.content();
-        CausalContext replaced = CausalContext.EMPTY.withDots(
-                before.siblings().stream().map(Version::dot).toList());
+        CausalContext replaced = document.replacedBy(
+                fresh.getFirst().action(), seen, before, event.now().wallMillis());
         VersionSet after = before.put(replaced, new Version(dot, time, content));
         latest.put(dot, new Latest(content, changed));
         // The client has replaced all that it has seen beyond the vector.

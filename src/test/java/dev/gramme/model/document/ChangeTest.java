@@ -61,6 +61,11 @@ class ChangeTest {
             {"set":{"/a":1,"/a b":2,"/a/b":3}}        | two operations change /a/b
             {"add":{"/a":1},"increment":{"/a":1}}     | two operations change /a
             {"remove":["/list/0"]}                    | /list is an array: it has no fields
+            {"discard":{"/list/0/tags":1}}            | /list is an array: it has no fields
+            {"set":{"address.city":"Ulm"}}            | as in /address/city
+            {"set":{"$.seats[0].state":1}}            | as in /seats/0/state
+            {"set":{"/a":{"\\ud83d":1}}}              | surrogate
+            {"set":{"/\\udc00":1}}                    | surrogate
             {"set":{"/a~2":1}}                        | write ~0 for a tilde
             {"increment":{"":1}}                      | the document is an object
             {"increment":{"/a":1e99999999999}}        | at most 20 digits

@@ -411,4 +411,33 @@ class DocumentTest {
         }
         assertThat(one.read()).isEqualTo("{\"items\":[" + elements + "]}");
     }
+
+    @Test
+    void equal_numbers_that_two_clients_add_are_one_element() {
+        one.patch("{\"add\":{\"/open\":[10.0,{\"a\":1,\"b\":2}]}}");
+        two.patch("{\"add\":{\"/open\":[10,{\"b\":2.0,\"a\":1}]}}");
+        sync();
+        assertThat(one.read()).isEqualTo("{\"open\":[10.0,{\"a\":1,\"b\":2}]}");
+        two.patch("{\"discard\":{\"/open\":1e1}}");
+        sync();
+        assertThat(one.read()).isEqualTo("{\"open\":[{\"a\":1,\"b\":2}]}");
+    }
+
+    @Test
+    void a_client_that_only_spells_numbers_differently_has_not_changed_them() {
+        one.put("{\"at\":[1.0,2.0],\"mass\":1e30,\"size\":[1.5]}", CausalContext.EMPTY);
+        CausalContext seen = one.context();
+        one.patch("{\"set\":{\"/at\":[3,4],\"/mass\":5}}");
+        one.put("{\"at\":[1,2],\"mass\":1e+30,\"size\":[1.50]}", seen);
+        assertThat(one.read()).isEqualTo("{\"at\":[3,4],\"mass\":5,\"size\":[1.50]}");
+    }
+
+    @Test
+    void all_values_that_an_object_hides_are_conflicts() {
+        one.patch("{\"set\":{\"/a/x\":1,\"/b/x\":1}}");
+        two.patch("{\"set\":{\"/a\":42,\"/b\":[\"tea\"]}}");
+        sync();
+        assertThat(one.read()).isEqualTo("{\"a\":{\"x\":1},\"b\":{\"x\":1}}");
+        assertThat(DocumentState.of(one.state).conflicts()).hasToString("{/a=[42], /b=[[\"tea\"]]}");
+    }
 }

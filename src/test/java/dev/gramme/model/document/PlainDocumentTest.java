@@ -5,13 +5,19 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PlainDocumentTest {
     private static final String SEAT =
@@ -56,6 +62,86 @@ class PlainDocumentTest {
             """)
     void conditions_compare_fields(String condition, boolean expected) {
         assertEquals(expected, holds(SEAT, condition));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"seats":[{"state":"sold"}]}   | "/seats/0/state":{"notEquals":"sold"}  | false
+            {"seats":[{"state":"sold"}]}   | "/seats/0/state":{"exists":false}      | false
+            {"seats":[{"state":"sold"}]}   | "/seats/1/state":{"exists":false}      | true
+            {"seats":[{"tags":["aisle"]}]} | "/seats/0/tags":{"lacks":"aisle"}      | false
+            {"tags":["a","b"]}             | "/tags/1":{"equals":"b"}               | true
+            {"tags":["a","b"]}             | "/tags/1/name":{"exists":false}        | true
+            {"t":1.2345678901234567e-5}    | "/t":{"lessThan":1}                    | true
+            {"t":1e21}                     | "/t":{"atLeast":1,"lessThan":1.1e21}   | true
+            {"t":1e99999999999}            | "/t":{"greaterThan":9e999999999}       | true
+            {"t":-1e-999999999}            | "/t":{"lessThan":0,"greaterThan":-0.1} | true
+            """)
+    void conditions_reach_into_arrays_and_compare_all_numbers(String json, String condition, boolean expected) {
+        assertEquals(expected, holds(json, condition));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/seats/state", "/seats/-", "/seats/-1", "/seats/00/state", "/seats/*", "/seats/0/tags/x"})
+    void a_step_into_an_array_that_is_no_position_is_refused(String pointer) {
+        String change = "{\"if\":{\"" + pointer + "\":{\"exists\":false}},\"set\":{\"/a\":1}}";
+
+        assertThatThrownBy(() -> changed("{\"seats\":[{\"tags\":[]}]}", change))
+                .hasMessageContaining("is not a position");
+    }
+
+    @Test
+    void a_voucher_pays_once_however_its_number_is_spelled() {
+        String pay = "{\"if\":{\"/open\":{\"contains\":10}},\"discard\":{\"/open\":10},\"increment\":{\"/paid\":10}}";
+        String paid = changed("{\"open\":[10.0,2.50]}", pay);
+
+        assertEquals("{\"open\":[2.50],\"paid\":10}", paid);
+        assertThatThrownBy(() -> changed(paid, pay)).hasMessageContaining("does not hold");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ["tea","tea"] | {"discard":{"/a":"milk"}}
+            [6,6,1]       | {"add":{"/a":3}}
+            [6,6.0,1]     | {"discard":{"/a":1}}
+            """)
+    void a_set_operation_that_would_drop_repeated_elements_is_refused(String array, String change) {
+        assertThatThrownBy(() -> changed("{\"a\":" + array + '}', change))
+                .hasMessageContaining("/a is an array: it has repeated elements");
+    }
+
+    @Test
+    void repeated_elements_can_be_discarded() {
+        assertEquals("{\"a\":[1,3]}", changed("{\"a\":[6,6.0,1]}", "{\"add\":{\"/a\":3},\"discard\":{\"/a\":6}}"));
+    }
+
+    @Test
+    void a_change_whose_result_could_not_be_changed_again_is_refused() {
+        String deep = "[".repeat(900) + "]".repeat(900);
+        String manyLongPaths = IntStream.range(0, 20)
+                .mapToObj(i -> "\"/" + i + "/a".repeat(495) + "\":1")
+                .collect(Collectors.joining(","));
+        for (String change : List.of(
+                "{\"set\":{\"" + "/a".repeat(400) + "\":" + deep + "}}",
+                "{\"add\":{\"/a/b/c/d\":" + "[".repeat(998) + "]".repeat(998) + "}}",
+                "{\"increment\":{" + manyLongPaths + "}}")) {
+            assertThatThrownBy(() -> changed(null, change)).hasMessageContaining("would be unreadable");
+        }
+        String deepest = changed(null, "{\"set\":{\"" + "/a".repeat(100) + "\":" + deep + "}}");
+        assertTrue(holds(deepest, "\"" + "/a".repeat(100) + "/0\":{\"exists\":true}"));
+    }
+
+    @Test
+    void a_long_operand_is_read_once_for_all_elements() {
+        String json = IntStream.range(0, 4_000)
+                .mapToObj(i -> "\"" + i + "\"")
+                .collect(Collectors.joining(",", "{\"a\":[", "]}"));
+        String condition = "\"/a\":{\"lacks\":\"" + "x".repeat(900_000) + "\"}";
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        assertTrue(holds(json, condition));
+        assertTrue(threads.getCurrentThreadAllocatedBytes() - before < 200_000_000);
     }
 
     @Test

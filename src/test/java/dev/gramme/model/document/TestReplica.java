@@ -81,8 +81,7 @@ final class TestReplica {
         long now = HybridLogicalClock.firstOf(time.wallMillis);
         Content content = before.with(List.of(new DocumentState.Asked(dot, asked)), seen, now, time.wallMillis)
                 .content();
-        CausalContext replaced = CausalContext.EMPTY.withDots(
-                state.siblings().stream().map(Version::dot).toList());
+        CausalContext replaced = before.replacedBy(asked, seen, state, time.wallMillis);
         state = state.put(replaced, new Version(dot, now, content));
     }
 

@@ -3,7 +3,6 @@ package dev.gramme.http.rest.kv;
 import dev.gramme.http.Reply;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.version.Version;
-import dev.gramme.model.version.VersionSet;
 import io.vertx.core.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Collectors;
@@ -15,17 +14,9 @@ import java.util.stream.Collectors;
 final class ConflictsBody {
     private ConflictsBody() {}
 
-    /** Whether this is no other value, from before the bucket merged documents. */
-    static boolean isDocument(Version shown) {
-        return shown.content().contentType().equals("application/json");
-    }
-
-    /**
-     * @param document as readers see it
-     * @param state the siblings from which it was merged
-     */
-    static Reply write(Version document, VersionSet state) {
-        String conflicts = DocumentState.of(state).conflicts().entrySet().stream()
+    /** @param document as readers see it */
+    static Reply write(Version document, DocumentState merged) {
+        String conflicts = merged.conflicts().entrySet().stream()
                 .map(field -> Json.encode(field.getKey()) + ":[" + String.join(",", field.getValue()) + ']')
                 .collect(Collectors.joining(","));
         String value = new String(document.content().value().array(), StandardCharsets.UTF_8);

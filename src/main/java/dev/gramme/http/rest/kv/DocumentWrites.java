@@ -206,7 +206,8 @@ public class DocumentWrites {
     }
 
     /**
-     * Carries out a change, and answers the new document. If that can't be read, the client learns only of its success.
+     * Carries out a change, and answers the new document. If that can't be read, or has siblings, the client learns
+     * only of its success.
      */
     private Uni<Reply> changeAndRead(PutCommand command, KvRequest request, long beganNanos) {
         return coordinator.put(command).chain(outcome -> {
@@ -230,7 +231,7 @@ public class DocumentWrites {
 
     private static boolean shows(GetOutcome.Read read, PutOutcome.Written written) {
         return read.versions().context().covers(written.dot())
-                && !read.visible().values().isEmpty();
+                && read.visible().values().size() == 1;
     }
 
     private static KvReplies.ReadRequest read(KvRequest request) {

@@ -6,6 +6,7 @@ import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
+import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
@@ -83,9 +84,7 @@ final class KvReplies {
         }
         Reply reply = only == null
                 ? SiblingsBody.write(request.key(), siblings, context, form)
-                : request.conflicts() && ConflictsBody.isDocument(only)
-                        ? ConflictsBody.write(only, read.replicaState())
-                        : value(only);
+                : request.conflicts() ? withConflicts(only, read) : value(only);
         if (siblings.size() > 1) {
             reply.header(SIBLINGS, Integer.toString(siblings.size()));
         }
@@ -102,6 +101,12 @@ final class KvReplies {
             return EntityTag.Form.LATEST;
         }
         return SiblingsBody.wantsMultipart(request.accept()) ? EntityTag.Form.MULTIPART : EntityTag.Form.JSON;
+    }
+
+    /** A value from before the bucket merged documents may be no JSON. It is answered as it is. */
+    private static Reply withConflicts(Version only, GetOutcome.Read read) {
+        DocumentState merged = DocumentState.of(read.replicaState());
+        return merged.isPlain(only.dot()) ? value(only) : ConflictsBody.write(only, merged);
     }
 
     private static Reply value(Version version) {

@@ -1,8 +1,11 @@
 package dev.gramme.http.rest.kv;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.gramme.api.Json;
+import dev.gramme.api.Siblings;
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.MemoryNode;
 import dev.gramme.http.ProblemException;
@@ -12,12 +15,17 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
 import dev.gramme.protocol.node.MiniCluster;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.MultiMap;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,7 +72,11 @@ class DocumentWritesTest {
     }
 
     private Reply get(NodeId node) {
-        return await(new KvReads(new MiniClusterCoordinator(five, node), properties, properties).get(request("r=3")));
+        return get(node, "r=3");
+    }
+
+    private Reply get(NodeId node, String query) {
+        return await(new KvReads(new MiniClusterCoordinator(five, node), properties, properties).get(request(query)));
     }
 
     private String document(NodeId node) {
@@ -157,5 +169,75 @@ class DocumentWritesTest {
         assertEquals(false, Objects.equals(before, header(merged, "ETag")));
         String tag = Objects.requireNonNull(header(get(outsider), "ETag"));
         assertEquals(204, patch(first, ONE_MORE, "If-Match", tag).status());
+    }
+
+    /** Writes siblings while the bucket does not merge documents yet. */
+    private void writeBeforeMerging(Content... values) {
+        five.bucket("carts", ConflictPolicy.SIBLINGS);
+        RestWrites writes = new RestWrites(new MiniClusterCoordinator(five, first), properties, properties);
+        for (Content value : values) {
+            await(writes.put(KEY, value, 0, MultiMap.caseInsensitiveMultiMap(), "w=3"));
+        }
+        five.bucket("carts", ConflictPolicy.MERGE);
+    }
+
+    private static Content text(String value) {
+        return Content.value(Bytes.utf8(value), "application/json");
+    }
+
+    private static Content compressed() {
+        return new Content(
+                false,
+                Bytes.of(new byte[] {0x1f, (byte) 0x8b, 8}),
+                "application/json",
+                new TreeMap<>(Map.of(Content.ENCODING, "gzip")),
+                Bytes.EMPTY);
+    }
+
+    private List<Siblings.Sibling> siblings(String query) throws IOException {
+        Reply reply = get(outsider, query);
+        assertEquals(300, reply.status());
+        return Json.read(reply.body(), Siblings.class).siblings();
+    }
+
+    @Test
+    void siblings_that_are_no_json_stay_until_a_client_that_has_read_them_replaces_them() throws IOException {
+        writeBeforeMerging(text("{\"a\":1}"), text("note"), text("other note"));
+        assertThat(siblings("r=3&conflicts=true"))
+                .extracting(Siblings.Sibling::text)
+                .containsExactlyInAnyOrder("{\"a\":1}", "note", "other note");
+
+        assertEquals(
+                204, patch(last, ONE_MORE, "Prefer", "return=representation").status());
+        patch(outsider, "{\"set\":{\"/a\":2}}");
+        assertThat(siblings("r=3"))
+                .extracting(Siblings.Sibling::text)
+                .containsExactlyInAnyOrder("{\"a\":2,\"visits\":1}", "note", "other note");
+
+        delete(last, "Gramme-Context", header(get(first), "Gramme-Context"));
+        assertEquals(404, get(first).status());
+    }
+
+    @Test
+    void a_delete_spares_a_sibling_that_is_no_json_if_its_client_has_not_read_it() {
+        writeBeforeMerging(text("{\"a\":1}"));
+        String context = header(get(first), "Gramme-Context");
+        writeBeforeMerging(text("note"));
+        delete(last, "Gramme-Context", context);
+        assertEquals("note", new String(get(first, "r=3&conflicts=true").body(), StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void a_compressed_value_keeps_its_bytes_and_its_encoding_to_itself() throws IOException {
+        writeBeforeMerging(compressed());
+        Reply alone = get(first, "r=3&conflicts=true");
+        assertEquals(compressed().value(), Bytes.of(alone.body()));
+        assertEquals("gzip", header(alone, "Content-Encoding"));
+
+        writeBeforeMerging(text("{\"a\":1}"), compressed());
+        patch(first, ONE_MORE);
+        assertThat(siblings("r=3"))
+                .extracting(Siblings.Sibling::contentEncoding)
+                .containsExactlyInAnyOrder("gzip", "gzip", null);
     }
 }
