@@ -1315,7 +1315,7 @@ components:
       properties:
         if:
           type: object
-          description: "Conditions on fields, in a strong bucket. All tests must pass, or the answer is 412."
+          description: "Conditions on fields, in a strong bucket. All tests must pass, or the answer is 412. A pointer can lead into an array, as in /seats/0/state. Numbers compare by their values."
           additionalProperties:
             type: object
             additionalProperties: false
