@@ -3,6 +3,7 @@ package dev.gramme.cli.bucket;
 import dev.gramme.api.Bucket;
 import dev.gramme.api.Json;
 import dev.gramme.cli.KeyArguments;
+import dev.gramme.model.text.Printable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 
@@ -24,10 +25,10 @@ public final class BucketGroup {
                 .properties()
                 .forEach(property -> lines.append(property.getKey())
                         .append('=')
-                        .append(
+                        .append(Printable.of(
                                 property.getValue().isValueNode()
                                         ? property.getValue().asText()
-                                        : property.getValue().toString())
+                                        : property.getValue().toString()))
                         .append('\n'));
         return lines.toString();
     }

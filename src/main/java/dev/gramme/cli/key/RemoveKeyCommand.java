@@ -21,7 +21,7 @@ final class RemoveKeyCommand extends ClientCommand {
     public Integer call() {
         RemovedKey removed = restClient.delete(KeyGroup.PATH + "/" + KeyArguments.encode(name), RemovedKey.class);
         output.print(removed, "removed the key " + name + "\n");
-        if (removed.unaware() != null) {
+        if (removed.unaware() != null && !removed.unaware().isEmpty()) {
             System.err.println(
                     removed.unaware() + " did not hear of it. They may take the key for reads and writes until"
                             + " they reach the other members.");

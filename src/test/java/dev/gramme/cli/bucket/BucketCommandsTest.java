@@ -27,6 +27,15 @@ class BucketCommandsTest {
     }
 
     @Test
+    void get_escapes_control_characters() throws IOException {
+        String table = "{\"bucket\":\"t\",\"indexes\":{\"i\":[\"/\\u009b\"]},\"table\":\"a\\u0001\\nb\"}";
+        try (FakeNode node = new FakeNode().answering(FakeNode.Reply.json(table))) {
+            assertThat(Terminal.run("bucket", "get", "t", "--url", node.url()).out())
+                    .endsWith("indexes={\"i\":[\"/\\u009b\"]}\ntable=a\\u0001\\nb\n");
+        }
+    }
+
+    @Test
     void set_sends_only_the_properties_that_were_named() throws IOException {
         try (FakeNode node = new FakeNode().answering(BUCKET)) {
             Run run = Terminal.run("bucket", "set", "users", "--ttl", "60", "--r", "2", "--url", node.url());

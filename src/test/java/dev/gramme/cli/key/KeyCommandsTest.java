@@ -129,6 +129,17 @@ class KeyCommandsTest {
     }
 
     @Test
+    void remove_warns_only_if_members_have_not_heard_of_it() throws IOException {
+        try (FakeNode node = new FakeNode().answering(FakeNode.Reply.json("{\"removed\":\"app\"}"))) {
+            assertThat(Terminal.run("key", "remove", "app", "-u", node.url()))
+                    .isEqualTo(new Run(0, "removed the key app\n", ""));
+            node.answering(FakeNode.Reply.json("{\"removed\":\"app\",\"unaware\":[\"n2\"]}"));
+            assertThat(Terminal.run("key", "remove", "app", "-u", node.url()).err())
+                    .contains("[n2] did not hear");
+        }
+    }
+
+    @Test
     void a_secret_that_cannot_be_printed_is_a_failure() {
         PrintStream out = System.out;
         System.setOut(new PrintStream(new OutputStream() {
