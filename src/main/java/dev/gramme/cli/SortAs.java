@@ -1,6 +1,7 @@
 package dev.gramme.cli;
 
 import dev.gramme.model.text.Printable;
+import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
@@ -15,19 +16,37 @@ import java.util.regex.Pattern;
 public enum SortAs {
     /** As it is. */
     TEXT,
-    /** A whole number from 0, with zeros before it up to 20 digits. Every unsigned 64-bit number fits. */
+    /**
+     * Padded with zeros to 20 digits before the point, so every 64-bit number fits. A negative number is written as
+     * {@code 0-} and its sum with 10^20.
+     */
     NUMBER,
     /** In UTC with milliseconds, such as {@code 2026-01-31T12:00:00.000Z}. */
-    TIME;
+    TIME,
+    /** The same as {@link #TIME}, but digits are always Unix time, even if they also spell a date. */
+    EPOCH;
 
     /** The help of {@code --sort-as}. */
     public static final String HELP = "How to write sort keys, which are compared as bytes. text: as they are (the"
-            + " default). number: a whole number from 0, padded with zeros to 20 digits. time: a date or a time, in UTC"
-            + " with milliseconds, such as 2026-01-31T12:00:00.000Z. A time without an offset is UTC.";
+            + " default). number: such as 42, -7 or 9.5, in numeric order. time: a date or a time, in UTC"
+            + " with milliseconds, such as 2026-01-31T12:00:00.000Z. A time without an offset is UTC. epoch: like time,"
+            + " but ten digits are always Unix time.";
 
     private static final int DIGITS = 20;
-    private static final Pattern WHOLE_NUMBER = Pattern.compile("\\+?0*([0-9]{1," + DIGITS + "})");
+    private static final BigDecimal NUMBER_LIMIT = BigDecimal.TEN.pow(DIGITS);
+    private static final Pattern DECIMAL =
+            Pattern.compile("[-+]?(?:\\d{1,200}(?:\\.\\d{1,200})?|\\.\\d{1,200})(?:[eE][-+]?\\d{1,3})?");
+
+    /** Sorts before all other numbers. A minus sign alone would too, but the key would then be read as a number. */
+    private static final String NEGATIVE = "0-";
+
+    private static final Pattern NEGATIVE_KEY = Pattern.compile(NEGATIVE + "\\d{" + DIGITS + "}(?:\\.\\d*[1-9])?");
     private static final Pattern SINCE_1970 = Pattern.compile("[0-9]{10}([0-9]{3})?");
+
+    private static final String MONTH_TO_HOUR = "(?:0[1-9]|1[0-2])(?:0[1-9]|[12]\\d|3[01])(?:[01]\\d|2[0-3])";
+    /** Ten digits that also read as yyyyMMddHH or yyMMddHHmm. As Unix time, they all lie in 2030 or later. */
+    private static final Pattern COMPACT_DATE =
+            Pattern.compile("(?:19|20)\\d\\d" + MONTH_TO_HOUR + "|[2-9]\\d" + MONTH_TO_HOUR + "[0-5]\\d");
 
     /** ISO 8601 from the year on, as far as it goes. Databases write a space in place of the T. */
     private static final Pattern ISO = Pattern.compile(
@@ -49,24 +68,46 @@ public enum SortAs {
         return switch (this) {
             case TEXT -> text;
             case NUMBER -> number(text);
-            case TIME -> time(text);
+            case TIME -> time(unambiguous(text));
+            case EPOCH -> time(text);
         };
     }
 
     /** Whether the sort key lacks digits of a text that can be converted. */
     public boolean cuts(String text) {
-        return this == TIME && !instant(text).equals(instant(text).truncatedTo(ChronoUnit.MILLIS));
+        return (this == TIME || this == EPOCH)
+                && !instant(text).equals(instant(text).truncatedTo(ChronoUnit.MILLIS));
     }
 
     private static String number(String text) {
-        Matcher number = WHOLE_NUMBER.matcher(text.strip());
-        if (!number.matches()) {
+        String digits = text.strip();
+        if (NEGATIVE_KEY.matcher(digits).matches()) {
+            return digits;
+        }
+        BigDecimal number = DECIMAL.matcher(digits).matches() ? new BigDecimal(digits) : null;
+        if (number == null || number.abs().compareTo(NUMBER_LIMIT) >= 0) {
             throw invalid(
                     text,
-                    "is not a whole number from 0 with at most " + DIGITS + " digits. Write a fraction in a smaller"
-                            + " unit, such as cents, and add a constant to numbers that can be negative");
+                    "is not a whole number or a decimal fraction with at most " + DIGITS + " digits before the point."
+                            + " Write it as 42, -7 or 9.5, without separators or units");
         }
-        return "0".repeat(DIGITS - number.group(1).length()) + number.group(1);
+        return number.signum() < 0 ? NEGATIVE + padded(NUMBER_LIMIT.add(number)) : padded(number);
+    }
+
+    private static String padded(BigDecimal number) {
+        String plain = number.stripTrailingZeros().toPlainString();
+        int point = plain.indexOf('.');
+        return "0".repeat(DIGITS - (point < 0 ? plain.length() : point)) + plain;
+    }
+
+    private static String unambiguous(String text) {
+        if (COMPACT_DATE.matcher(text.strip()).matches()) {
+            throw invalid(
+                    text,
+                    "is ambiguous: it may be a date, or Unix time (" + time(text) + "). Write a date as"
+                            + " 2026-01-31T12:00; for Unix time, use --sort-as epoch");
+        }
+        return text;
     }
 
     private static String time(String text) {

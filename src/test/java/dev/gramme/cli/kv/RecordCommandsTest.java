@@ -42,6 +42,7 @@ class RecordCommandsTest {
         "ls b ann, GET /v1/kv/b/ann/?prefix=",
         "ls b ann --from a --to c --reverse --limit 5000, GET /v1/kv/b/ann/?prefix=&from=a&to=c&reverse=true&limit=1000",
         "ls b ann --prefix 0 --to 9 --sort-as number, GET /v1/kv/b/ann/?prefix=0&to=00000000000000000009",
+        "ls b ann --from -1 --to 1.5 --sort-as number, GET /v1/kv/b/ann/?prefix=&from=0-99999999999999999999&to=00000000000000000001%2E5",
         "delete b ann --all, DELETE /v1/kv/b/ann/?all=true",
         "delete b ann --from a --to c --prefix b, DELETE /v1/kv/b/ann/?from=a&to=c&prefix=b",
     })
@@ -60,7 +61,7 @@ class RecordCommandsTest {
         "ls b --from a, Name a BUCKET and a KEY",
         "ls b --reverse, Name a BUCKET and a KEY",
         "ls b ann --limit 0, at least 1",
-        "delete b ann --to 1.5 --sort-as number, --to '1.5' is not a whole number",
+        "delete b ann --to 1x --sort-as number, --to '1x' is not a whole number",
     })
     void a_mistake_is_explained_and_no_node_is_asked(String command, String message) {
         Run run = run(command);
