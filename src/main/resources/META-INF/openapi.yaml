@@ -1374,6 +1374,7 @@ components:
         ifMatch: {type: string}
         ifNoneMatch: {type: string}
         idempotencyKey: {type: string}
+        bucketProperties: {type: object, additionalProperties: true, description: "Ignored. The first line of an export names its bucket's properties here."}
         resolve: {type: string, enum: [siblings, latest], description: "How to answer a get if the key has siblings. The default is set by the bucket."}
       examples:
         - {op: put, bucket: carts, key: alice, json: [tea]}

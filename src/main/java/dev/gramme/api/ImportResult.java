@@ -10,6 +10,8 @@ import io.quarkus.runtime.annotations.RegisterForReflection;
  * @param skipped the number of records that were not valid
  * @param kept the number of keys that keep other values, so that the record was not written
  * @param expired the number of records that have expired since they were exported
+ * @param repeated the number of records with the key and sort key of an earlier one, not counted in {@code records}
  */
 @RegisterForReflection
-public record ImportResult(String bucket, long records, long upToDate, long skipped, long kept, long expired) {}
+public record ImportResult(
+        String bucket, long records, long upToDate, long skipped, long kept, long expired, long repeated) {}

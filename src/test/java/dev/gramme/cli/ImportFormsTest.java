@@ -66,6 +66,19 @@ class ImportFormsTest {
                 same("names of columns", "a.csv", "Key,Value\nanna,milk\nben,bread\n"),
                 same("other names of columns", "a.csv", "who,what\nanna,milk\nben,bread\n")
                         .with("--header", "1"),
+                same("values before keys", "a.csv", "value,key\nmilk,anna\nbread,ben\n")
+                        .expecting("the first key is 'anna'"),
+                same("the same below a title", "a.csv", "My list\nValue,Key\nmilk,anna\nbread,ben\n")
+                        .with("--header", "2"),
+                same("values before a column with another name", "a.csv", "value,who\nmilk,anna\nbread,ben\n")
+                        .with("--header", "1"),
+                stops("the same, and nobody has named the header", "a.csv", "value,who\nmilk,anna\n", "--header 1"),
+                same("joined files", "a.csv", "key,value\nanna,milk\n\ufeffkey,value\nben,bread\n")
+                        .with("--skip-bad-rows")
+                        .expecting("line 3: repeats the header"),
+                stops("a second column named key", "a.csv", "user,key\nanna,milk\n", "Name the columns key and value")
+                        .with("--header", "1"),
+                stops("four columns", "a.csv", "id,name,city,age\n1,anna,Ulm,7\n", "--key-field"),
                 same("trailing commas", "a.csv", "anna,milk,\nben,bread,,\n"),
                 same("blank rows", "a.csv", "anna,milk\n,\n\nben,bread\n,,\n").expecting("3 blank rows"),
                 same("spaces around cells", "a.csv", "anna , milk \n ben,bread  \n"),
@@ -155,6 +168,26 @@ class ImportFormsTest {
                 same("an array", "a.json", "[" + anna + "," + ben + "]"),
                 same("an array named as lines", "a.jsonl", "[\n" + anna + ",\n" + ben + "\n]\n"),
                 same("objects over several lines", "a.json", anna.replace(",", ",\n  ") + "\n" + ben),
+                stops("lines of mongoexport", "a.json", "{\"_id\":{\"$oid\":\"65\"}}", "--key-field"),
+                stops("items of DynamoDB", "a.json", "{\"Item\":{\"id\":{\"S\":\"a\"}}}", "with --table"),
+                stops("a scan of DynamoDB", "a.json", "{\n\"Items\":[],\n\"Count\":0}", "with --table"),
+                stops("two objects on a line", "a.jsonl", anna + ben, "line 1: there is more than one object"),
+                stops("two objects in one", "a.jsonl", (anna + ben).replace("}{", ","), "twice"),
+                stops(
+                        "two values in a put",
+                        "a.jsonl",
+                        "{\"op\":\"put\",\"key\":\"a\",\"text\":\"x\",\"json\":1}",
+                        "not several"),
+                stops(
+                        "half a character",
+                        "a.jsonl",
+                        anna.replace("milk", "\\ud83d"),
+                        "line 1: a string has an unpaired"),
+                stops(
+                        "the same in a key in an array",
+                        "a.json",
+                        "[" + anna.replace("anna", "\\ud83d") + "]",
+                        "line 1: a string has"),
                 stops(
                         "an object of another kind",
                         "a.json",

@@ -48,6 +48,11 @@ class ImportSortKeysTest {
         t.csv   | customer,day,item\\nann,a,tea\\nann,b,milk | --sort-column Day
         t.csv   | title\\nday;who;what\\na;ann;tea\\nb;ann;milk | --sort-column day
         t.csv   | key,value,day\\nann,tea,a\\nann,milk,b       | --sort-column 3
+        t.csv   | value,sort,key\\ntea,a,ann\\nmilk,b,ann    | --sort-column sort
+        t.csv   | value,sort,key\\ntea,a,ann\\nmilk,b,ann    | --sort-column 2
+        t.csv   | day,Value,who\\na,tea,ann\\nb,milk,ann     | --sort-column day
+        t.txt   | Sort;Value;Key\\na;tea;ann\\nb;milk;ann    | --restart
+        t.csv   | key,sort,value\\nann,a,tea\\nann,b,milk    | --header 1
         t.txt   | ann,a,old\\nann,b,milk\\nann,a,tea           | --sort-column 2
         t.jsonl | {"key":"ann","sort":"a","value":"tea"}\\n{"key":"ann","sortBase64":"Yg==","value":"milk"} | --restart
         """)
@@ -96,6 +101,55 @@ class ImportSortKeysTest {
         assertThat(runImport("t.csv", table, "--sort-column 2").err()).containsOnlyOnce("--sort-as number");
         assertThat(runImport("t.csv", table, "--sort-column 2 --sort-as text").err())
                 .doesNotContain("warning");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        -10                       | -5                        | number
+        -1                        | -2                        | number
+        9.50                      | 10.25                     | number
+        9,5                       | 10,5                      | number
+        1.5e3                     | 2.5e1                     | number
+        31.12.2025                | 01.01.2026                | time
+        12/31/25 10:00            | 01/01/26 10:00            | time
+        2025-9-30                 | 2025-10-1                 | time
+        31 Dec 2025               | 01 Jan 2026               | time
+        Dec 31, 2025              | Jan 1, 2026               | time
+        2026-01-31 9:00           | 2026-01-31 10:00          | time
+        2026-01-31T12:00:00+02:00 | 2026-01-31T11:00:00-01:00 | time
+        2026-01-31T12:00:00Z      | 2026-01-31T12:00:00.5Z    | time
+        2026-01-31T12:00          | 2026-01-31 13:00          | time
+        """)
+    void sort_keys_whose_bytes_are_out_of_order_get_a_warning(String one, String other, String kind)
+            throws IOException {
+        Run run = runImport("t.tsv", "a\t" + one + "\tx\na\t" + other + "\ty", "--sort-column 2");
+
+        assertThat(run.err()).containsOnlyOnce("--sort-as " + kind);
+        assertThat(store.values()).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1.5, 2.25",
+        "12e4, 1e44",
+        "2025-12-31, 2026-01-01T10:00:00Z",
+        "2026-01-31 12:00:00, 2026-01-31 12:00:00.5",
+        "2026-01-31T12:00+01:00, 2026-01-31T13:00+01:00",
+        "market 12, maybe",
+    })
+    void sort_keys_that_are_in_order_get_no_warning(String one, String other) throws IOException {
+        Run run = runImport("t.csv", "a," + one + ",x\na," + other + ",y", "--sort-column 2");
+
+        assertThat(run.err()).doesNotContain("warning");
+        assertThat(store.values()).hasSize(2);
+    }
+
+    @Test
+    void a_row_that_replaces_another_is_reported_and_counted_once() throws IOException {
+        Run run = runImport("t.csv", "a,9.5,x\na,10,y\nb,10,y\na,9.50,z", "--sort-column 2 --sort-as number");
+
+        assertThat(run.out()).isEqualTo("3 records are in bucket b\n");
+        assertThat(run.err()).contains("1 row replaced an earlier row with the same key and sort key, first on line 4");
     }
 
     @Test
@@ -166,7 +220,10 @@ class ImportSortKeysTest {
             {"key":"ann","sort":"10","siblings":[%s]},{"key":"ann","sortBase64":"/w==","siblings":[%s]}]}""".replace("%s", value).formatted("own", "one", "two", "ten", "bytes");
         Path file = directory.resolve("export.jsonl");
         try (FakeNode source = new FakeNode()) {
-            source.answering(asked -> Reply.json(asked.uri().contains("parts=") ? "{\"parts\":[\"/page\"]}" : page));
+            source.answering(asked -> Reply.json(
+                    asked.uri().equals("/page")
+                            ? page
+                            : "{\"bucket\":\"b\",\"conflictPolicy\":\"siblings\",\"parts\":[\"/page\"]}"));
             assertThat(Terminal.run("export", "b", file.toString(), "-u", source.url())
                             .out())
                     .startsWith("1 key and 3 records of bucket b");

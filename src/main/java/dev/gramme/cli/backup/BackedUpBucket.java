@@ -1,5 +1,6 @@
 package dev.gramme.cli.backup;
 
+import dev.gramme.api.Bucket;
 import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.ring.Key;
@@ -39,6 +40,16 @@ public final class BackedUpBucket {
         Manifest manifest = ChosenBackup.manifest(directory, name);
         ChosenBackup.warnOfGaps(directory, manifest);
         return new BackedUpBucket(directory, manifest, bucket);
+    }
+
+    /** Returns another bucket of the same backup. */
+    public BackedUpBucket other(String name) {
+        return new BackedUpBucket(directory, manifest, name);
+    }
+
+    /** Returns the properties of all buckets in the backup that have their own. */
+    public List<Bucket> buckets() {
+        return manifest.content().buckets();
     }
 
     /** Receives a key with the values that readers would see. */

@@ -26,6 +26,7 @@ final class BackupExport {
     private final ExportLines lines;
     private final List<KeyList.ListedKey> batch = new ArrayList<>();
     private int filesRead;
+    private boolean hasValues;
 
     BackupExport(BackedUpBucket backup, String prefix, ExportLines lines) {
         this.backup = backup;
@@ -42,7 +43,13 @@ final class BackupExport {
         lines.write(batch);
     }
 
+    /** Whether the bucket has any values, with this prefix or not. */
+    boolean hasValues() {
+        return hasValues;
+    }
+
     private void add(Key key, List<Version> siblings) throws IOException {
+        hasValues = true;
         byte[] name = key.name().array();
         if (name.length < prefix.length || !Arrays.equals(name, 0, prefix.length, prefix, 0, prefix.length)) {
             return;

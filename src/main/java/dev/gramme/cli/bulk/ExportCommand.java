@@ -1,33 +1,48 @@
 package dev.gramme.cli.bulk;
 
+import dev.gramme.api.Bucket;
 import dev.gramme.api.ExportResult;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KeyArguments;
 import dev.gramme.cli.ProgressLine;
+import dev.gramme.cli.RestClient;
+import dev.gramme.cli.Units;
 import dev.gramme.cli.backup.BackedUpBucket;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.table.TableBuckets;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code gramme export}: writes the values of a bucket as JSON lines, which {@code gramme import} reads back. */
+/** {@code gramme export}: writes a bucket or a table as JSON lines, which {@code gramme import} reads back. */
 @Command(
         name = "export",
         sortOptions = false,
         description = {
-            "Write all values of a bucket to a file or to standard output, for gramme import.",
+            "Write all values of a bucket, or all items of a table, to a file or to standard output, for gramme import.",
             "Each line is a put as POST /v1/batch takes it, with the value's type, metadata and end. Siblings have a"
-                    + " line each. Deleted and expired values are left out. The order of the keys may differ each time.",
+                    + " line each. Deleted and expired values are left out. The order of the keys may differ each time. The first line also names the properties of the bucket that are not the defaults.",
+            "If there is no such bucket but a table of DynamoDB's API, each line is an item in DynamoDB's JSON, for gramme"
+                    + " import --table.",
             "With --from the values come from a backup, and no node is asked. So values that were deleted or"
                     + " overwritten by mistake can be imported again."
         },
-        exitCodeList = {"0:all values were exported", "4:the export failed, and there is no file"})
+        exitCodeList = {
+            "0:all values were exported",
+            "1:no such bucket or table, and there is no file",
+            "4:the export failed, and there is no file"
+        })
 public final class ExportCommand extends ClientCommand {
-    @Parameters(index = "0", paramLabel = "BUCKET", description = "Name of the bucket.")
+    /** The names of tables can be longer. */
+    private static final int MAX_BUCKET_CHARACTERS = 64;
+
+    @Parameters(index = "0", paramLabel = "BUCKET", description = "Name of the bucket or table.")
     private String bucket = "";
 
     @Parameters(
@@ -39,6 +54,9 @@ public final class ExportCommand extends ClientCommand {
                     "File to write, compressed if it ends with .gz (default: standard output). It appears when the"
                             + " export is complete.")
     private String file = "";
+
+    @Option(names = "--table", description = "Export the table of this name, even if there is such a bucket too.")
+    private boolean isTable;
 
     @Option(
             names = "--prefix",
@@ -62,47 +80,121 @@ public final class ExportCommand extends ClientCommand {
     @Option(names = "--backup", paramLabel = "NAME", description = "Name of that backup (default: the newest).")
     private @Nullable String backup;
 
+    private final ProgressLine progress = new ProgressLine();
+    /** Null for an export from the cluster. */
+    private @Nullable BackedUpBucket saved;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (backup != null && backups == null) {
             System.err.println("gramme: --backup requires --from");
             return ExitStatus.USAGE;
         }
+        saved = backups == null ? null : BackedUpBucket.open(backups, backup, bucket);
         try (ExportFile out = ExportFile.open(file)) {
-            ExportLines lines = new ExportLines(bucket, out);
-            // On a terminal, the lines themselves show the progress.
-            ProgressLine line = new ProgressLine();
-            String failure = run(lines, out.isFile() || System.console() == null ? line::show : bar -> {});
-            if (failure != null) {
-                System.err.println("gramme: " + failure + "\nThe export is incomplete"
-                        + (out.isFile() ? ", so there is no file" : ": do not use what it has written"));
-                return ExitStatus.FAILED;
+            if (!isTable && bucket.length() <= MAX_BUCKET_CHARACTERS) {
+                ExportedProperties properties = properties();
+                ExportLines lines = new ExportLines(bucket, properties, null, out);
+                // Buckets are not created, so one without values and properties is the same as none.
+                if (write(bucket, lines, out) || !properties.isEmpty()) {
+                    return complete("bucket", lines, out);
+                }
             }
-            out.complete();
-            if (out.isFile()) {
-                line.end(lines.bar(1));
-                output.print(
-                        new ExportResult(bucket, file, lines.keys(), lines.values()),
-                        lines.describe() + " of bucket " + bucket + " in " + file + "\n");
+            ImportTarget.Found found = table();
+            if (found == null) {
+                System.err.println("gramme: found no " + (isTable ? "" : "values in a bucket " + bucket + ", and no ")
+                        + "table " + bucket + (saved == null ? "" : " in the backup") + ". Nothing was exported");
+                return ExitStatus.NOT_FOUND;
             }
-            return ExitStatus.OK;
+            ExportLines lines = new ExportLines(found.bucket(), ExportedProperties.none(), found.table(), out);
+            write(found.bucket(), lines, out);
+            return complete("table", lines, out);
         }
     }
 
-    /** Writes the lines, and returns the error that stopped it, or null. */
-    private @Nullable String run(ExportLines lines, Consumer<String> show) throws IOException, InterruptedException {
+    private ExportedProperties properties() {
+        if (saved == null) {
+            return ExportedProperties.of(
+                    restClient.get("/v1/buckets/" + KeyArguments.encodeBucket(bucket), Bucket.class));
+        }
+        return saved.buckets().stream()
+                .filter(each -> each.bucket().equals(bucket))
+                .map(ExportedProperties::of)
+                .findFirst()
+                .orElseGet(ExportedProperties::none);
+    }
+
+    private ImportTarget.@Nullable Found table() {
+        if (saved != null) {
+            return saved.buckets().stream()
+                    .filter(each -> each.table() != null && each.bucket().startsWith(TableBuckets.prefix(bucket)))
+                    .max(Comparator.comparing(Bucket::bucket))
+                    .map(each -> new ImportTarget.Found(
+                            each.bucket(), Table.parse(each.bucket(), String.valueOf(each.table()))))
+                    .filter(found -> found.table() != null)
+                    .orElse(null);
+        }
+        try {
+            return ImportTarget.table(bucket, restClient);
+        } catch (RestClient.RequestFailedException e) {
+            if (isTable) {
+                throw e;
+            }
+            System.err.println("gramme: warning: can't look for a table " + bucket + ": " + e.getMessage());
+            return null;
+        }
+    }
+
+    /** Writes the lines. Returns false if the bucket has no values at all, with any prefix. */
+    private boolean write(String from, ExportLines lines, ExportFile out) throws IOException, InterruptedException {
+        // On a terminal, the lines themselves show the progress.
+        Consumer<String> show = out.isFile() || System.console() == null ? progress::show : bar -> {};
         String wanted = prefix == null ? "" : prefix;
-        if (backups != null) {
-            BackupExport export = new BackupExport(BackedUpBucket.open(backups, backup, bucket), wanted, lines);
+        if (saved != null) {
+            BackupExport export = new BackupExport(saved.other(from), wanted, lines);
             try {
                 export.run(() -> show.accept(export.bar()));
-                return null;
             } catch (IOException e) {
-                return e.getMessage();
+                throw new IOException(e.getMessage() + incomplete(out), e);
             }
+            return export.hasValues();
         }
         String query = "?values=true&prefix=" + KeyArguments.encode(wanted) + (sloppy ? "" : "&quorum=strict");
-        Export export = new Export(bucket, query, restClient, lines);
-        return export.run(() -> show.accept(export.bar()));
+        Export export = new Export(from, query, restClient, lines);
+        String failure = export.run(() -> show.accept(export.bar()));
+        if (failure != null) {
+            throw new IOException(failure + incomplete(out));
+        }
+        return lines.values() > 0 || (!wanted.isEmpty() && mayHaveValues(from));
+    }
+
+    private boolean mayHaveValues(String name) {
+        try {
+            return !NewKeys.isEmpty(name, restClient);
+        } catch (RestClient.RequestFailedException limitedToPrefix) {
+            return true;
+        }
+    }
+
+    private static String incomplete(ExportFile out) {
+        return "\nThe export is incomplete"
+                + (out.isFile() ? ", so there is no file" : ": do not use what it has written");
+    }
+
+    private int complete(String kind, ExportLines lines, ExportFile out) throws IOException {
+        out.complete();
+        if (out.isFile()) {
+            progress.end(lines.bar(1));
+            output.print(
+                    new ExportResult(bucket, file, lines.keys(), lines.values()),
+                    lines.describe() + " of " + kind + " " + bucket + " in " + file + "\n");
+        } else if (lines.values() == 0) {
+            System.err.println(kind + " " + bucket + " has no values" + (prefix == null ? "" : " with this prefix"));
+        }
+        if (lines.notItems() > 0) {
+            System.err.println(
+                    "gramme: warning: left out " + Units.count(lines.notItems(), "value") + " without the table's key");
+        }
+        return ExitStatus.OK;
     }
 }

@@ -5,30 +5,46 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import dev.gramme.api.KeyList;
 import dev.gramme.api.Siblings;
 import dev.gramme.cli.Units;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.table.WireItems;
+import dev.gramme.model.version.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
-/** Writes the values of a bucket, each as a line that {@code gramme import} reads, and counts them. Thread-safe. */
+/**
+ * Writes the values of a bucket or the items of a table, each as a line that {@code gramme import} reads, and counts
+ * them. Thread-safe.
+ */
 final class ExportLines {
     private static final int BAR_WIDTH = 30;
     private static final JsonFactory JSON = new JsonFactory();
 
     private final String bucket;
+    private final ExportedProperties properties;
+    private final @Nullable Table table;
     private final ExportFile out;
+    private final AtomicLong notItems = new AtomicLong();
     private final AtomicLong keys = new AtomicLong();
     private final AtomicLong records = new AtomicLong();
     private final AtomicLong values = new AtomicLong();
     private final long startNanos = System.nanoTime();
 
-    ExportLines(String bucket, ExportFile out) {
+    /** @param table null unless the values are to be written as its items */
+    ExportLines(String bucket, ExportedProperties properties, @Nullable Table table, ExportFile out) {
         this.bucket = bucket;
+        this.properties = properties;
+        this.table = table;
         this.out = out;
     }
 
@@ -41,8 +57,16 @@ final class ExportLines {
         return values.get();
     }
 
+    /** The number of values in a table's bucket that lack the table's key. DynamoDB's API does not show them either. */
+    long notItems() {
+        return notItems.get();
+    }
+
     /** Returns, for example, {@code 2 keys and 40 records}. */
     String describe() {
+        if (table != null) {
+            return Units.count(keys.get(), "item");
+        }
         String plain = Units.count(keys.get() - records.get(), "key");
         if (records.get() == 0) {
             return plain;
@@ -55,6 +79,17 @@ final class ExportLines {
     }
 
     void write(List<KeyList.ListedKey> page) throws IOException {
+        synchronized (this) {
+            // Other pages wait until the line with the properties is written.
+            if (values.get() == 0) {
+                write(page, !properties.isEmpty());
+                return;
+            }
+        }
+        write(page, false);
+    }
+
+    private void write(List<KeyList.ListedKey> page, boolean withProperties) throws IOException {
         ByteArrayOutputStream lines = new ByteArrayOutputStream(1 << 16);
         try (JsonGenerator json = JSON.createGenerator(lines).setRootValueSeparator(null)) {
             for (KeyList.ListedKey key : page) {
@@ -65,8 +100,12 @@ final class ExportLines {
                             .sorted(Comparator.comparing(sibling -> Instant.parse(sibling.time())))
                             .toList();
                 }
-                for (Siblings.Sibling sibling : siblings) {
-                    write(key, sibling, json);
+                if (table == null) {
+                    for (int i = 0; i < siblings.size(); i++) {
+                        write(key, siblings.get(i), withProperties && values.get() + i == 0, json);
+                    }
+                } else if (!siblings.isEmpty()) {
+                    siblings = writeItem(siblings.getLast(), table, json) ? List.of(siblings.getLast()) : List.of();
                 }
                 keys.addAndGet(siblings.isEmpty() ? 0 : 1);
                 records.addAndGet(siblings.isEmpty() || !isRecord(key) ? 0 : 1);
@@ -76,10 +115,26 @@ final class ExportLines {
         out.write(lines.toByteArray());
     }
 
-    private void write(KeyList.ListedKey key, Siblings.Sibling sibling, JsonGenerator json) throws IOException {
+    /** Writes an item as DynamoDB's exports have it. Returns false if the value is not an item. */
+    private boolean writeItem(Siblings.Sibling sibling, Table of, JsonGenerator json) throws IOException {
+        Item item = StoredItems.decode(Bytes.of(Base64.getDecoder().decode(sibling.value())));
+        if (!of.key().isIn(item)) {
+            notItems.incrementAndGet();
+            return false;
+        }
+        json.writeRaw("{\"Item\":" + WireItems.json(item) + "}\n");
+        return true;
+    }
+
+    private void write(KeyList.ListedKey key, Siblings.Sibling sibling, boolean withProperties, JsonGenerator json)
+            throws IOException {
         json.writeStartObject();
         json.writeStringField("op", "put");
         json.writeStringField("bucket", bucket);
+        if (withProperties) {
+            json.writeFieldName(ExportedProperties.FIELD);
+            json.writeRawValue(properties.json().toString());
+        }
         json.writeStringField(key.key() == null ? "keyBase64" : "key", key.key() == null ? key.keyBase64() : key.key());
         if (isRecord(key)) {
             json.writeStringField(

@@ -17,6 +17,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,9 @@ final class Import {
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int UNAVAILABLE = 503;
     private static final long SHOW_EVERY_MILLIS = 250;
+    /** The problems that concern one value, such as text in a bucket of JSON documents. */
+    private static final Pattern BAD_VALUE = Pattern.compile(
+            "urn:gramme:problem:(?:bad-body|bad-header|unsupported-type|change-refused|too-many-siblings)");
 
     private final ValidRecords records;
     private final Function<ImportRecord, RecordWrite> begin;
@@ -114,6 +118,8 @@ final class Import {
                     } else {
                         isGoingOn = queue.add(write);
                     }
+                } else {
+                    progress.repeated().add(record);
                 }
             }
         } catch (IOException e) {
@@ -156,7 +162,7 @@ final class Import {
                 int status = RecordWrite.status(answer);
                 String problem = noAnswer.isEmpty() ? ProblemText.describe(answer.path("problem"), status) : noAnswer;
                 if (isRefusal(status, entry.write)) {
-                    refused(entry, status, problem);
+                    refused(entry, answer, problem);
                 } else {
                     retry(entry, problem);
                 }
@@ -174,16 +180,21 @@ final class Import {
         }
     }
 
-    private void refused(RecordQueue.Entry entry, int status, String problem) {
+    private void refused(RecordQueue.Entry entry, JsonNode answer, String problem) {
         ImportRecord record = entry.write.record();
         String message = "record " + record.number() + " (line " + record.line() + ") was refused: " + problem;
+        int status = RecordWrite.status(answer);
         // All other refusals would affect every record.
-        boolean tooLarge = status == OperationBatches.TOO_LARGE || status == 414;
-        if (tooLarge && records.skip(message)) {
+        boolean isBadRecord = status == OperationBatches.TOO_LARGE
+                || status == 414
+                || BAD_VALUE
+                        .matcher(answer.path("problem").path("type").asText())
+                        .matches();
+        if (isBadRecord && records.skip(message)) {
             progress.skipped(record.number());
             queue.done(entry);
         } else {
-            stop(message + (tooLarge ? "\nTo skip such records, add --skip-bad-rows" : ""));
+            stop(message + (isBadRecord ? "\nTo skip such records, add --skip-bad-rows" : ""));
         }
     }
 

@@ -45,9 +45,11 @@ import picocli.CommandLine.Parameters;
             "The input has one key per line, a table of keys and values, or JSON objects with a key and a value. Each"
                     + " record replaces the value of its key; equal values are left alone. If several records have the"
                     + " same key, the last one wins.",
+            "With --key-field, the input is any table with a header, or any JSON objects such as those of mongoexport."
+                    + " Each row or object is stored as one JSON value.",
             "Rows with a sort key are stored beneath their key, in a bucket that has records. They replace each other"
                     + " only if their sort keys are the same too.",
-            "The output of gramme export is read back exactly. A key that has other values by now keeps them.",
+            "The output of gramme export is read back exactly. A key that has other values by now keeps them. An empty bucket gets the properties of the exported one.",
             "Each record is retried until it is acknowledged. To continue an interrupted import, run the same command"
                     + " again."
         },
@@ -71,7 +73,10 @@ public final class ImportCommand extends ClientCommand {
     @Mixin
     private InputFormatFlags formatFlags = new InputFormatFlags();
 
-    @Option(names = "--skip-bad-rows", description = "Skip records that are invalid or too large, and report them.")
+    @Option(
+            names = "--skip-bad-rows",
+            description =
+                    "Skip records that are invalid or too large, or whose values the bucket refuses, and report them.")
     private boolean skipBadRows;
 
     @Option(
@@ -82,6 +87,12 @@ public final class ImportCommand extends ClientCommand {
 
     @Option(names = "--overwrite", description = "Let the values of an export replace those that their keys have now.")
     private boolean overwrite;
+
+    @Option(
+            names = "--keep-properties",
+            description =
+                    "Do not give an empty bucket the properties that an export names, such as strong consistency.")
+    private boolean keepProperties;
 
     @Option(
             names = "--concurrency",
@@ -113,6 +124,7 @@ public final class ImportCommand extends ClientCommand {
     private final List<FullName> firstKeys = new ArrayList<>();
     private String bucket = "";
     private @Nullable Table table;
+    private boolean hasSeenProperties;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
@@ -120,6 +132,10 @@ public final class ImportCommand extends ClientCommand {
             throw new ParameterException(
                     Objects.requireNonNull(spec).commandLine(),
                     "--concurrency must be from 1 to " + MAX_CONCURRENCY + ", and --give-up at least 0");
+        }
+        String conflict = formatFlags.conflict(importTarget.isTable());
+        if (conflict != null) {
+            throw new ParameterException(Objects.requireNonNull(spec).commandLine(), conflict);
         }
         ImportTarget.Found found = importTarget.find(restClient);
         bucket = found.bucket();
@@ -169,13 +185,18 @@ public final class ImportCommand extends ClientCommand {
     /** @param tell receives a sentence if it is not obvious how the text is read */
     private RecordReader read(Text text, Input input, SortKeyChecks checks, Consumer<String> tell) throws IOException {
         if (table != null) {
-            return new TableItems(text, table);
+            return TableItems.reader(text, table);
         }
         InputLayout layout = InputLayout.of(text, input.name(), formatFlags.options());
         if (!layout.description().isEmpty()) {
             tell.accept("reading " + input.name() + " as " + layout.description());
         }
-        return formatFlags.read(text, layout, checks);
+        RecordReader reader = formatFlags.read(text, layout, checks);
+        if (!keepProperties && !hasSeenProperties && formatFlags.options().fields() == null) {
+            hasSeenProperties = true;
+            ExportedProperties.in(text.head()).applyTo(bucket, restClient);
+        }
+        return reader;
     }
 
     private int done(ImportProgress progress, ValidRecords records, Input input) throws IOException {
@@ -202,13 +223,15 @@ public final class ImportCommand extends ClientCommand {
                     + " other values now, which stay. To replace them,"
                     + " import again with --overwrite");
         }
+        System.err.print(progress.repeated().describe(!keepSiblings));
         ImportResult result = new ImportResult(
                 bucket,
-                progress.acknowledged(),
+                Math.max(0, progress.acknowledged() - progress.repeated().count()),
                 progress.foundEqual(),
                 records.skippedRecords(),
                 progress.keptOthers(),
-                progress.expired());
+                progress.expired(),
+                progress.repeated().count());
         if (progress.acknowledged() + progress.keptOthers() + progress.expired() == 0) {
             boolean empty = records.blankRows() + records.skippedRecords() + progress.done() == 0;
             System.err.println(input.name() + (empty ? " is empty" : " contains no records") + ": nothing was written");
@@ -219,9 +242,7 @@ public final class ImportCommand extends ClientCommand {
             System.err.println(
                     Units.count(progress.foundEqual(), "record was", "records were") + " already up to date");
         }
-        output.print(
-                result,
-                Units.count(progress.acknowledged(), "record is", "records are") + " in bucket " + bucket + "\n");
+        output.print(result, Units.count(result.records(), "record is", "records are") + " in bucket " + bucket + "\n");
         return ExitStatus.OK;
     }
 

@@ -34,6 +34,7 @@ final class ImportProgress {
     private final TreeSet<Long> ahead = new TreeSet<>();
 
     private final Set<Long> skippedAhead = new HashSet<>();
+    private final RepeatedKeys repeated = new RepeatedKeys();
     private final long startNanos = System.nanoTime();
     private @Nullable Path file;
     private String importId = newImportId();
@@ -156,6 +157,11 @@ final class ImportProgress {
         return skippedBefore;
     }
 
+    /** Has the keys of the records that are written, in this run and before. */
+    RepeatedKeys repeated() {
+        return repeated;
+    }
+
     synchronized long foundEqual() {
         return foundEqual;
     }
@@ -183,6 +189,7 @@ final class ImportProgress {
         } else if (write.isExpired()) {
             expired(number);
         } else {
+            repeated.add(write.record());
             acknowledged(number, write.foundEqual());
         }
     }

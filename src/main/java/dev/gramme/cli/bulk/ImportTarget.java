@@ -26,11 +26,15 @@ final class ImportTarget {
     @Option(
             names = "--table",
             paramLabel = "TABLE",
-            description = "Table of DynamoDB's API to write to, from a file of an export of DynamoDB.")
+            description = "Table of DynamoDB's API to write to, from an export of DynamoDB or of gramme export.")
     private @Nullable String table;
 
     /** @param table null unless the input has the items of one */
     record Found(String bucket, @Nullable Table table) {}
+
+    boolean isTable() {
+        return table != null;
+    }
 
     Found find(RestClient nodes) throws IOException {
         if (bucket != null && table == null) {
@@ -43,6 +47,16 @@ final class ImportTarget {
                             ? "Missing required option: '--bucket=BUCKET'"
                             : "Give --bucket or --table, not both.");
         }
+        Found found = table(table, nodes);
+        if (found == null) {
+            throw new IOException("there is no table " + table
+                    + ". Create it first, with the key and the indexes that it has in DynamoDB");
+        }
+        return found;
+    }
+
+    /** Returns null if there is no such table. */
+    static @Nullable Found table(String table, RestClient nodes) {
         String prefix = TableBuckets.prefix(table);
         List<BucketList.BucketSize> following = nodes.get(
                         "/v1/buckets?after=" + KeyArguments.encodeBucket(prefix), BucketList.class)
@@ -55,7 +69,6 @@ final class ImportTarget {
                 return new Found(each.bucket(), Table.parse(each.bucket(), definition));
             }
         }
-        throw new IOException("there is no table " + table
-                + ". Create it first, with the key and the indexes that it has in DynamoDB");
+        return null;
     }
 }

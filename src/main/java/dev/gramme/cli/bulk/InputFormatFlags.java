@@ -4,6 +4,7 @@ import dev.gramme.cli.SortAs;
 import dev.gramme.cli.input.ConvertedSortKeys;
 import dev.gramme.cli.input.InputFormat;
 import dev.gramme.cli.input.InputLayout;
+import dev.gramme.cli.input.KeyFields;
 import dev.gramme.cli.input.RecordReader;
 import dev.gramme.cli.input.Text;
 import java.io.IOException;
@@ -36,7 +37,7 @@ final class InputFormatFlags {
             names = "--header",
             paramLabel = "LINES",
             description = "Number of lines above the first record, such as a title or column names (default: 1 if the"
-                    + " columns are named key and value, else 0).")
+                    + " columns are named key and value, in any order, else 0).")
     private @Nullable Integer header;
 
     @Option(
@@ -53,18 +54,53 @@ final class InputFormatFlags {
             names = "--sort-column",
             paramLabel = "COLUMN",
             description = "The column with sort keys in a table of three: its name in the header, or its number from"
-                    + " 1. The other two are key and value. JSON objects have the field sort.")
+                    + " 1. The other two are key and value. Default: the column sort, if the others are named so. JSON objects"
+                    + " have the field sort.")
     private @Nullable String sortColumn;
+
+    @Option(
+            names = "--key-field",
+            paramLabel = "NAME",
+            description = "Store each row or object as one JSON value, under the key in this column or field. The"
+                    + " cells of a table become strings. Name a nested field with a JSON Pointer, such as /user/id.")
+    private @Nullable String keyField;
+
+    @Option(
+            names = "--sort-field",
+            paramLabel = "NAME",
+            description = "With --key-field: the column or field with the sort key.")
+    private @Nullable String sortField;
 
     @Option(names = "--sort-as", paramLabel = "KIND", description = SortAs.HELP)
     private @Nullable SortAs sortAs;
 
     /** Returns a reader for the records of a text. Closing the reader closes the text. */
     RecordReader read(Text text, InputLayout layout, ConvertedSortKeys.Listener listener) throws IOException {
-        if (sortAs != null && layout.lacksSortKeys()) {
-            throw new IOException("--sort-as has nothing to convert. Name the column of sort keys with --sort-column");
+        if (sortAs != null && (keyField == null ? layout.lacksSortKeys() : sortField == null)) {
+            throw new IOException("--sort-as has nothing to convert. Name the column of sort keys with "
+                    + (keyField == null ? "--sort-column" : "--sort-field"));
         }
         return new ConvertedSortKeys(layout.read(text, options()), sortAs, listener);
+    }
+
+    /** Returns why these flags do not go together, or null. */
+    @Nullable
+    String conflict(boolean isForTable) {
+        if (isForTable && (keyField != null || sortField != null || sortColumn != null || sortAs != null)) {
+            return "A table has its own key schema, so --table takes no flags for keys and sort keys.";
+        }
+        if (keyField == null) {
+            return sortField == null
+                    ? null
+                    : "--sort-field requires --key-field. For a table of keys, sort keys and values, use --sort-column.";
+        }
+        if (keyField.isEmpty() || "".equals(sortField)) {
+            return "--key-field and --sort-field need the name of a column or a field.";
+        }
+        if (inputFormat == InputFormat.LINES) {
+            return "--key-field is for tables and JSON, not for --format lines.";
+        }
+        return sortColumn == null ? null : "With --key-field, name the column of sort keys with --sort-field.";
     }
 
     InputLayout.Options options() throws IOException {
@@ -72,7 +108,12 @@ final class InputFormatFlags {
             throw new IOException("--header must be at least 0");
         }
         return new InputLayout.Options(
-                inputFormat, delimiter == null ? null : character(delimiter), header, emptyValues, sortColumn);
+                inputFormat,
+                delimiter == null ? null : character(delimiter),
+                header,
+                emptyValues,
+                sortColumn,
+                keyField == null ? null : new KeyFields(keyField, sortField));
     }
 
     private static char character(String delimiter) throws IOException {
@@ -97,6 +138,7 @@ final class InputFormatFlags {
     public String toString() {
         // Left out if not given, so that an import that a released program began can be continued.
         String sorting = sortColumn == null && sortAs == null ? "" : " " + sortColumn + " " + sortAs;
-        return inputFormat + " " + delimiter + " " + header + " " + encoding + " " + emptyValues + sorting;
+        String fields = keyField == null ? "" : " " + keyField + " " + sortField;
+        return inputFormat + " " + delimiter + " " + header + " " + encoding + " " + emptyValues + sorting + fields;
     }
 }

@@ -43,7 +43,7 @@ final class NewKeys {
                     .get("/v1/buckets/" + name, Bucket.class)
                     .conflictPolicy()
                     .equals("siblings");
-            return keepsSiblings && isEmpty("/v1/kv/" + name + "?limit=1&quorum=strict", restClient)
+            return keepsSiblings && isEmpty(bucket, restClient)
                     ? new NewKeys(new long[1 << BIT_COUNT_LOG - 6])
                     : none();
         } catch (RestClient.RequestFailedException unknown) {
@@ -51,8 +51,9 @@ final class NewKeys {
         }
     }
 
-    private static boolean isEmpty(String firstPage, RestClient restClient) {
-        String path = firstPage;
+    /** Whether the bucket certainly has no values. */
+    static boolean isEmpty(String bucket, RestClient restClient) {
+        String path = "/v1/kv/" + KeyArguments.encodeBucket(bucket) + "?limit=1&quorum=strict";
         for (int i = 0; i < MAX_PAGES && path != null; i++) {
             KeyList page = restClient.get(path, KeyList.class);
             if (page.keys() == null || !page.keys().isEmpty()) {
@@ -81,7 +82,7 @@ final class NewKeys {
     }
 
     /** FNV-1a, with the end of MurmurHash3, so that all bits depend on all bytes. */
-    private static long hash(byte[] key) {
+    static long hash(byte[] key) {
         long hash = 0xcbf29ce484222325L;
         for (byte b : key) {
             hash = (hash ^ (b & 0xFF)) * 0x100000001b3L;

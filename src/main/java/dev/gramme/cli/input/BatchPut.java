@@ -3,7 +3,6 @@ package dev.gramme.cli.input;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +29,8 @@ final class BatchPut {
             switch (name) {
                 case "op" -> operation = text(name, token, parser);
                 case "keyBase64" -> key = decoded(name, token, parser);
-                case "text" -> value(utf8(text(name, token, parser)), "text/plain; charset=utf-8");
-                case "json" -> value(utf8(JsonKeyValue.compact(parser)), "application/json");
+                case "text" -> value(ImportRecord.utf8(text(name, token, parser)), "text/plain; charset=utf-8");
+                case "json" -> value(ImportRecord.utf8(JsonKeyValue.compact(parser)), "application/json");
                 case "base64" -> value(decoded(name, token, parser), "application/octet-stream");
                 case "contentEncoding" -> encoding = text(name, token, parser);
                 case "metadata" -> problem = "metadata must be an object with texts";
@@ -44,6 +43,9 @@ final class BatchPut {
     }
 
     private void value(byte[] bytes, String type) {
+        if (value != null) {
+            throw new IllegalArgumentException("a put has one of text, json and base64, not several");
+        }
         value = bytes;
         defaultType = type;
     }
@@ -53,10 +55,6 @@ final class BatchPut {
             throw new IllegalArgumentException(name + " must be a text");
         }
         return parser.getText();
-    }
-
-    private static byte[] utf8(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
     }
 
     private static byte[] decoded(String name, JsonToken token, JsonParser parser) throws IOException {
@@ -76,7 +74,7 @@ final class BatchPut {
         if (!problem.isEmpty()) {
             throw new BadRecordException(line, problem);
         }
-        byte[] name = key == null && textKey != null ? utf8(textKey) : key;
+        byte[] name = key == null && textKey != null ? ImportRecord.utf8(textKey) : key;
         if (name == null || name.length == 0 || value == null) {
             throw new BadRecordException(line, "a put needs a key, and a value in text, json or base64");
         }

@@ -9,9 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts sort keys as {@code --sort-as} says, and notices those that would surprise the user. */
 public final class ConvertedSortKeys implements RecordReader {
-    private static final String WIDTHS = "the sort keys are whole numbers of different widths. They are compared as"
-            + " bytes, so 10 comes before 9. To pad them with zeros, import with --sort-as number; to keep them as"
-            + " they are, with --sort-as text";
     private static final String CUT = "times are cut to milliseconds, so rows of one key within the same millisecond"
             + " replace each other. To keep all digits, write the times in UTC and import with --sort-as text";
 
@@ -31,12 +28,11 @@ public final class ConvertedSortKeys implements RecordReader {
     private final RecordReader reader;
     private final @Nullable SortAs kind;
     private final Listener listener;
+    private final SortKeyOrder order = new SortKeyOrder();
     /** A sort key that can't be converted must leave no gap in the numbers. */
     private long number;
 
     private boolean isAnySorted;
-    /** Of the first sort key that is a whole number; 0 before it. */
-    private int firstWidth;
 
     /** @param kind null if the user has not said how to write sort keys */
     public ConvertedSortKeys(RecordReader reader, @Nullable SortAs kind, Listener listener) {
@@ -57,7 +53,7 @@ public final class ConvertedSortKeys implements RecordReader {
                 listener.firstSortKey();
             }
             if (kind == null) {
-                compareWidth(record);
+                checkOrder(record);
             } else if (kind != SortAs.TEXT) {
                 record = record.withSort(converted(record, kind));
             }
@@ -65,24 +61,11 @@ public final class ConvertedSortKeys implements RecordReader {
         return record.withNumber(++number);
     }
 
-    private void compareWidth(ImportRecord record) {
-        if (record.isExported() || !isWholeNumber(record.sort())) {
-            return;
+    private void checkOrder(ImportRecord record) {
+        String warning = record.isExported() ? null : order.warning(record.sort());
+        if (warning != null) {
+            listener.warn(warning);
         }
-        if (firstWidth == 0) {
-            firstWidth = record.sort().length;
-        } else if (firstWidth != record.sort().length) {
-            listener.warn(WIDTHS);
-        }
-    }
-
-    private static boolean isWholeNumber(byte[] sort) {
-        for (byte each : sort) {
-            if (each < '0' || each > '9') {
-                return false;
-            }
-        }
-        return true;
     }
 
     private byte[] converted(ImportRecord record, SortAs as) throws BadRecordException {

@@ -25,14 +25,22 @@ public record ImportRecord(
 
     /** A record that replaces what its key holds. */
     static ImportRecord text(long number, long line, String key, String value) {
-        RecordValue only = new RecordValue(
-                value.getBytes(StandardCharsets.UTF_8),
-                RecordReader.TEXT,
-                "",
-                Collections.emptySortedMap(),
-                null,
-                null);
-        return new ImportRecord(number, line, bytes(key), new byte[0], List.of(only), false);
+        return of(number, line, bytes(key), new byte[0], bytes(value), RecordReader.TEXT);
+    }
+
+    /** A record that replaces what its key and sort key hold. */
+    static ImportRecord of(long number, long line, byte[] key, byte[] sort, byte[] value, String contentType) {
+        RecordValue only = new RecordValue(value, contentType, "", Collections.emptySortedMap(), null, null);
+        return new ImportRecord(number, line, key, sort, List.of(only), false);
+    }
+
+    /** @throws IllegalArgumentException if the text has an unpaired surrogate, which would become a question mark */
+    static byte[] utf8(String text) {
+        byte[] bytes = bytes(text);
+        if (!text.equals(new String(bytes, StandardCharsets.UTF_8))) {
+            throw new IllegalArgumentException("a string has an unpaired surrogate, which is not valid Unicode");
+        }
+        return bytes;
     }
 
     ImportRecord withNumber(long other) {

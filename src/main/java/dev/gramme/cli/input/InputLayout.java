@@ -3,6 +3,7 @@ package dev.gramme.cli.input;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param delimiter the character between a table's columns
  * @param skipped the number of lines above the first record
  * @param sortColumn the index of a table's column with sort keys, from 0; null if it has none
+ * @param names the names of a table's columns; empty if they are read by position
  * @param source the program that wrote it, if it is JSON
  * @param description what to tell the user about the decision; empty if it is obvious
  */
@@ -19,6 +21,7 @@ public record InputLayout(
         char delimiter,
         long skipped,
         @Nullable Integer sortColumn,
+        List<String> names,
         JsonSource source,
         String description) {
     /**
@@ -29,23 +32,34 @@ public record InputLayout(
      * @param header the number of lines above the first record; null to detect it
      * @param emptyValues whether a key without a value gets an empty one
      * @param sortColumn the name of a table's column with sort keys, or its number from 1; null if it has none
+     * @param fields null unless whole rows or objects are the values
      */
     public record Options(
             @Nullable InputFormat inputFormat,
             @Nullable Character delimiter,
             @Nullable Integer header,
             boolean emptyValues,
-            @Nullable String sortColumn) {}
+            @Nullable String sortColumn,
+            @Nullable KeyFields fields) {
+        /** Takes the column of sort keys from the header, unless the flags say something else. */
+        private Options withNamedSortColumn(Text text) {
+            boolean isOpen = sortColumn == null && fields == null && (header == null || header > 0);
+            return isOpen && TableLayoutDetector.namesSortColumn(text, delimiter)
+                    ? new Options(inputFormat, delimiter, header, emptyValues, "sort", null)
+                    : this;
+        }
+    }
 
     /** @throws IOException if the text can be read in two ways; the message names the flag that decides */
-    public static InputLayout of(Text text, String name, Options options) throws IOException {
-        InputFormat inputFormat = options.inputFormat() != null ? options.inputFormat() : InputFormat.of(name);
-        if (inputFormat == null) {
-            boolean isTable =
-                    options.delimiter() != null || options.sortColumn() != null && !beginsLikeJson(text.head());
-            inputFormat = isTable ? InputFormat.CSV : guess(text, name);
-        }
+    public static InputLayout of(Text text, String name, Options given) throws IOException {
+        InputFormat inputFormat = given.inputFormat() != null ? given.inputFormat() : InputFormat.of(name);
         boolean json = beginsLikeJson(text.head());
+        Options options =
+                !json && (inputFormat == null || inputFormat.isTable()) ? given.withNamedSortColumn(text) : given;
+        if (inputFormat == null) {
+            boolean hasColumns = options.sortColumn() != null || options.fields() != null;
+            inputFormat = options.delimiter() != null || (hasColumns && !json) ? InputFormat.CSV : guess(text, name);
+        }
         if (inputFormat.isTable()) {
             if (json) {
                 throw new IOException(name + " contains JSON, not a table. Use --format json");
@@ -58,17 +72,29 @@ public record InputLayout(
         }
         int header = options.header() == null ? 0 : options.header();
         if (inputFormat == InputFormat.LINES) {
-            return new InputLayout(inputFormat, ',', header, null, JsonSource.PLAIN, "");
+            return new InputLayout(inputFormat, ',', header, null, List.of(), JsonSource.PLAIN, "");
         }
         String first = firstLine(text.head());
         if (!json && !first.isEmpty() && "[{".indexOf(first.charAt(0)) < 0) {
             throw new IOException(name + " is not JSON, because it begins with '" + shortened(first)
                     + "'. Use --format lines, csv or tsv");
         }
-        JsonSource source = JsonSource.of(text.head());
+        JsonSource source = options.fields() == null ? JsonSource.of(text.head()) : JsonSource.PLAIN;
         boolean isOneByLine = !first.startsWith("[") && !continuesOnNextLine(first) && source != JsonSource.ETCD_ANSWER;
         return new InputLayout(
-                isOneByLine ? InputFormat.JSONL : InputFormat.JSON, ',', 0, null, source, source.description);
+                isOneByLine ? InputFormat.JSONL : InputFormat.JSON,
+                ',',
+                0,
+                null,
+                List.of(),
+                source,
+                source.description);
+    }
+
+    /** Whether the header puts the values before the keys. */
+    boolean isValueFirst() {
+        int first = sortColumn != null && sortColumn == 0 ? 1 : 0;
+        return first < names.size() && names.get(first).equalsIgnoreCase("value");
     }
 
     /** Whether the text is a table without sort keys, or a list of keys. Any JSON object may have a sort key. */
@@ -78,12 +104,13 @@ public record InputLayout(
 
     /** Returns a reader for the text's records. Closing the reader closes the text. */
     public RecordReader read(Text text, Options options) throws IOException {
+        ObjectReader objects =
+                options.fields() == null ? source.objects() : options.fields().objects();
         return switch (inputFormat) {
             case LINES -> new KeyLines(new Lines(text.reader()), skipped);
-            case CSV, TSV ->
-                new TableRecords(new TableRows(text.reader(), delimiter), skipped, sortColumn, options.emptyValues());
-            case JSON -> new ExportedRecords(new JsonRecords(text.reader(), source));
-            case JSONL -> new ExportedRecords(new JsonLines(new Lines(text.reader()), source));
+            case CSV, TSV -> new TableRecords(new TableRows(text.reader(), delimiter), this, options);
+            case JSON -> new ExportedRecords(new JsonRecords(text.reader(), source, objects));
+            case JSONL -> new ExportedRecords(new JsonLines(new Lines(text.reader()), objects));
         };
     }
 

@@ -5,8 +5,10 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import dev.gramme.model.text.Printable;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -23,9 +25,11 @@ final class JsonKeyValue {
                     .build())
             .build();
 
-    private static final String NO_RECORD =
-            "not an object with a \"key\" and a \"value\". If the names of its fields are"
-                    + " the keys, convert the file with: jq -c 'to_entries[]' FILE";
+    private static final String NO_RECORD = "not an object with a \"key\" and a \"value\". To store each object as a"
+            + " value, name the field with its key in --key-field. If the names of its fields are the keys, convert the"
+            + " file with: jq -c 'to_entries[]' FILE";
+
+    static final String DYNAMODB = "If the file comes from DynamoDB, import it into a table with --table";
 
     private static final int MAX_LEFT_OUT = 20;
 
@@ -38,6 +42,9 @@ final class JsonKeyValue {
     private final BatchPut put = new BatchPut();
     /** The fields that mean nothing in a plain object. */
     private final Set<String> others = new TreeSet<>();
+
+    private final Set<String> names = new HashSet<>();
+    private @Nullable String repeated;
 
     private JsonKeyValue(JsonSource source) {
         this.source = source;
@@ -60,6 +67,10 @@ final class JsonKeyValue {
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             object.member(parser);
         }
+        if (object.repeated != null) {
+            throw new BadRecordException(
+                    line, "the object has the field '" + Printable.of(object.repeated) + "' twice");
+        }
         // Operations have no field "value". Other objects may have an "op" of their own.
         if (object.value == null && object.put.isOperation()) {
             return object.put.toRecord(object.key, object.sort.bytes(line), object.fields, number, line);
@@ -70,6 +81,7 @@ final class JsonKeyValue {
 
     private void member(JsonParser parser) throws IOException {
         String name = source.field(parser.currentName());
+        repeated = names.add(name) ? repeated : name;
         JsonToken token = parser.nextToken();
         switch (name) {
             case "key" -> key = token.isScalarValue() && token != JsonToken.VALUE_NULL ? parser.getText() : null;
@@ -93,7 +105,9 @@ final class JsonKeyValue {
 
     private ImportRecord toRecord(long number, long line) throws BadRecordException {
         if (key == null || key.isEmpty() || value == null) {
-            throw new BadRecordException(line, NO_RECORD);
+            boolean isItem = others.contains("Item") || others.contains("Items");
+            throw new BadRecordException(
+                    line, isItem ? "not an object with a \"key\" and a \"value\". " + DYNAMODB : NO_RECORD);
         }
         RecordValue only = fields.describe(source.value(value, line), defaultType, "", line);
         return new ImportRecord(number, line, source.key(key, line), sort.bytes(line), List.of(only), false);
@@ -118,7 +132,7 @@ final class JsonKeyValue {
     }
 
     /** Returns the first line of Jackson's message. The others describe positions in its buffer. */
-    static String firstLine(IOException e) {
+    static String firstLine(Exception e) {
         return String.valueOf(e.getMessage()).lines().findFirst().orElse("can't be read");
     }
 }

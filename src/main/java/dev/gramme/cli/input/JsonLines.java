@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 /** Reads one JSON object per line, so that a broken one does not affect the others. Skips blank lines. */
 final class JsonLines implements RecordReader {
     private final Lines lines;
-    private final JsonSource source;
+    private final ObjectReader objects;
     private final Set<String> leftOut = new TreeSet<>();
     private long number;
 
-    JsonLines(Lines lines, JsonSource source) {
+    JsonLines(Lines lines, ObjectReader objects) {
         this.lines = lines;
-        this.source = source;
+        this.objects = objects;
     }
 
     @Override
@@ -29,15 +29,17 @@ final class JsonLines implements RecordReader {
         }
         try (JsonParser parser = JsonKeyValue.JSON.createParser(line)) {
             parser.nextToken();
-            ImportRecord record = JsonKeyValue.read(parser, source, leftOut, number + 1, lines.number());
+            ImportRecord record = objects.read(parser, leftOut, number + 1, lines.number());
             if (parser.nextToken() != null) {
-                throw new BadRecordException(lines.number(), "there is more than one object on this line");
+                throw new BadRecordException(
+                        lines.number(),
+                        "there is more than one object on this line. If files were joined, add a line break between them");
             }
             number++;
             return record;
         } catch (BadRecordException e) {
             throw e;
-        } catch (IOException e) {
+        } catch (IOException | IllegalArgumentException e) {
             throw new BadRecordException(lines.number(), JsonKeyValue.firstLine(e));
         }
     }

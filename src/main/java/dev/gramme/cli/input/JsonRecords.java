@@ -13,10 +13,12 @@ import org.jspecify.annotations.Nullable;
 final class JsonRecords implements RecordReader {
     private final JsonParser parser;
     private final JsonSource source;
+    private final ObjectReader objects;
     private final Set<String> leftOut = new TreeSet<>();
     private long number;
 
-    JsonRecords(Reader in, JsonSource source) throws IOException {
+    JsonRecords(Reader in, JsonSource source, ObjectReader objects) throws IOException {
+        this.objects = objects;
         this.source = source;
         parser = JsonKeyValue.JSON.createParser(in);
     }
@@ -30,16 +32,14 @@ final class JsonRecords implements RecordReader {
             if (parser.currentToken() == null) {
                 return null;
             }
-            ImportRecord record = JsonKeyValue.read(
-                    parser,
-                    source,
-                    leftOut,
-                    number + 1,
-                    parser.currentTokenLocation().getLineNr());
+            ImportRecord record = objects.read(
+                    parser, leftOut, number + 1, parser.currentTokenLocation().getLineNr());
             number++;
             return record;
         } catch (WrongEncodingException | BadRecordException e) {
             throw e;
+        } catch (IllegalArgumentException e) {
+            throw new BadRecordException(parser.currentLocation().getLineNr(), JsonKeyValue.firstLine(e));
         } catch (IOException e) {
             long line = parser.currentLocation().getLineNr();
             throw new IOException("line " + line + ": " + JsonKeyValue.firstLine(e), e);

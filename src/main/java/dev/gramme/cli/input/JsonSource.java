@@ -3,7 +3,6 @@ package dev.gramme.cli.input;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashSet;
 import java.util.Locale;
@@ -56,6 +55,10 @@ enum JsonSource {
         return fields.containsAll(Set.of("key", "flags", "value")) && decoded(value) != null ? CONSUL : PLAIN;
     }
 
+    ObjectReader objects() {
+        return (parser, leftOut, number, line) -> JsonKeyValue.read(parser, this, leftOut, number, line);
+    }
+
     /** Returns the name of a field as a plain object has it. */
     String field(String name) {
         return this == CONSUL ? name.toLowerCase(Locale.ROOT) : name;
@@ -63,12 +66,12 @@ enum JsonSource {
 
     /** @throws BadRecordException if the text is not Base64, though those of this source are */
     byte[] key(String text, long line) throws BadRecordException {
-        return this == ETCD || this == ETCD_ANSWER ? decoded("key", text, line) : text.getBytes(StandardCharsets.UTF_8);
+        return this == ETCD || this == ETCD_ANSWER ? decoded("key", text, line) : ImportRecord.utf8(text);
     }
 
     /** @throws BadRecordException if the text is not Base64, though those of this source are */
     byte[] value(String text, long line) throws BadRecordException {
-        return this == PLAIN ? text.getBytes(StandardCharsets.UTF_8) : decoded("value", text, line);
+        return this == PLAIN ? ImportRecord.utf8(text) : decoded("value", text, line);
     }
 
     private static byte[] decoded(String field, String text, long line) throws BadRecordException {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads records one by one, so that an input can be larger than the memory. */
 public sealed interface RecordReader extends Closeable
-        permits KeyLines, TableRecords, JsonLines, JsonRecords, ExportedRecords, ConvertedSortKeys, TableItems {
+        permits KeyLines, TableRecords, JsonLines, JsonRecords, ExportedRecords, ConvertedSortKeys {
     String TEXT = "text/plain;charset=UTF-8";
 
     /**

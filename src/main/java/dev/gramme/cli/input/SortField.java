@@ -3,13 +3,12 @@ package dev.gramme.cli.input;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /** The sort key of a JSON object, from {@code sort} or {@code sortBase64}. A field that is null counts as absent. */
 final class SortField {
-    private byte @Nullable [] text;
+    private @Nullable String text;
     private byte @Nullable [] decoded;
     private String problem = "";
 
@@ -22,7 +21,7 @@ final class SortField {
             problem =
                     name + " must be a text or a number, and not empty. For the value of the key itself, leave it out";
         } else if (name.equals("sort")) {
-            text = parser.getText().getBytes(StandardCharsets.UTF_8);
+            text = parser.getText();
         } else {
             try {
                 decoded = Base64.getDecoder().decode(parser.getText());
@@ -41,6 +40,6 @@ final class SortField {
         if (!problem.isEmpty()) {
             throw new BadRecordException(line, problem);
         }
-        return decoded != null ? decoded : text != null ? text : new byte[0];
+        return decoded != null ? decoded : text != null ? ImportRecord.utf8(text) : new byte[0];
     }
 }

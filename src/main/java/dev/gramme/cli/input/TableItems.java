@@ -1,5 +1,6 @@
 package dev.gramme.cli.input;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.table.Item;
@@ -9,56 +10,39 @@ import dev.gramme.model.table.Table;
 import dev.gramme.model.table.WireItems;
 import dev.gramme.model.version.Bytes;
 import java.io.IOException;
-import java.util.Collections;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Reads an export of DynamoDB in its own JSON: one object with an {@code Item} on each line. */
-public final class TableItems implements RecordReader {
-    private final Lines lines;
-    private final Table table;
-    private long number;
+public final class TableItems {
+    private TableItems() {}
 
-    public TableItems(Text text, Table table) throws IOException {
-        this.lines = new Lines(text.reader());
-        this.table = table;
+    /** Closing the reader closes the text. */
+    public static RecordReader reader(Text text, Table table) {
+        return new JsonLines(
+                new Lines(text.reader()), (parser, leftOut, number, line) -> read(parser, table, number, line));
     }
 
-    @Override
-    public @Nullable ImportRecord next() throws IOException {
-        String line = lines.next();
-        while (line != null && line.isBlank()) {
-            line = lines.next();
-        }
-        if (line == null) {
-            return null;
-        }
-        JsonNode json = StoredItems.parse(Bytes.utf8(line)).path("Item");
+    private static ImportRecord read(JsonParser parser, Table table, long number, long line) throws IOException {
+        parser.enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+        JsonNode json = StoredItems.parse(Bytes.of(ImportRecord.utf8(JsonKeyValue.compact(parser))))
+                .path("Item");
         if (!json.isObject()) {
             throw new BadRecordException(
-                    lines.number(),
+                    line,
                     "not an object with an \"Item\", as in a full export in the format DYNAMODB_JSON. Convert the output of a scan with: jq -c '{Item: .Items[]}' FILE");
         }
         try {
             Item item = WireItems.item(json);
             table.checkItem(item);
             FullName name = table.nameOf(item);
-            RecordValue value = new RecordValue(
+            return ImportRecord.of(
+                    number,
+                    line,
+                    name.key().array(),
+                    name.sort().array(),
                     StoredItems.encode(item).array(),
-                    StoredItems.CONTENT_TYPE,
-                    "",
-                    Collections.emptySortedMap(),
-                    null,
-                    null);
-            return new ImportRecord(
-                    ++number, lines.number(), name.key().array(), name.sort().array(), List.of(value), false);
+                    StoredItems.CONTENT_TYPE);
         } catch (Refusal refused) {
-            throw new BadRecordException(lines.number(), String.valueOf(refused.getMessage()));
+            throw new BadRecordException(line, String.valueOf(refused.getMessage()));
         }
-    }
-
-    @Override
-    public void close() throws IOException {
-        lines.close();
     }
 }

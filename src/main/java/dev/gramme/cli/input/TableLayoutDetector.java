@@ -6,13 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Detects the layout of a table from its first rows: the delimiter and the lines above the first record. */
 final class TableLayoutDetector {
-    private static final String DELIMITERS = ",;\t|";
+    static final String DELIMITERS = ",;\t|";
 
     /** The line in which spreadsheets name the delimiter. */
     private static final Pattern SEPARATOR_LINE =
@@ -32,7 +31,7 @@ final class TableLayoutDetector {
     private final InputLayout.Options options;
 
     /** A row, split by one of the delimiters. */
-    private record Row(long line, List<@Nullable String> cells) {
+    record Row(long line, List<@Nullable String> cells) {
         boolean isRecord() {
             return has(2);
         }
@@ -41,12 +40,26 @@ final class TableLayoutDetector {
             return cells.size() == columns && cells.getFirst() != null;
         }
 
+        boolean beginsWithValue() {
+            return "value".equalsIgnoreCase(cells.getFirst());
+        }
+
+        boolean endsWithKey() {
+            return cells.size() == 2 && "key".equalsIgnoreCase(cells.getLast());
+        }
+
         /** Returns the index of the cell with this text, or -1. */
         int indexOf(String text) {
-            return IntStream.range(0, cells.size())
-                    .filter(i -> text.equalsIgnoreCase(cells.get(i)))
-                    .findFirst()
-                    .orElse(-1);
+            return TableRows.indexOf(cells, text);
+        }
+
+        /** Returns the cells as the names of columns. */
+        List<String> names() {
+            List<String> names = new ArrayList<>();
+            for (String cell : cells) {
+                names.add(cell == null ? "" : cell);
+            }
+            return names;
         }
     }
 
@@ -73,10 +86,16 @@ final class TableLayoutDetector {
         Matcher separator = SEPARATOR_LINE.matcher(text.head());
         boolean separatorNamed = separator.lookingAt();
         int above = separatorNamed ? 1 : 0;
-        char delimiter = options.delimiter() != null
-                ? options.delimiter()
-                : separatorNamed ? separator.group(1).charAt(0) : delimiter(inputFormat, above);
-        List<Row> rows = rows(text, delimiter, above);
+        Character given = options.delimiter();
+        if (given == null && separatorNamed) {
+            given = separator.group(1).charAt(0);
+        }
+        if (options.fields() != null) {
+            return new HeaderDetector(name, options.fields(), options.header()).decide(text, inputFormat, given, above);
+        }
+        char delimiter = given != null ? given : delimiter(inputFormat, above);
+        List<Row> whole = rows(text, delimiter, above);
+        List<Row> rows = whole;
         SortColumn sort = options.sortColumn() == null ? null : sortColumn(options.sortColumn(), rows, above);
         if (sort != null) {
             rows = rows.stream()
@@ -87,11 +106,25 @@ final class TableLayoutDetector {
         long skipped = options.header() != null
                 ? above + options.header()
                 : sort != null && sort.namedOnLine() > 0 ? sort.namedOnLine() : above + header(rows, above);
+        for (Row row : rows) {
+            if (row.line() <= skipped && row.endsWithKey() && !row.beginsWithValue()) {
+                throw new IOException("line " + row.line() + " of " + name + " has the name 'key' where the values"
+                        + " are expected. Name the columns key and value, in any order, or store whole rows with"
+                        + " --key-field");
+            }
+        }
+        List<String> names = whole.stream()
+                .filter(row -> row.line() <= skipped
+                        && row.cells().size() > 1
+                        && (row.indexOf("key") >= 0 || row.indexOf("value") >= 0))
+                .map(Row::names)
+                .reduce(List.of(), (earlier, later) -> later);
         return new InputLayout(
                 inputFormat,
                 delimiter,
                 skipped,
                 sort == null ? null : sort.index(),
+                names,
                 JsonSource.PLAIN,
                 describe(rows, delimiter, skipped));
     }
@@ -111,6 +144,17 @@ final class TableLayoutDetector {
                 .orElseThrow(() -> new IOException(name + " has no column '" + InputLayout.shortened(wanted)
                         + "'. The table needs three columns: key, sort key and value. Give --sort-column a name from"
                         + " its header, or a number from 1 to 3"));
+    }
+
+    /** Whether the first row with several columns names them key, sort and value, in any order. */
+    static boolean namesSortColumn(Text text, @Nullable Character given) {
+        return (given == null ? DELIMITERS : given.toString())
+                .chars()
+                .anyMatch(delimiter -> rows(text, (char) delimiter, 0).stream()
+                        .filter(row -> row.cells().size() > 1)
+                        .limit(1)
+                        .anyMatch(row ->
+                                row.has(3) && Stream.of("key", "sort", "value").allMatch(n -> row.indexOf(n) >= 0)));
     }
 
     /** Returns the delimiter that splits every row into two columns, or null if there is none. */
@@ -161,7 +205,7 @@ final class TableLayoutDetector {
     }
 
     /** Returns the rows in the text's head that are not blank, without a last one that may be cut off. */
-    private static List<Row> rows(Text text, char delimiter, long above) {
+    static List<Row> rows(Text text, char delimiter, long above) {
         List<Row> rows = new ArrayList<>();
         try (TableRows head = new TableRows(new StringReader(text.head()), delimiter)) {
             for (List<@Nullable String> cells = head.next(); cells != null; cells = head.next()) {
@@ -192,8 +236,7 @@ final class TableLayoutDetector {
             return 0;
         }
         Row row = rows.get(first);
-        boolean isHeader = "key".equalsIgnoreCase(row.cells().getFirst())
-                && "value".equalsIgnoreCase(row.cells().getLast());
+        boolean isHeader = row.indexOf("key") >= 0 && row.indexOf("value") >= 0;
         if (first > 0 && rows.get(0).cells().size() == 1 && !options.emptyValues()) {
             throw new IOException("line " + rows.get(0).line() + " of " + name + " has only one column: '"
                     + InputLayout.shortened(String.valueOf(rows.get(0).cells().getFirst()))
@@ -204,7 +247,7 @@ final class TableLayoutDetector {
         if (isHeader && first == 0) {
             return row.line() - above;
         }
-        if (first == 0 && looksLikeNames(rows)) {
+        if (first == 0 && (looksLikeNames(rows) || row.beginsWithValue() || row.endsWithKey())) {
             throw new IOException("line " + row.line() + " of " + name + " may contain the names of the columns, '"
                     + InputLayout.shortened(
                             row.cells().getFirst() + "' and '" + row.cells().getLast())
@@ -241,11 +284,14 @@ final class TableLayoutDetector {
     }
 
     private String describe(List<Row> rows, char delimiter, long skipped) {
+        boolean isValueFirst =
+                rows.stream().anyMatch(r -> r.line() <= skipped && r.cells().size() == 2 && r.beginsWithValue());
         return rows.stream()
                 .filter(r -> r.line() > skipped)
                 .findFirst()
                 .map(r -> "a table with " + nameOf(delimiter) + " between its columns; the first key is '"
-                        + InputLayout.shortened(String.valueOf(r.cells().getFirst())) + "' (line " + r.line() + ")")
+                        + InputLayout.shortened(String.valueOf(
+                                r.cells().get(isValueFirst ? r.cells().size() - 1 : 0))) + "' (line " + r.line() + ")")
                 .orElse("");
     }
 

@@ -4,28 +4,37 @@ import dev.gramme.model.text.Printable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a table with two columns, keys and values, and perhaps a third with sort keys. */
+/**
+ * Reads a table with two columns, keys and values, and perhaps a third with sort keys; or, with {@link KeyFields}, a
+ * table with any columns.
+ */
 final class TableRecords implements RecordReader {
+    private static final String WHOLE_ROWS =
+            ". To store each row as a JSON object, name its key column with --key-field";
+
     private final TableRows rows;
     private final long skipped;
     private final @Nullable Integer sortColumn;
+    private final List<String> names;
+    private final boolean isValueFirst;
     private final boolean emptyValues;
+    private final @Nullable KeyFields fields;
     private long number;
     private long blank;
 
-    /**
-     * @param skipped the number of lines above the first record
-     * @param sortColumn the index of the column with sort keys; null if there is none
-     * @param emptyValues whether a key without a value gets an empty one
-     */
-    TableRecords(TableRows rows, long skipped, @Nullable Integer sortColumn, boolean emptyValues) {
+    TableRecords(TableRows rows, InputLayout layout, InputLayout.Options options) {
         this.rows = rows;
-        this.skipped = skipped;
-        this.sortColumn = sortColumn;
-        this.emptyValues = emptyValues;
+        this.skipped = layout.skipped();
+        this.sortColumn = layout.sortColumn();
+        this.names = layout.names();
+        this.isValueFirst = layout.isValueFirst();
+        this.emptyValues = options.emptyValues();
+        this.fields = options.fields();
     }
 
     @Override
@@ -38,7 +47,50 @@ final class TableRecords implements RecordReader {
         if (cells == null) {
             return null;
         }
+        refuseHeader(cells);
+        if (fields != null) {
+            return whole(cells, fields);
+        }
         return sortColumn == null ? record(cells) : sorted(cells, sortColumn);
+    }
+
+    /** Joined files have further headers, perhaps with a byte-order mark, and perhaps in another order. */
+    private void refuseHeader(List<@Nullable String> cells) throws IOException {
+        if (names.size() < 2 || cells.size() != names.size()) {
+            return;
+        }
+        boolean isSameOrder = true;
+        BitSet found = new BitSet();
+        for (int i = 0; i < cells.size(); i++) {
+            String cell = Objects.requireNonNullElse(cells.get(i), "");
+            int index = TableRows.indexOf(
+                    names, cell.startsWith("\ufeff") ? cell.substring(1).replace("\"", "") : cell);
+            if (index < 0 || (found.get(index) && !cell.isEmpty())) {
+                return;
+            }
+            found.set(index);
+            isSameOrder &= names.get(index).equals(names.get(i));
+        }
+        if (isSameOrder) {
+            throw new BadRecordException(rows.line(), "repeats the header");
+        }
+        if (found.cardinality() == names.stream().distinct().count()) {
+            // Skipping this row would misread all rows below it.
+            throw new IOException("line " + rows.line() + ": a header with the columns in another order. Import the"
+                    + " rows from there on as a separate file");
+        }
+    }
+
+    private ImportRecord whole(List<@Nullable String> cells, KeyFields keyFields) throws IOException {
+        if (rows.width() < names.size() && !emptyValues) {
+            throw new BadRecordException(
+                    rows.line(),
+                    "has " + rows.width() + " of the " + names.size() + " columns in the header. If the others are"
+                            + " empty, add --empty-values");
+        }
+        ImportRecord record = keyFields.ofRow(names, cells, number + 1, rows.line());
+        number++;
+        return record;
     }
 
     private ImportRecord sorted(List<@Nullable String> cells, int column) throws BadRecordException {
@@ -46,7 +98,7 @@ final class TableRecords implements RecordReader {
             throw new BadRecordException(
                     rows.line(),
                     "has " + cells.size() + " columns instead of three: key, sort key and value. Put quotes around a"
-                            + " value that contains the delimiter");
+                            + " value that contains the delimiter" + WHOLE_ROWS);
         }
         String sort = column < cells.size() ? cells.get(column) : null;
         if (sort == null || sort.isEmpty()) {
@@ -68,25 +120,28 @@ final class TableRecords implements RecordReader {
     }
 
     private ImportRecord record(List<@Nullable String> cells) throws BadRecordException {
-        String key = cells.isEmpty() ? null : cells.getFirst();
+        String first = cells.isEmpty() ? null : cells.getFirst();
+        String second = cells.size() < 2 ? null : cells.get(1);
+        String key = isValueFirst ? second : first;
+        String value = isValueFirst ? first : second;
         if (cells.size() > 2) {
             throw new BadRecordException(
                     rows.line(),
                     "has " + cells.size()
                             + " columns instead of two, key and value. Put quotes around a value that contains the"
                             + " delimiter"
-                            + (cells.size() == 3 ? ", or name a column of sort keys with --sort-column" : ""));
+                            + (cells.size() == 3 ? ", or name a column of sort keys with --sort-column" : "")
+                            + WHOLE_ROWS);
         }
         if (key == null || key.isEmpty()) {
             throw new BadRecordException(rows.line(), "the key is missing");
         }
-        if (cells.size() == 1 && !emptyValues) {
+        if (value == null && !emptyValues) {
             throw new BadRecordException(
                     rows.line(),
                     "the key '" + Printable.of(key)
                             + "' has no value. Write \"\" for an empty value, or add --empty-values");
         }
-        String value = cells.size() == 1 ? null : cells.getLast();
         return ImportRecord.text(++number, rows.line(), key, value == null ? "" : value);
     }
 

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.Reader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the rows of a table with any delimiter. */
@@ -21,6 +22,7 @@ final class TableRows implements Closeable {
 
     private final CsvParser parser;
     private long line;
+    private int width;
 
     TableRows(Reader in, char delimiter) throws IOException {
         parser = ROWS.createParser(in);
@@ -30,6 +32,22 @@ final class TableRows implements Closeable {
     /** Returns the line on which the last row began, or would have begun. */
     long line() {
         return line;
+    }
+
+    /** Returns the number of cells in the last row, including the empty ones at its end. */
+    int width() {
+        return width;
+    }
+
+    /** Returns the index of the cell with this text, or else with this text in another case, or -1. */
+    static int indexOf(List<? extends @Nullable String> cells, String text) {
+        int exact = cells.indexOf(text);
+        return exact >= 0
+                ? exact
+                : IntStream.range(0, cells.size())
+                        .filter(i -> text.equalsIgnoreCase(cells.get(i)))
+                        .findFirst()
+                        .orElse(-1);
     }
 
     /**
@@ -50,6 +68,7 @@ final class TableRows implements Closeable {
                 cells.add(token == JsonToken.VALUE_NULL ? null : parser.getText());
                 token = parser.nextToken();
             }
+            width = cells.size();
             while (!cells.isEmpty() && cells.getLast() == null) {
                 cells.removeLast();
             }

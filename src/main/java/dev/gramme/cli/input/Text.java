@@ -67,7 +67,7 @@ public final class Text implements Closeable {
     }
 
     /** Returns the first characters, {@value #HEAD_CHARACTERS} at most. */
-    String head() {
+    public String head() {
         return head;
     }
 

@@ -9,11 +9,14 @@ import dev.gramme.cli.Terminal.Run;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.Action;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.VersionSet;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,9 +73,31 @@ class ExportFromBackupTest {
                 .contains("{\"op\":\"put\",\"bucket\":\"b\",\"key\":\"key-7\",\"contentType\":\"text/plain\","
                         + "\"ttl\":\"never\",\"text\":\"xxxxxxxxxx8\"}");
         assertThat(export("--prefix", "key-29").out().lines()).hasSize(11);
-        assertThat(Terminal.run("export", "other", "--from", directory.toString())
+        assertThat(export("--prefix", "none").status()).isZero();
+        Run missing = Terminal.run("export", "other", "--from", directory.toString());
+        assertThat(missing.status()).isEqualTo(ExitStatus.NOT_FOUND);
+        assertThat(missing.err()).contains("no table other in the backup");
+    }
+
+    @Test
+    void a_table_and_the_properties_of_a_bucket_are_exported() throws IOException {
+        String bucket = TableBuckets.prefix("orders") + "000001s";
+        String definition = """
+            {"Table":{"TableName":"orders","KeySchema":[{"AttributeName":"id","KeyType":"HASH"}],\
+            "AttributeDefinitions":[{"AttributeName":"id","AttributeType":"N"}]}}""";
+        try (FakeBackupNode node = new FakeBackupNode(2, 10)) {
+            node.buckets = JsonObject.of("bucket", bucket, "conflictPolicy", "strong", "table", definition)
+                    + ",{\"bucket\":\"b\",\"conflictPolicy\":\"last-write-wins\",\"n\":1,\"r\":1,\"w\":1}";
+            node.put(Key.of(bucket, "7"), Content.value(Bytes.utf8("{\"id\":{\"N\":7}}"), "application/json"));
+            node.put("ann");
+            backUp(node);
+        }
+
+        assertThat(Terminal.run("export", "orders", "--from", directory.toString())
                         .out())
-                .isEmpty();
+                .isEqualTo("{\"Item\":{\"id\":{\"N\":\"7\"}}}\n");
+        assertThat(export().out())
+                .contains("\"bucketProperties\":{\"conflictPolicy\":\"last-write-wins\"},\"key\":\"ann\"");
     }
 
     @Test

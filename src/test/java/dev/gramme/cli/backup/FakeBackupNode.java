@@ -82,7 +82,7 @@ final class FakeBackupNode implements AutoCloseable {
         put(Key.of("b", both, trees.size()), Content.value(Bytes.utf8(text), "text/plain"));
     }
 
-    private void put(Key key, Content content) {
+    void put(Key key, Content content) {
         counter++;
         Version version = new Version(new Dot(1, counter), counter, content);
         VersionSet state = VersionSet.EMPTY.put(CausalContext.EMPTY, version);

@@ -7,6 +7,7 @@ import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Reply;
 import dev.gramme.cli.Terminal;
 import dev.gramme.cli.Terminal.Run;
+import dev.gramme.cli.input.ImportRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -268,6 +269,46 @@ class ImportCommandTest {
                 .contains("skipped: line 4: has 3 columns")
                 .contains("3 records were skipped");
         assertThat(written()).containsOnly("a=1", "c=3", "e=6");
+    }
+
+    @Test
+    void a_value_that_the_bucket_refuses_is_skipped_on_request_but_a_missing_permission_is_not() throws IOException {
+        node.answering(a -> a.body().equals("note") ? Reply.problem(400, "bad-body", "failed") : Reply.of(204, ""));
+        Path file = file("data.csv", "a,1\nb,note\nc,3\n");
+
+        assertThat(runImport(file).err()).contains("(line 2) was refused", "add --skip-bad-rows");
+        Run run = runImport(file, "--skip-bad-rows", "--restart");
+
+        assertThat(run.out()).isEqualTo("2 records are in bucket b\n");
+        assertThat(run.err()).contains("skipped: record 2 (line 2)", "1 record was skipped");
+
+        node.answering(Reply.problem(403, "right-missing", "failed"));
+        assertThat(runImport(file, "--skip-bad-rows").err())
+                .contains("right-missing")
+                .doesNotContain("skipped");
+    }
+
+    @Test
+    void repeated_keys_are_counted_across_an_interruption() throws IOException {
+        Path file = file("words", numbers(100) + "last\nn7\nn99\nn7\n");
+        node.answering(a -> a.uri().endsWith("last") ? Reply.problem(507, "full", "failed") : Reply.of(204, ""));
+        runImport(file, "--give-up", "0", "--concurrency", "1");
+        node.answering(Reply.of(204, ""));
+
+        Run run = runImport(file, "--json");
+
+        assertThat(run.err()).contains("continuing after record 100", "3 rows replaced", "first on line 102");
+        assertThat(run.out()).contains("\"records\" : 101", "\"repeated\" : 3");
+    }
+
+    @Test
+    void without_memory_for_all_keys_the_count_of_repeats_says_that_it_is_incomplete() {
+        RepeatedKeys keys = new RepeatedKeys(32);
+        for (int i = 0; i < 200; i++) {
+            keys.add(new ImportRecord(i, i, new byte[] {(byte) (i % 100)}, new byte[0], List.of(), false));
+        }
+
+        assertThat(keys.describe(true)).contains("24 rows replaced", "only the first 24 keys were checked");
     }
 
     @Test

@@ -19,7 +19,7 @@ class ImportTest {
     @Test
     void an_import_that_runs_out_of_memory_has_failed(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(directory.resolve("words"), "one\ntwo\n");
-        InputLayout.Options options = new InputLayout.Options(InputFormat.LINES, null, null, false, null);
+        InputLayout.Options options = new InputLayout.Options(InputFormat.LINES, null, null, false, null, null);
         try (Text text = Text.open(Input.of(file.toString()), null)) {
             ValidRecords records =
                     new ValidRecords(InputLayout.of(text, "words", options).read(text, options), null);

@@ -79,6 +79,8 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
                 case "op", "bucket", "key", "keyBase64", "sort", "sortBase64", "expires", "resolve" ->
                     text(name, content);
                 case "metadata" -> metadata(content, headers);
+                // The first line of an export has this for gramme import.
+                case "bucketProperties" -> {}
                 case "text", "json", "base64" -> {
                     if (value != null) {
                         throw invalid("an operation has one of text, json and base64, not several");

@@ -173,10 +173,14 @@ class ExportAndImportTest {
 
     @Test
     void the_lines_of_an_export_are_a_batch() {
+        gramme("bucket", "set", "b", "--ttl", "60");
+
         Run run = gramme("export", "b");
 
         assertThat(run.status()).as(run.err()).isZero();
-        assertThat(run.out().lines()).hasSize(7);
+        assertThat(run.out())
+                .containsOnlyOnce("\"bucketProperties\":{\"ttlSeconds\":60}")
+                .hasLineCount(7);
         String batch = run.out().replace("\"bucket\":\"b\"", "\"bucket\":\"copy\"");
         given().contentType("application/x-ndjson")
                 .body(batch.getBytes(StandardCharsets.UTF_8))

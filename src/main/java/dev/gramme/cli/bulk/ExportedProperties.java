@@ -1,0 +1,122 @@
+package dev.gramme.cli.bulk;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.api.Bucket;
+import dev.gramme.api.Json;
+import dev.gramme.cli.KeyArguments;
+import dev.gramme.cli.RestClient;
+import dev.gramme.model.text.Printable;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The properties of a bucket that are not the defaults. An export has them as a field of its first put, not on a line
+ * of their own, so that every line is a value for the programs that read it.
+ */
+record ExportedProperties(ObjectNode json) {
+    static final String FIELD = "bucketProperties";
+
+    /** The conflict policy also says whether the bucket is strong. */
+    private static final List<String> NAMES =
+            List.of("conflictPolicy", "resolve", "r", "w", "ttlSeconds", "records", "indexes");
+
+    static ExportedProperties none() {
+        return new ExportedProperties(JsonNodeFactory.instance.objectNode());
+    }
+
+    static ExportedProperties of(Bucket bucket) {
+        // A strong bucket chooses R and W itself.
+        boolean isStrong = bucket.consistency().equals(Bucket.STRONG);
+        int quorum = isStrong ? bucket.r() : Math.min(2, bucket.n());
+        JsonNode defaults =
+                Json.tree(new Bucket("", "siblings", "siblings", 0, quorum, quorum, 0, "", false, Map.of(), null));
+        ObjectNode own = ((ObjectNode) Json.tree(bucket)).retain(NAMES);
+        own.properties().removeIf(each -> each.getValue().equals(defaults.get(each.getKey())));
+        return new ExportedProperties(own);
+    }
+
+    /** @param head the beginning of any input */
+    static ExportedProperties in(String head) {
+        try (JsonParser parser = new JsonFactory().createParser(head)) {
+            boolean isObject = parser.nextToken() == JsonToken.START_OBJECT;
+            while (isObject && parser.nextValue() != JsonToken.END_OBJECT) {
+                int start = (int) parser.currentTokenLocation().getCharOffset();
+                if (FIELD.equals(parser.currentName())
+                        && Json.tree(head.substring(start).getBytes(StandardCharsets.UTF_8))
+                                instanceof ObjectNode own) {
+                    return new ExportedProperties(own.retain(NAMES));
+                }
+                parser.skipChildren();
+            }
+        } catch (IOException notAnExport) {
+            // The reader of the records reports what is wrong with the input.
+        }
+        return none();
+    }
+
+    boolean isEmpty() {
+        return json.isEmpty();
+    }
+
+    /**
+     * Gives an empty bucket those of these properties that are still at their defaults there, and warns of all that
+     * differ afterwards. A bucket with values stays as it is, because another conflict policy could delete siblings.
+     *
+     * @throws IOException if the bucket should become strong and can't, because it never could after the import
+     */
+    void applyTo(String bucket, RestClient nodes) throws IOException {
+        if (isEmpty()) {
+            return;
+        }
+        String path = "/v1/buckets/" + KeyArguments.encodeBucket(bucket);
+        ObjectNode change = JsonNodeFactory.instance.objectNode();
+        try {
+            Bucket target = nodes.get(path, Bucket.class);
+            change.setAll(lackingIn(target));
+            of(target).json.fieldNames().forEachRemaining(change::remove);
+            if (!change.isEmpty() && NewKeys.isEmpty(bucket, nodes)) {
+                ObjectNode all = ((ObjectNode) Json.tree(target)).setAll(change);
+                target = nodes.put(path, Json.read(Json.write(all), Bucket.class), Bucket.class);
+                System.err.println("bucket " + bucket + " now has the properties of the export: " + text(change));
+            }
+            if (!lackingIn(target).isEmpty()) {
+                System.err.println("gramme: warning: unlike bucket " + bucket + ", the exported bucket had "
+                        + text(lackingIn(target)) + ". The import changes only default properties of an empty bucket");
+            }
+        } catch (RestClient.RequestFailedException e) {
+            String problem = "can't give bucket " + bucket + " the properties of the export, " + text(json) + ": "
+                    + e.getMessage();
+            if (change.path("conflictPolicy").asText().equals(Bucket.STRONG)) {
+                throw new IOException(
+                        problem + "\nA bucket with values can't become strong, so nothing was written. To"
+                                + " import anyway, add --keep-properties",
+                        e);
+            }
+            System.err.println("gramme: warning: " + problem);
+        }
+    }
+
+    /** Returns those of these properties that the bucket does not have. R and W are capped at its N. */
+    private ObjectNode lackingIn(Bucket bucket) {
+        JsonNode present = Json.tree(bucket);
+        ObjectNode lacking = json.deepCopy();
+        for (String quorum : List.of("r", "w")) {
+            if (lacking.path(quorum).asInt() > bucket.n()) {
+                lacking.put(quorum, bucket.n());
+            }
+        }
+        lacking.properties().removeIf(each -> each.getValue().equals(present.get(each.getKey())));
+        return lacking;
+    }
+
+    private static String text(ObjectNode properties) {
+        return Printable.of(properties.toString());
+    }
+}

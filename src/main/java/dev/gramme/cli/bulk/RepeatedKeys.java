@@ -1,0 +1,75 @@
+package dev.gramme.cli.bulk;
+
+import dev.gramme.cli.Units;
+import dev.gramme.cli.input.ImportRecord;
+
+/**
+ * Counts the records that have the key and the sort key of an earlier one. It remembers 64-bit hashes in a table with
+ * linear probing, which takes an eighth of the heap at most. Thread-safe.
+ */
+final class RepeatedKeys {
+    private final long maxSlots;
+    /** Zero marks a free slot. */
+    private long[] slots = new long[16];
+
+    private int size;
+    private boolean isFull;
+    private long count;
+    private long firstLine = Long.MAX_VALUE;
+
+    RepeatedKeys() {
+        this(Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 8 / Long.BYTES));
+    }
+
+    RepeatedKeys(long maxSlots) {
+        this.maxSlots = maxSlots;
+    }
+
+    synchronized void add(ImportRecord record) {
+        long hash = NewKeys.hash(record.name().joined().array()) | Long.MIN_VALUE;
+        int slot = slotOf(hash);
+        if (slots[slot] == hash) {
+            count++;
+            firstLine = Math.min(firstLine, record.line());
+        } else if (size < slots.length / 4 * 3 || grow()) {
+            slots[slotOf(hash)] = hash;
+            size++;
+        } else {
+            isFull = true;
+        }
+    }
+
+    private int slotOf(long hash) {
+        int slot = (int) hash & (slots.length - 1);
+        while (slots[slot] != 0 && slots[slot] != hash) {
+            slot = (slot + 1) & (slots.length - 1);
+        }
+        return slot;
+    }
+
+    private boolean grow() {
+        if (2L * slots.length > maxSlots) {
+            return false;
+        }
+        long[] old = slots;
+        slots = new long[2 * old.length];
+        for (long hash : old) {
+            if (hash != 0) {
+                slots[slotOf(hash)] = hash;
+            }
+        }
+        return true;
+    }
+
+    synchronized long count() {
+        return count;
+    }
+
+    /** Returns the lines to show after the import; none if all keys were different. */
+    synchronized String describe(boolean areReplaced) {
+        String repeats = Units.count(count, "row", "rows") + (areReplaced ? " replaced" : " joined")
+                + " an earlier row with the same key and sort key, first on line " + firstLine + "\n";
+        return (count == 0 ? "" : repeats)
+                + (isFull ? "only the first " + size + " keys were checked for repeats, for lack of memory\n" : "");
+    }
+}

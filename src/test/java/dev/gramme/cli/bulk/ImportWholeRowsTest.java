@@ -1,0 +1,138 @@
+package dev.gramme.cli.bulk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.cli.FakeNode;
+import dev.gramme.cli.FakeNode.Reply;
+import dev.gramme.cli.Terminal;
+import dev.gramme.cli.Terminal.Run;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** With {@code --key-field}, each row or object is stored as one JSON value. */
+class ImportWholeRowsTest {
+    private final FakeNode node = new FakeNode()
+            .answering(asked -> asked.uri().equals("/v1/buckets/b")
+                    ? Reply.json("{\"bucket\":\"b\",\"conflictPolicy\":\"merge\",\"records\":true}")
+                    : Reply.of(204, ""));
+
+    ImportWholeRowsTest() throws IOException {}
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    private Run runImport(String input, String flags) {
+        return Terminal.runWithInput(input, ("import - --bucket b -u " + node.url() + " " + flags).split(" "));
+    }
+
+    private List<String> written() {
+        return node.asked.stream()
+                .filter(asked -> asked.method().equals("PUT"))
+                .map(asked -> URLDecoder.decode(asked.uri().substring("/v1/kv/b/".length()), StandardCharsets.UTF_8)
+                        + "=" + asked.body())
+                .toList();
+    }
+
+    @Test
+    void the_cells_of_a_table_become_strings_and_stay_as_they_are() {
+        Run run = runImport(
+                "zip,id,size,note\n007,12345678901234567890,1e5,\"a, \"\"b\"\"\r\n\"\ntrue,2,null,\n",
+                "--key-field id");
+
+        assertThat(run.out()).as(run.err()).isEqualTo("2 records are in bucket b\n");
+        assertThat(written())
+                .containsExactlyInAnyOrder(
+                        "12345678901234567890={\"zip\":\"007\",\"id\":\"12345678901234567890\",\"size\":\"1e5\",\"note\":\"a, \\\"b\\\"\\r\\n\"}",
+                        "2={\"zip\":\"true\",\"id\":\"2\",\"size\":\"null\",\"note\":\"\"}");
+        assertThat(node.asked.getLast().header("Content-Type")).isEqualTo("application/json");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "id;gap;price\r\n1;;1,5\r\n",
+                "id\tgap\tprice\n1\t\t1,5\n",
+                "\ufeffsep=|\nid|gap|price\n1||1,5",
+                "My shop;;\n\nid;gap;price\n;;\n1;;1,5\n",
+                ";id;gap;price;\n;1;;1,5;\n",
+                "id , gap, price\n1 , , \"1,5\"\n",
+            })
+    void a_table_gives_the_same_value_in_every_form(String table) {
+        Run run = runImport(table, "--key-field ID");
+
+        assertThat(written()).as(run.err()).containsExactly("1={\"id\":\"1\",\"gap\":\"\",\"price\":\"1,5\"}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        id\\n1                     | --key-field id                 | 1={"id":"1"}
+        ,id\\n0,a                  | --key-field id                 | a={"":"0","id":"a"}
+        ID,id\\n1,2                | --key-field id                 | 2={"ID":"1","id":"2"}
+        id,n\\n1                   | --key-field id --empty-values  | 1={"id":"1","n":""}
+        by,me\\nid,n\\n,kg\\n1,2   | --key-field id --header 3      | 1={"id":"1","n":"2"}
+        n,id\\n-1,a                | --key-field id --sort-field n --sort-as number | a/0-99999999999999999999={"n":"-1","id":"a"}
+        { "id": 1.50, "n": [1E400, -0.0, 12345678901234567.89] } | --key-field id | 1.50={"id":1.50,"n":[1E400,-0.0,12345678901234567.89]}
+        [{"in":{"id":1},"id":"a","ttl":0,"value":2}]  | --key-field id      | a={"in":{"id":1},"id":"a","ttl":0,"value":2}
+        {"a/b":"x"}                                   | --key-field a/b     | x={"a/b":"x"}
+        {"a":[{"id":1},{"id":2}]}                     | --key-field /a/1/id | 2={"a":[{"id":1},{"id":2}]}
+        {"key":"YQ==","flags":0,"value":"YQ=="}       | --key-field key     | YQ==={"key":"YQ==","flags":0,"value":"YQ=="}
+        {"_id":{"$oid":"65a1"}}                       | --key-field _id     | 65a1={"_id":{"$oid":"65a1"}}
+        {"_id":{"$numberLong":"9007199254740993"}}    | --key-field _id     | 9007199254740993={"_id":{"$numberLong":"9007199254740993"}}
+        {"k":1,"at":{"$date":{"$numberLong":"-1000"}}} | --key-field k --sort-field at --sort-as time | 1/1969-12-31T23:59:59.000Z={"k":1,"at":{"$date":{"$numberLong":"-1000"}}}
+        """)
+    void a_row_or_an_object_is_stored_under_its_field(String input, String flags, String record) {
+        Run run = runImport(input.replace("\\n", "\n"), flags);
+
+        assertThat(run.status()).as(run.err()).isZero();
+        assertThat(written()).containsExactly(record);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        who,n\\na,1          | --key-field id                | has no column 'id'
+        id,n\\na,1           | --key-field id --sort-field x | Give --sort-field a name
+        id,n,n\\na,1,2       | --key-field id                | two columns 'n'
+        a,1\\nid,n\\nb,2     | --key-field id                | use --header 2
+        id,n\\na,1,2         | --key-field id                | line 2: has a value in column 3
+        id,n\\n(1 row)       | --key-field id                | line 2: has 1 of the 2 columns
+        id,n\\n,1            | --key-field id                | line 2: the key 'id' is missing
+        id,n\\na,            | --key-field id --sort-field n | line 2: the sort key 'n' is missing
+        id,n\\nid,n          | --key-field id                | line 2: repeats the header
+        id,n\\nn,id\\n1,a    | --key-field id --skip-bad-rows | line 2: a header with the columns in another order
+        id,n\\na,2026013112  | --key-field id --sort-field n --sort-as time | line 2: the sort key '2026013112' is ambiguous
+        id,n\\na,1           | --key-field id --sort-as time | with --sort-field
+        id,n\\na,1           | --sort-field n                | requires --key-field
+        id,n\\na,1           | --key-field id --sort-column n | with --sort-field
+        id,n\\na,1           | --key-field id --format lines | not for --format lines
+        {"id":null}          | --key-field id                | line 1: the key 'id' is missing
+        {"id":{"a":1}}       | --key-field id                | JSON Pointer
+        {"id":1,"id":2}      | --key-field id                | line 1: Duplicate field 'id'
+        {"id":1}{"id":2}     | --key-field id                | line 1: there is more than one object
+        {"id":1,"n":"\\ud83d"} | --key-field id              | unpaired surrogate
+        {"Item":{"id":{"S":"a"}}} | --key-field id           | with --table
+        """)
+    void a_mistake_is_explained_and_nothing_is_written(String input, String flags, String message) {
+        Run run = runImport(input.replace("\\n", "\n"), flags);
+
+        assertThat(run.status()).isNotZero();
+        assertThat(run.err()).contains(message);
+        assertThat(written()).isEmpty();
+    }
+
+    @Test
+    void bad_objects_in_an_array_are_skipped_on_request() {
+        Run run = runImport("[{\"id\":1},7,{\"id\":[]},{},{\"id\":2}]", "--key-field id --skip-bad-rows");
+
+        assertThat(run.err()).contains("3 records were skipped");
+        assertThat(written()).containsExactlyInAnyOrder("1={\"id\":1}", "2={\"id\":2}");
+    }
+}
