@@ -1333,7 +1333,8 @@ components:
         remove: {type: array, items: {type: string}, description: "The fields to remove."}
         increment: {type: object, additionalProperties: {type: number}, description: "What to add to numbers. It can be negative, or a fraction."}
         add: {type: object, additionalProperties: true, description: "An element, or an array of elements, to add to each set."}
-        discard: {type: object, additionalProperties: true, description: "An element, or an array of elements, to take out of each set."}
+        append: {type: object, additionalProperties: true, description: "An element, or an array of elements, to append to each list. Order and repeats are kept."}
+        discard: {type: object, additionalProperties: true, description: "An element, or an array of elements, to take out of each set or list."}
       example: {set: {/name: Ann}, increment: {/visits: 1}, add: {/items: [tea]}}
     AccessKey:
       type: object

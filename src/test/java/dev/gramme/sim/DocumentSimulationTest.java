@@ -24,6 +24,9 @@ class DocumentSimulationTest {
                 "documents beside wiped disks",
                 "documents in a restored backup",
                 "documents while nodes join and leave",
+                "lists during crashes, with wrong clocks",
+                "lists with isolated nodes",
+                "lists in a restored backup",
             })
     void documents_contain_each_change_once(String scenario) {
         List<Simulation.Verdict> verdicts = LongStream.range(FIRST, FIRST + SEEDS)

@@ -188,7 +188,10 @@ public record Scenario(
     }
 
     public boolean hasDocuments() {
-        return hasMoreClients() || workloads.contains(Workload.DOCUMENTS) || faults.contains(Fault.ROLLING_UPGRADE);
+        return hasMoreClients()
+                || workloads.contains(Workload.DOCUMENTS)
+                || workloads.contains(Workload.LISTS)
+                || faults.contains(Fault.ROLLING_UPGRADE);
     }
 
     private boolean hasMoreClients() {

@@ -68,6 +68,9 @@ public record Workload(
     /** Mostly documents that merge themselves ({@link DocumentClient}). */
     public static final Workload DOCUMENTS = new Workload(2, 1, 4, 300, 0.6, 0, 0.6, 0, 1);
 
+    /** Like {@link #DOCUMENTS}, but many changes also append to a list. */
+    public static final Workload LISTS = new Workload(2, 1, 3, 300, 0.6, 0, 0.6, 0, 1);
+
     /** Mostly keys of a strong bucket ({@link StrongClient}). */
     public static final Workload STRONG = new Workload(1, 1, 5, 400, 0.6, 0, 0.6, 0, 1);
 

@@ -39,7 +39,7 @@ final class DocumentChange {
         only("increment", isOne ? flag : path("increment", flag), isOne ? "1" : json(value(flag)));
     }
 
-    /** Adds to, or discards from, a set. Several elements of one set become an array. */
+    /** Adds, appends or discards an element. Several elements of one field become an array. */
     void element(String operation, String flag) {
         operations
                 .computeIfAbsent(operation, name -> new LinkedHashMap<>())
@@ -123,7 +123,7 @@ final class DocumentChange {
     String toJson() {
         if (operations.keySet().stream().allMatch("if"::equals)) {
             throw new IllegalArgumentException(
-                    "Give at least one of --set, --remove, --increment, --add and --discard");
+                    "Give at least one of --set, --remove, --increment, --add, --append and --discard");
         }
         return operations.entrySet().stream()
                 .map(operation -> quoted(operation.getKey()) + ':' + json(operation.getKey(), operation.getValue()))
@@ -134,7 +134,7 @@ final class DocumentChange {
         return switch (operation) {
             case "remove" ->
                 paths.keySet().stream().map(DocumentChange::quoted).collect(Collectors.joining(",", "[", "]"));
-            case "add", "discard" -> object(paths, "[", "]");
+            case "add", "append", "discard" -> object(paths, "[", "]");
             case "if" -> object(paths, "{", "}");
             default -> object(paths, "", "");
         };

@@ -55,7 +55,13 @@ public final class UpdateCommand implements Callable<Integer> {
     @Option(names = "--add", paramLabel = "PATH=VALUE", description = "Add an element to a set.")
     private List<String> add = List.of();
 
-    @Option(names = "--discard", paramLabel = "PATH=VALUE", description = "Take an element out of a set.")
+    @Option(
+            names = "--append",
+            paramLabel = "PATH=VALUE",
+            description = "Append an element to a list, which keeps order and repeats.")
+    private List<String> append = List.of();
+
+    @Option(names = "--discard", paramLabel = "PATH=VALUE", description = "Take an element out of a set or list.")
     private List<String> discard = List.of();
 
     @Option(
@@ -95,6 +101,7 @@ public final class UpdateCommand implements Callable<Integer> {
             remove.forEach(change::remove);
             increment.forEach(change::increment);
             add.forEach(each -> change.element("add", each));
+            append.forEach(each -> change.element("append", each));
             discard.forEach(each -> change.element("discard", each));
             conditions.forEach(change::condition);
             return change.toJson();

@@ -79,8 +79,8 @@ public final class Change {
     }
 
     /**
-     * Reads an object with the operations {@code set}, {@code remove}, {@code increment}, {@code add} and {@code
-     * discard}, each with the fields that it changes. The conditions stand under {@code if}.
+     * Reads an object with the operations {@code set}, {@code remove}, {@code increment}, {@code add}, {@code append}
+     * and {@code discard}, each with the fields that it changes. The conditions stand under {@code if}.
      *
      * @throws RefusedChangeException if the text is something else
      */
@@ -106,11 +106,13 @@ public final class Change {
                 case "increment" ->
                     json.forEachPath(name, path -> operations.add(new Operation.Increment(path, amount(json, path))));
                 case "add" -> json.forEachPath(name, path -> operations.add(new Operation.Add(path, json.oneOrMore())));
+                case "append" ->
+                    json.forEachPath(name, path -> operations.addFirst(new Operation.Append(path, json.oneOrMore())));
                 case "discard" ->
                     json.forEachPath(name, path -> operations.add(new Operation.Discard(path, json.oneOrMore())));
                 default ->
                     throw new RefusedChangeException("there is no operation '" + name
-                            + "': use set, remove, increment, add and discard, " + EXAMPLE);
+                            + "': use set, remove, increment, add, append and discard, " + EXAMPLE);
             }
         });
         if (operations.isEmpty()) {
@@ -131,13 +133,15 @@ public final class Change {
             boolean isOneSet = isOfSet(outer) && isOfSet(inner) && outer.path().equals(inner.path());
             if (!isOneSet && Leaf.isWithin(inner.path(), outer.path())) {
                 throw new RefusedChangeException("two operations change " + Leaf.describe(inner.path())
-                        + ": only add and discard can share a field");
+                        + ": only add, append and discard can share a field");
             }
         }
     }
 
     private static boolean isOfSet(Operation operation) {
-        return operation instanceof Operation.Add || operation instanceof Operation.Discard;
+        return operation instanceof Operation.Add
+                || operation instanceof Operation.Append
+                || operation instanceof Operation.Discard;
     }
 
     private static BigDecimal amount(JsonReader json, String path) throws IOException {
@@ -182,6 +186,11 @@ public final class Change {
         };
     }
 
+    /** Whether the action appends to a list, which older versions can't. This does not decode the change. */
+    public static boolean appends(Action action) {
+        return action instanceof Action.Patch patch && ChangeCodec.appends(patch.change());
+    }
+
     boolean isRenewal() {
         return operations.isEmpty();
     }
@@ -194,6 +203,7 @@ public final class Change {
             case Operation.Discard ignored -> true;
             case Operation.Increment ignored -> false;
             case Operation.Add ignored -> false;
+            case Operation.Append ignored -> false;
         });
     }
 
@@ -213,7 +223,7 @@ public final class Change {
 
     /**
      * Whether the change replaces or removes what a read finds. Increments and added elements need no read: they are
-     * right whatever else the document holds.
+     * right whatever else the document holds. An append needs one, so that it comes after the earlier appends.
      */
     public boolean needsRead() {
         return operations.isEmpty()

@@ -8,7 +8,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes changes for messages. Each operation begins with its kind and its path. */
+/** Encodes changes for messages. Each operation begins with its kind and its path. Appends come first. */
 final class ChangeCodec {
     private static final int WRITE = 0;
     private static final int WRITE_BACK = 1;
@@ -16,6 +16,7 @@ final class ChangeCodec {
     private static final int INCREMENT = 3;
     private static final int ADD = 4;
     private static final int DISCARD = 5;
+    private static final int APPEND = 6;
 
     /** More than the powers of ten in any sum. */
     private static final int MAX_SCALE = 64;
@@ -39,6 +40,7 @@ final class ChangeCodec {
                     writeNumber(out.u8(INCREMENT).text(increment.path()), increment.amount());
                 case Operation.Add add -> writeTexts(out.u8(ADD).text(add.path()), add.elements());
                 case Operation.Discard discard -> writeTexts(out.u8(DISCARD).text(discard.path()), discard.elements());
+                case Operation.Append append -> writeTexts(out.u8(APPEND).text(append.path()), append.elements());
             }
         }
         // The conditions fill the rest.
@@ -47,6 +49,17 @@ final class ChangeCodec {
                         .count(condition.test().ordinal())
                         .text(condition.operand()));
         return out.toBytes();
+    }
+
+    /** Whether the first operation is an append. The bytes may be anything. */
+    static boolean appends(Bytes change) {
+        byte[] bytes = change.array();
+        // The number of operations ends with the first byte whose highest bit is clear.
+        int end = 0;
+        while (end < bytes.length && bytes[end] < 0) {
+            end++;
+        }
+        return end + 1 < bytes.length && bytes[end] != 0 && bytes[end + 1] == APPEND;
     }
 
     static Change decode(Bytes bytes) {
@@ -63,6 +76,7 @@ final class ChangeCodec {
                         case INCREMENT -> new Operation.Increment(path, readNumber(in));
                         case ADD -> new Operation.Add(path, readTexts(in));
                         case DISCARD -> new Operation.Discard(path, readTexts(in));
+                        case APPEND -> new Operation.Append(path, readTexts(in));
                         default -> throw in.malformed("unknown kind of operation " + kind);
                     });
         }

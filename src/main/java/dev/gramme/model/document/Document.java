@@ -13,14 +13,14 @@ import java.util.Map;
  * A JSON document that can be merged with other versions of itself. Immutable.
  *
  * @param context the changes that the document contains, and those whose results were replaced or removed since
- * @param parts in the order of their paths; the elements of a set in the order in which they are shown
+ * @param parts in the order of their paths; the elements of a set or list in the order in which they are shown
  * @param tallies the increments, in the order of their paths
  */
 record Document(CausalContext context, List<Part> parts, List<Tally> tallies, RecentChanges changes) {
     static final Document EMPTY = new Document(CausalContext.EMPTY, List.of(), List.of(), RecentChanges.NONE);
 
     private static final Comparator<Part> BY_PATH =
-            Comparator.comparing(part -> part.leaf().path());
+            Comparator.<Part, String>comparing(part -> part.leaf().path()).thenComparing(Part::compareInField);
 
     /** Why a client can't write back a document that it has read. */
     static final String OUTDATED = "the document has changed too often since the client read it: read it again, or"
@@ -111,7 +111,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
     private List<Part> arrays() {
         return parts.stream()
                 .filter(part -> part.isLive()
-                        && !part.leaf().isElement()
+                        && part.leaf().isValue()
                         && part.leaf().text().charAt(0) == '[')
                 .toList();
     }
@@ -210,9 +210,14 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         }
         boolean isInformed = knows(read);
         ReadDocument asRead = isWhole ? readBy(read) : asItIs();
-        DocumentEditor editor = new DocumentEditor(this, asRead);
-        changed.forEach(one -> editor.apply(
-                isInformed ? new Stamped(one.change().spelledAs(asRead), one.stamp()) : UninformedWrite.of(one)));
+        WrittenLists lists = new WrittenLists(asRead);
+        List<Stamped> asked = changed.stream()
+                .map(one -> isInformed
+                        ? new Stamped(lists.withoutKept(one.change()).spelledAs(asRead), one.stamp())
+                        : UninformedWrite.of(one))
+                .toList();
+        DocumentEditor editor = new DocumentEditor(this, lists.replaced());
+        asked.forEach(editor::apply);
         Dot last = changed.getLast().stamp().dot();
         RecentChanges recent =
                 changes.with(isInformed ? keys : keys.uninformedOf(read)).trimmed(wallMillis);

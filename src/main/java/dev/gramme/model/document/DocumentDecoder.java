@@ -34,7 +34,7 @@ final class DocumentDecoder {
 
     private static void checkFormat(ByteReader in) {
         int format = in.u8("format of a document");
-        if (format != DocumentEncoder.FORMAT) {
+        if (format != DocumentEncoder.FORMAT && format != DocumentEncoder.FORMAT_OF_LISTS) {
             throw in.malformed("a document in the unknown format " + format);
         }
     }
@@ -112,8 +112,10 @@ final class DocumentDecoder {
                     ? List.of()
                     : readRemovals(written.dot(), (flags & DocumentEncoder.REMOVED_OTHERWISE) != 0);
             Leaf.Kind kind = (flags & DocumentEncoder.ELEMENT) != 0 ? Leaf.Kind.ELEMENT : Leaf.Kind.VALUE;
+            boolean isAppended = (flags & DocumentEncoder.APPENDED) != 0;
+            int index = isAppended ? in.count("the index of an element", Integer.MAX_VALUE) : 0;
             String text = (flags & DocumentEncoder.SHOWN) == 0 ? in.text("JSON") : readShown(json);
-            parts.add(new Part(new Leaf(path, kind, text), written, removals));
+            parts.add(new Part(new Leaf(path, isAppended ? Leaf.Kind.APPENDED : kind, text, index), written, removals));
         }
         return parts;
     }

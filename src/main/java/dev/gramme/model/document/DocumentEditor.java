@@ -64,7 +64,7 @@ final class DocumentEditor {
         change.change().operations().forEach(this::apply);
         repeats.forEach((path, left) -> {
             if (!left.isEmpty()) {
-                throw refused(path, "it has repeated elements, which add and discard would drop. Replace it with set");
+                throw refused(path, "it has repeated elements, which add would drop. Use append");
             }
         });
     }
@@ -75,6 +75,7 @@ final class DocumentEditor {
             case Operation.MakeObject object -> makeObject(object.path());
             case Operation.Increment increment -> increment(increment.path(), increment.amount());
             case Operation.Add add -> add(add.path(), add.elements());
+            case Operation.Append append -> append(append.path(), append.elements());
             case Operation.Discard discard -> discard(discard.path(), discard.elements());
         }
     }
@@ -157,11 +158,24 @@ final class DocumentEditor {
                     unchanged.values.add(leaf.path());
                 }
             }
+            // Another client may have made a set of an array since. Its elements then have the dot of the array.
+            Set<Part.Id> arrays = read.parts()
+                    .filter(part -> part.leaf().isValue() && unchanged.contains(part.leaf()))
+                    .map(Unchanged::fieldAndDot)
+                    .collect(Collectors.toSet());
+            read.parts()
+                    .filter(part -> part.leaf().isElement() && arrays.contains(fieldAndDot(part)))
+                    .forEach(part -> unchanged.elements.add(part.leaf().trace()));
             return unchanged;
         }
 
+        private static Part.Id fieldAndDot(Part part) {
+            return new Part.Id(
+                    Leaf.value(part.leaf().path(), ""), part.written().dot());
+        }
+
         boolean contains(Leaf leaf) {
-            return leaf.isElement() ? elements.contains(leaf.trace()) : values.contains(leaf.path());
+            return leaf.isValue() ? values.contains(leaf.path()) : elements.contains(leaf.trace());
         }
     }
 
@@ -226,6 +240,11 @@ final class DocumentEditor {
         makeSet(path);
         Map<String, List<Part>> same = new LinkedHashMap<>();
         elements.forEach(element -> same.put(element, new ArrayList<>(0)));
+        Set<String> appended = parts.stream()
+                .filter(part -> wasAppended(part, path))
+                .map(part -> JsonValues.identity(part.leaf().text()))
+                .collect(Collectors.toSet());
+        same.keySet().removeIf(element -> appended.contains(JsonValues.identity(element)));
         List<Integer> places = new ArrayList<>(0);
         for (int i = 0; i < parts.size(); i++) {
             Leaf leaf = parts.get(i).leaf();
@@ -253,6 +272,30 @@ final class DocumentEditor {
         });
     }
 
+    private void append(String path, List<String> elements) {
+        enter(path);
+        FieldView field = before.at(path);
+        if (before.hasFieldsWithin(path) || field != null && !field.isArray()) {
+            throw refused(path, "nothing can be appended to it");
+        }
+        if (field == null && elements.isEmpty()) {
+            parts.add(new Part(Leaf.value(path, Leaf.EMPTY_ARRAY), stamp));
+        }
+        // The list stays in order also if this change has an early time, because it was delayed or a clock is wrong.
+        Stamp place = new Stamp(stamp.dot(), Math.max(stamp.time(), field == null ? 0 : field.lastAppended() + 1));
+        for (int i = 0; i < elements.size(); i++) {
+            parts.add(new Part(new Leaf(path, Leaf.Kind.APPENDED, elements.get(i), i), place));
+        }
+    }
+
+    /** Whether the part is in the list at this path, and an earlier change has appended it. */
+    private boolean wasAppended(Part part, String path) {
+        return part.leaf().isAppended()
+                && part.isLive()
+                && part.leaf().path().equals(path)
+                && !part.written().dot().equals(stamp.dot());
+    }
+
     private void discard(String path, List<String> elements) {
         String array = before.arrayAround(path);
         if (array != null) {
@@ -261,14 +304,16 @@ final class DocumentEditor {
         if (before.at(path) == null && !before.hasFieldsWithin(path)) {
             return;
         }
-        makeSet(path);
         Set<String> discarded = elements.stream().map(JsonValues::identity).collect(Collectors.toSet());
+        if (!keepRepeats(path, discarded)) {
+            makeSet(path);
+        }
         repeats.getOrDefault(path, new HashSet<>()).removeAll(discarded);
         boolean isAnyLeft = false;
         for (int i = 0; i < parts.size(); i++) {
             Part part = parts.get(i);
             if (part.isLive() && part.leaf().path().equals(path)) {
-                boolean isDiscarded = part.leaf().isElement()
+                boolean isDiscarded = (part.leaf().isElement() || wasAppended(part, path))
                         && discarded.contains(JsonValues.identity(part.leaf().text()));
                 parts.set(i, isDiscarded ? part.removedBy(stamp) : part);
                 isAnyLeft |= !isDiscarded;
@@ -279,19 +324,42 @@ final class DocumentEditor {
         }
     }
 
+    /**
+     * Discards from an array that is one value and still has repeated elements afterwards. It can't become a set, so it
+     * is written anew. Returns false, and changes nothing, for any other field.
+     */
+    private boolean keepRepeats(String path, Set<String> discarded) {
+        FieldView field = before.hasFieldsWithin(path) ? null : before.at(path);
+        FieldView array = field == null ? null : field.beforeAppended();
+        if (array == null || array.isSet() || !array.isArray()) {
+            return false;
+        }
+        List<String> left = new ArrayList<>(JsonReader.elements(array.text()));
+        boolean isChanged = left.removeIf(element -> discarded.contains(JsonValues.identity(element)));
+        boolean hasRepeats = left.stream().map(JsonValues::identity).distinct().count() < left.size();
+        if (hasRepeats && isChanged) {
+            removeValues(path);
+            parts.add(new Part(Leaf.value(path, '[' + String.join(",", left) + ']'), stamp));
+        }
+        return hasRepeats;
+    }
+
+    private void removeValues(String path) {
+        parts.replaceAll(part -> part.leaf().path().equals(path) && part.leaf().isValue() ? part.removedBy(stamp) : part);
+    }
+
     /** Turns an array that was written as one value into a set. Its elements keep the dot of the array. */
     private void makeSet(String path) {
         FieldView field = before.at(path);
-        if (before.hasFieldsWithin(path)
-                || field != null && !field.isSet() && field.text().charAt(0) != '[') {
+        if (before.hasFieldsWithin(path) || field != null && !field.isArray()) {
             throw refused(path, "it has no elements");
         }
+        field = field == null ? null : field.beforeAppended();
         if (field == null || field.isSet() || field.text().equals(Leaf.EMPTY_ARRAY) || !sets.add(path)) {
             return;
         }
         Stamp written = field.written();
-        parts.replaceAll(
-                part -> part.leaf().path().equals(path) && !part.leaf().isElement() ? part.removedBy(stamp) : part);
+        removeValues(path);
         Map<String, String> elements = new LinkedHashMap<>();
         for (String element : JsonReader.elements(field.text())) {
             String identity = JsonValues.identity(element);

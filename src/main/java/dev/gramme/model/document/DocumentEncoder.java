@@ -19,13 +19,15 @@ import org.jspecify.annotations.Nullable;
  *   <li>the actors of all dots (8 bytes each), to which the rest refers by index;
  *   <li>the changes that have written or removed a part: their times and dots;
  *   <li>the parts: flags, path unless it is that of the part before, index of the change that wrote it, those of the
- *       ones that removed it, and its text or its place in the JSON;
+ *       ones that removed it, the index of an appended element, and its text or its place in the JSON;
  *   <li>the tallies;
  *   <li>the recent changes, with the hashes of their idempotency keys (8 bytes) and their digests (2 bytes).
  * </ul>
  */
 final class DocumentEncoder {
     static final int FORMAT = 1;
+    /** Only documents with appended elements have it, so that older versions can read all others. */
+    static final int FORMAT_OF_LISTS = 2;
 
     /** Flags of a part. */
     static final int ELEMENT = 1;
@@ -37,6 +39,8 @@ final class DocumentEncoder {
     static final int SHOWN = 8;
     /** The dots follow under which it was removed, because they are not that of the part. */
     static final int REMOVED_OTHERWISE = 16;
+    /** Its index follows. */
+    static final int APPENDED = 32;
 
     private final Document document;
     private final Map<Long, Integer> actors = new LinkedHashMap<>();
@@ -57,7 +61,9 @@ final class DocumentEncoder {
 
     private Bytes encode() {
         ShownTexts shown = new ShownTexts();
-        out.u8(FORMAT).text(document.view().toJson(shown));
+        boolean hasLists =
+                document.parts().stream().anyMatch(part -> part.leaf().isAppended());
+        out.u8(hasLists ? FORMAT_OF_LISTS : FORMAT).text(document.view().toJson(shown));
         ContextCodec.writeContext(out, document.context());
         ContextCodec.writeRanges(out, document.context());
         ContextCodec.writeContext(out, document.changes().forgotten().vector());
@@ -145,6 +151,7 @@ final class DocumentEncoder {
             boolean isNewPath = !leaf.path().equals(path);
             path = leaf.path();
             out.u8((leaf.isElement() ? ELEMENT : 0)
+                    | (leaf.isAppended() ? APPENDED : 0)
                     | (part.isLive() ? 0 : REMOVED)
                     | (isNewPath ? NEW_PATH : 0)
                     | (place < 0 ? 0 : SHOWN)
@@ -159,6 +166,9 @@ final class DocumentEncoder {
             }
             if (isRemovedOtherwise) {
                 part.removals().forEach(removal -> writeDot(removal.written()));
+            }
+            if (leaf.isAppended()) {
+                out.count(leaf.index());
             }
             if (place < 0) {
                 out.text(leaf.text());

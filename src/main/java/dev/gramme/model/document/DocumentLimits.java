@@ -13,7 +13,7 @@ import java.util.Set;
  * that only removes something is never refused.
  */
 final class DocumentLimits {
-    /** Values, counters and elements of sets. */
+    /** Values, counters, elements of sets, and appended elements. */
     static final int MAX_VALUES = 4_096;
     /** The JSON that is shown. */
     static final int MAX_JSON_BYTES = 1 << 20;
@@ -107,14 +107,17 @@ final class DocumentLimits {
     /** Several changes may have written one field or element, and several actors may have added to one number. */
     private static int values(Document document) {
         Set<Leaf> places = new HashSet<>();
+        int appended = 0;
         for (Part part : document.parts()) {
             Leaf leaf = part.leaf();
-            if (part.isLive() && !leaf.equals(Leaf.ROOT)) {
+            if (part.isLive() && leaf.isAppended()) {
+                appended++;
+            } else if (part.isLive() && !leaf.equals(Leaf.ROOT)) {
                 places.add(Leaf.value(leaf.path(), leaf.isElement() ? JsonValues.identity(leaf.text()) : ""));
             }
         }
         document.tallies().stream().filter(Tally::isLive).forEach(tally -> places.add(Leaf.value(tally.path(), "")));
-        return places.size();
+        return places.size() + appended;
     }
 
     /** @throws RefusedChangeException if one change names more values than a document can have */
@@ -132,6 +135,7 @@ final class DocumentLimits {
             case Operation.MakeObject object -> object.path().isEmpty() ? 0 : 1;
             case Operation.Increment ignored -> 1;
             case Operation.Add add -> Math.max(1, add.elements().size());
+            case Operation.Append append -> Math.max(1, append.elements().size());
             case Operation.Discard discard -> Math.max(1, discard.elements().size());
         };
     }

@@ -263,6 +263,17 @@ public final class DocumentState {
         return new VersionSet(state.context(), plain, state.replaced());
     }
 
+    /** Whether a sibling is a document with appended elements, which older versions can't read. */
+    public static boolean hasLists(VersionSet state) {
+        for (Version sibling : state.siblings()) {
+            Bytes value = sibling.content().value();
+            if (isDocument(sibling) && !value.isEmpty() && value.array()[0] == DocumentEncoder.FORMAT_OF_LISTS) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private static boolean isDocument(Version version) {
         return version.content().contentType().equals(Content.DOCUMENT);
     }

@@ -12,13 +12,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The content of a document at one path, without the fields within it. After concurrent changes that can be several
- * things. Elements are shown before a number, a number before other values, and of these the latest.
+ * things. Elements are shown before a number, a number before other values, and of these the latest. Appended elements
+ * follow the set, or the latest array.
  */
 final class FieldView {
     /** The same element may be there several times, added by different changes, also with other digits. */
     private final List<String> elements = new ArrayList<>();
 
     private final List<Part> values = new ArrayList<>(1);
+    /** In the order in which they are shown. */
+    private final List<Part> appended = new ArrayList<>(0);
+
     private boolean isCounted;
     private BigDecimal counted = BigDecimal.ZERO;
 
@@ -26,7 +30,7 @@ final class FieldView {
         if (part.leaf().isElement()) {
             elements.add(part.leaf().text());
         } else {
-            values.add(part);
+            (part.leaf().isAppended() ? appended : values).add(part);
         }
     }
 
@@ -37,6 +41,27 @@ final class FieldView {
 
     boolean isSet() {
         return !elements.isEmpty();
+    }
+
+    boolean isArray() {
+        return isSet() || !appended.isEmpty() || text().startsWith("[");
+    }
+
+    /** Returns the time of the last appended element; 0 if there is none. */
+    long lastAppended() {
+        return appended.isEmpty() ? 0 : appended.getLast().written().time();
+    }
+
+    /** Returns the field as it is without its appended elements; null if they follow no array. */
+    @Nullable
+    FieldView beforeAppended() {
+        if (appended.isEmpty()) {
+            return this;
+        }
+        FieldView array = new FieldView();
+        array.elements.addAll(elements);
+        values.stream().filter(value -> value.leaf().text().startsWith("[")).forEach(array.values::add);
+        return array.isSet() || !array.values.isEmpty() ? array : null;
     }
 
     /** Whether this is nothing but the mark of an object, whose fields have paths of their own. */
@@ -53,6 +78,10 @@ final class FieldView {
 
     /** See {@link DocumentView#toJson(ShownTexts)}. */
     void write(StringBuilder json, ShownTexts shown) {
+        if (!appended.isEmpty()) {
+            writeList(json, shown);
+            return;
+        }
         if (isSet()) {
             char before = '[';
             Set<String> written = HashSet.newHashSet(elements.size());
@@ -79,6 +108,24 @@ final class FieldView {
         }
     }
 
+    private void writeList(StringBuilder json, ShownTexts shown) {
+        int empty = json.length() + 1;
+        FieldView array = beforeAppended();
+        if (array == null) {
+            json.append('[');
+        } else {
+            // The text of an array that is one value loses its closing bracket, so the JSON does not contain it.
+            array.write(json, isSet() ? shown : new ShownTexts());
+            json.setLength(json.length() - 1);
+        }
+        for (Part part : appended) {
+            json.append(json.length() == empty ? "" : ",");
+            shown.add(part.leaf().text(), json.length());
+            json.append(part.leaf().text());
+        }
+        json.append(']');
+    }
+
     /** Returns the change that wrote the value that is shown. The field has one. */
     Stamp written() {
         return Objects.requireNonNull(latest(isCounted)).written();
@@ -101,7 +148,8 @@ final class FieldView {
      * @param isObject whether there are fields within this one. They hide all of its own values
      */
     List<String> others(boolean isObject) {
-        Part shown = isSet() ? null : latest(isCounted);
+        FieldView field = beforeAppended();
+        Part shown = field == null || isSet() ? null : field.latest(field.isCounted);
         Stream<String> others = values.stream()
                 .filter(value -> value != shown)
                 .sorted((a, b) -> b.written().compareTo(a.written()))

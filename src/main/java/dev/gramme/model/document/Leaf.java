@@ -9,8 +9,9 @@ import dev.gramme.model.version.ReplacedWrite;
  *
  * @param path the names of the fields that lead to it, each after a {@link #SEPARATOR}; empty for the whole document
  * @param text the piece as compact JSON
+ * @param index of an appended element among those of its change, which tells equal ones apart; else 0
  */
-record Leaf(String path, Kind kind, String text) {
+record Leaf(String path, Kind kind, String text, int index) {
     /** Precedes each name in a path. No name contains it, so a field sorts directly before the fields within it. */
     static final char SEPARATOR = '\0';
 
@@ -27,7 +28,13 @@ record Leaf(String path, Kind kind, String text) {
         /** The whole value of its field. Of several, the latest is shown. */
         VALUE,
         /** One element of a set. */
-        ELEMENT
+        ELEMENT,
+        /** An element that was appended to the array of its field. */
+        APPENDED
+    }
+
+    Leaf(String path, Kind kind, String text) {
+        this(path, kind, text, 0);
     }
 
     static Leaf value(String path, String text) {
@@ -42,7 +49,7 @@ record Leaf(String path, Kind kind, String text) {
     Leaf trace() {
         return text.length() <= MAX_TRACE
                 ? this
-                : new Leaf(path, kind, "#" + Long.toHexString(ReplacedWrite.hash(Bytes.utf8(text))));
+                : new Leaf(path, kind, "#" + Long.toHexString(ReplacedWrite.hash(Bytes.utf8(text))), index);
     }
 
     /** Whether this is a trace with a hash in place of the text. */
@@ -52,6 +59,14 @@ record Leaf(String path, Kind kind, String text) {
 
     boolean isElement() {
         return kind == Kind.ELEMENT;
+    }
+
+    boolean isValue() {
+        return kind == Kind.VALUE;
+    }
+
+    boolean isAppended() {
+        return kind == Kind.APPENDED;
     }
 
     /** Whether {@code path} is {@code parent} or a field within it. */

@@ -26,4 +26,7 @@ sealed interface Operation {
 
     /** @param elements each as compact JSON */
     record Discard(String path, List<String> elements) implements Operation {}
+
+    /** @param elements each as compact JSON */
+    record Append(String path, List<String> elements) implements Operation {}
 }

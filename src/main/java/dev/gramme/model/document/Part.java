@@ -25,6 +25,15 @@ record Part(Leaf leaf, Stamp written, List<Removal> removals) {
         return new Id(leaf.trace(), written.dot());
     }
 
+    /** Orders the parts of one field: appended elements come last, by their stamps. All others count as equal. */
+    int compareInField(Part other) {
+        if (!leaf.isAppended() || !other.leaf.isAppended()) {
+            return Boolean.compare(leaf.isAppended(), other.leaf.isAppended());
+        }
+        int order = written.compareTo(other.written);
+        return order != 0 ? order : Integer.compare(leaf.index(), other.leaf.index());
+    }
+
     boolean isLive() {
         return removals.isEmpty();
     }

@@ -7,6 +7,8 @@ import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** A document as a client has read it, which may be some changes ago. */
 final class ReadDocument {
@@ -15,6 +17,7 @@ final class ReadDocument {
     private final Map<Dot, CausalContext> unsettled;
     private final List<Part> parts;
     private final List<Tally> tallies;
+    private final Set<Part.Id> ignored;
 
     /**
      * @param document as it is now
@@ -36,6 +39,26 @@ final class ReadDocument {
         this.unsettled = unsettled;
         this.parts = document.parts();
         this.tallies = tallies;
+        this.ignored = Set.of();
+    }
+
+    private ReadDocument(ReadDocument read, Set<Part.Id> ignored) {
+        this.direct = read.direct;
+        this.seen = read.seen;
+        this.unsettled = read.unsettled;
+        this.parts = read.parts;
+        this.tallies = read.tallies;
+        this.ignored = ignored;
+    }
+
+    /** Returns the document as if the client had not seen these parts. */
+    ReadDocument ignoring(Set<Part.Id> some) {
+        return new ReadDocument(this, some);
+    }
+
+    /** Returns the parts that the client has read, in their order. */
+    Stream<Part> parts() {
+        return parts.stream().filter(this::contains);
     }
 
     /** The changes that the client has seen. */
@@ -47,6 +70,7 @@ final class ReadDocument {
         Dot written = part.written().dot();
         CausalContext known = direct.covers(written) ? direct : seen;
         return known.covers(written)
+                && (ignored.isEmpty() || !ignored.contains(part.id()))
                 && !part.withoutRemovals(removal -> cameLater(removal, part)).isRemovedIn(known);
     }
 
@@ -69,7 +93,7 @@ final class ReadDocument {
         Map<String, Part> latest = new HashMap<>();
         Map<String, Part> latestNumber = new HashMap<>();
         for (Part part : parts) {
-            if (!part.leaf().isElement() && contains(part)) {
+            if (part.leaf().isValue() && contains(part)) {
                 latest.merge(part.leaf().path(), part, ReadDocument::later);
                 if (Numbers.isCountable(part.leaf().text())) {
                     latestNumber.merge(part.leaf().path(), part, ReadDocument::later);
@@ -102,7 +126,7 @@ final class ReadDocument {
         Map<String, Leaf> replaced = new HashMap<>();
         for (Part part : parts) {
             Leaf leaf = part.leaf();
-            if (!part.isLive() && !leaf.isElement() && !leaf.isHashed() && contains(part)) {
+            if (!part.isLive() && leaf.isValue() && !leaf.isHashed() && contains(part)) {
                 replaced.put(leaf.path(), leaf);
             }
         }

@@ -15,6 +15,9 @@ import java.util.stream.Collectors;
  * Each node has written parts of its own. They share their removals, and only one of them stays.
  */
 final class RepeatedParts {
+    private static final Comparator<Part> FIRST_COPY = ((Comparator<Part>) Part::compareInField)
+            .thenComparing(copy -> copy.written().dot());
+
     /** The first dot of each repeated change, by all its dots. */
     private final Map<Dot, Dot> first = new HashMap<>();
 
@@ -89,15 +92,13 @@ final class RepeatedParts {
                 .orElse(part);
     }
 
-    /** Of copies that nobody has removed, the first one stays. */
+    /** Of copies that nobody has removed, the first one stays; of an appended element, the first in its list. */
     private List<Part> joinedCopies(List<Part> copies) {
         List<Removal> removals = copies.stream()
                 .flatMap(copy -> copy.removals().stream()
                         .filter(removal -> !name(removal.by()).equals(name(copy.written()))))
                 .toList();
-        Part kept = copies.stream()
-                .min(Comparator.comparing(copy -> copy.written().dot()))
-                .orElseThrow();
+        Part kept = copies.stream().min(FIRST_COPY).orElseThrow();
         List<Part> joined = new ArrayList<>(copies.size());
         for (Part copy : copies) {
             Part with = copy;
@@ -140,7 +141,7 @@ final class RepeatedParts {
 
     /** Of several values of one field only one is shown, so they have the same place. */
     private static Leaf place(Leaf leaf) {
-        return leaf.isElement() ? leaf.trace() : Leaf.value(leaf.path(), "");
+        return leaf.isValue() ? Leaf.value(leaf.path(), "") : leaf.trace();
     }
 
     /** Returns the parts that nobody has removed except by writing another one of them. */

@@ -20,6 +20,14 @@
  * added ({@link Tally}), so a hot counter does not grow. A change that replaces the number notes up
  * to which point it has seen each sum. Increments that it has not seen stay.
  *
+ * <h2>Lists</h2>
+ *
+ * <p>A list is the array that was set, and the elements that were appended to it since. Each of these is a part, which
+ * its index in the change tells from equal ones. They are shown in the order of their stamps and indexes, so those of
+ * one change stay together, and a change stamps them later than all that it finds in the list. Nothing is inserted in
+ * the middle, so an element needs no reference to its neighbour. A change that replaces the array removes the elements
+ * that it has seen, and the others follow the new array.
+ *
  * <h2>Documents that are written back</h2>
  *
  * <p>A client may read a document, change some of it, and write all of it back with {@code PUT}. Its context tells what
@@ -30,7 +38,8 @@
  *
  * <p>A node may have to carry out such a write without knowing all that the client has read, as in a network split. It
  * writes everything anew then, and the write is carried out again when the rest becomes known ({@link
- * UninformedWrite}).
+ * UninformedWrite}). A list that it has written anew stays so, because {@link WrittenLists} would need the texts of
+ * elements that the write has removed.
  *
  * <h2>Repeated changes</h2>
  *

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.codec;
 
+import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.MalformedException;
@@ -20,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * (bucket, name, and state or digest), a flag false if more records follow on the next page or, for hints, if some are
  * missing, and the CRC32C of all that (4 bytes). {@link StateCodec} encodes the states, without the digests of replaced
  * values. A page has format 2 if the context of a state has separate dots, which a version vector can't express,
- * format 3 if it has long ranges of them, a state has a register or a key has a sort key, and otherwise format 1. Older
- * programs read the older formats.
+ * format 3 if it has long ranges of them, a state has a register or a key has a sort key, format 4 if a document has
+ * appended elements, and otherwise format 1. Older programs read the older formats.
  *
  * @param states whether the records have states; otherwise they have only digests
  * @param records in the order of keys, without duplicates
@@ -29,10 +30,11 @@ import org.jspecify.annotations.Nullable;
  */
 public record BackupPage(boolean states, List<Message.KeyState> records, boolean complete) {
     /** The newest format. */
-    public static final int FORMAT = 3;
+    public static final int FORMAT = 4;
 
     private static final int FORMAT_WITHOUT_DOTS = 1;
     private static final int FORMAT_WITHOUT_RANGES = 2;
+    private static final int FORMAT_WITHOUT_LISTS = 3;
 
     private static final int CHECKSUM_BYTES = 4;
     /** An empty bucket and name, and an empty state. */
@@ -70,13 +72,16 @@ public record BackupPage(boolean states, List<Message.KeyState> records, boolean
     private int format() {
         int format = FORMAT_WITHOUT_DOTS;
         for (Message.KeyState each : records) {
+            if (DocumentState.hasLists(each.state())) {
+                return FORMAT;
+            }
             CausalContext context = each.state().context();
             format = Math.max(
                     format,
                     context.hasLongRanges()
                                     || each.state().register() != null
                                     || each.key().isRecord()
-                            ? FORMAT
+                            ? FORMAT_WITHOUT_LISTS
                             : context.ranges().isEmpty() ? FORMAT_WITHOUT_DOTS : FORMAT_WITHOUT_RANGES);
         }
         return format;

@@ -89,6 +89,9 @@ public final class MessageCodec {
     /** The first format with secondary indexes. */
     static final int FORMAT_OF_INDEXES = 13;
 
+    /** The first format with changes that append to lists, and documents with appended elements. */
+    public static final int FORMAT_OF_LISTS = 14;
+
     /**
      * The first release sends each message in the oldest format that can express it, as this program does. So formats
      * older than that release are still in use.

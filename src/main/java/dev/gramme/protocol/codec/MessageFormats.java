@@ -7,6 +7,7 @@ import static dev.gramme.protocol.codec.MessageCodec.FORMAT_OF_INDEXES;
 import static dev.gramme.protocol.codec.MessageCodec.FORMAT_OF_LAST_DOTS;
 import static dev.gramme.protocol.codec.MessageCodec.FORMAT_OF_LEAF_STATES;
 import static dev.gramme.protocol.codec.MessageCodec.FORMAT_OF_LISTINGS;
+import static dev.gramme.protocol.codec.MessageCodec.FORMAT_OF_LISTS;
 import static dev.gramme.protocol.codec.MessageCodec.FORMAT_OF_LOADS;
 import static dev.gramme.protocol.codec.MessageCodec.FORMAT_OF_RANGES;
 import static dev.gramme.protocol.codec.MessageCodec.FORMAT_OF_RECORDS;
@@ -17,6 +18,8 @@ import static dev.gramme.protocol.codec.MessageCodec.FORMAT_OF_STRONG_BUCKETS;
 
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.document.Change;
+import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
@@ -64,10 +67,11 @@ final class MessageFormats {
             case Message.CoordinatePut m ->
                 max(ofPut(m.command()), when(m.runId() != 0, FORMAT_OF_RUN_IDS), ofFences(m.fence()));
             case Message.CoordinatePutReply m -> ofOutcome(m.outcome());
+            case VoteRequest.Accept m -> max(FORMAT_OF_STRONG_BUCKETS, ofLists(m.state()));
             case VoteRequest m -> FORMAT_OF_STRONG_BUCKETS;
-            case Vote m -> FORMAT_OF_STRONG_BUCKETS;
-            case Message.Requests m -> FORMAT_OF_RECORDS;
-            case Message.Replies m -> FORMAT_OF_RECORDS;
+            case Vote m -> max(FORMAT_OF_STRONG_BUCKETS, ofLists(m.state()));
+            case Message.Requests m -> ofBundle(m.all());
+            case Message.Replies m -> ofBundle(m.all());
             case IndexRequest m -> FORMAT_OF_INDEXES;
             case IndexReply m -> FORMAT_OF_INDEXES;
             case Message.Exchange m -> ofExchange(m);
@@ -111,6 +115,18 @@ final class MessageFormats {
         return max(max(a, b), c, d);
     }
 
+    private static int ofBundle(List<? extends Message> messages) {
+        int format = FORMAT_OF_RECORDS;
+        for (Message message : messages) {
+            format = max(format, of(message));
+        }
+        return format;
+    }
+
+    private static int ofLists(VersionSet state) {
+        return when(DocumentState.hasLists(state), FORMAT_OF_LISTS);
+    }
+
     private static int ofKey(Key key) {
         return when(key.isRecord(), FORMAT_OF_RECORDS);
     }
@@ -142,7 +158,7 @@ final class MessageFormats {
     private static int ofState(VersionSet state) {
         for (Version sibling : state.siblings()) {
             if (sibling.content().isOfDocument()) {
-                return FORMAT_OF_DOCUMENTS;
+                return max(FORMAT_OF_DOCUMENTS, ofLists(state));
             }
         }
         return max(
@@ -166,12 +182,12 @@ final class MessageFormats {
                 || put.action().expiresMillis() != 0;
         int ofAction = switch (put.action()) {
             case Action.Put value -> when(value.content().isOfDocument(), FORMAT_OF_DOCUMENTS);
-            case Action.Patch patch -> FORMAT_OF_DOCUMENTS;
+            case Action.Patch patch -> Change.appends(patch) ? FORMAT_OF_LISTS : FORMAT_OF_DOCUMENTS;
             case Action.Read read -> FORMAT_OF_STRONG_BUCKETS;
         };
         int ofMode = switch (put.mode()) {
             case WriteMode.Direct direct -> FIRST;
-            case WriteMode.AfterRead read -> FORMAT_OF_DOCUMENTS;
+            case WriteMode.AfterRead read -> max(FORMAT_OF_DOCUMENTS, ofLists(read.state()));
             case Terms terms -> FORMAT_OF_STRONG_BUCKETS;
         };
         return max(

@@ -64,7 +64,8 @@
  *       access keys that are limited to a prefix of keys, and those of certificates; older members get the table
  *       without them. It also adds documents that merge themselves, their changes, and the conflict policy {@code
  *       merge}. Older members get none of these, and are refused while a bucket has this policy.
- *   <li><b>Format 14</b> is not released yet, and may still grow.
+ *   <li><b>Format 14</b> adds changes that append to lists, and documents with appended elements. Older members get
+ *       neither, and appends are refused while one of them is known. It also adds indexes over the elements of arrays.
  * </ul>
  */
 @NullMarked

@@ -1,17 +1,21 @@
 package dev.gramme.protocol.coordinator;
 
+import dev.gramme.model.document.Change;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Renewal;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.PreferenceList;
+import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.coordinator.put.WritePlan;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether this node can coordinate a request, before it has asked any node or written anything. */
@@ -55,10 +59,25 @@ public final class Admission {
 
     /** Why no node can coordinate the put now; null if one may. */
     static PutOutcome.@Nullable Failed refusal(PutRequest request, ClusterState cluster) {
+        String objection = request.write() instanceof PutCommand put && Change.appends(put.action())
+                ? objectionToLists(cluster)
+                : "";
+        if (!objection.isEmpty()) {
+            return failed(Failure.UNAVAILABLE, objection);
+        }
         int replicas = cluster.view().ring().replicas();
         return QuorumRules.isPossible(request.needed(), replicas)
                 ? null
                 : failed(Failure.IMPOSSIBLE_QUORUM, impossible("w", request.needed(), replicas));
+    }
+
+    /**
+     * Returns why no document may get appended elements yet; empty if it may. A member that this node has not heard of
+     * does not count, so that a node takes appends when it starts alone. An older one is sent no such document.
+     */
+    public static String objectionToLists(ClusterState cluster) {
+        SortedSet<NodeId> older = cluster.view().nodesNotUnderstanding(MessageCodec.FORMAT_OF_LISTS);
+        return older.isEmpty() ? "" : "append needs the new version on all members: upgrade " + older + " first";
     }
 
     /** Why this node can't coordinate the put; null if it can. */

@@ -69,6 +69,13 @@ class UpdateCommandTest {
     }
 
     @Test
+    void appended_elements_keep_their_order_and_repeats() {
+        update("--append", "/log=b", "--append", "/log=[1]", "--append", "/log=b");
+
+        assertThat(node.asked.getFirst().body()).isEqualTo("{\"append\":{\"/log\":[\"b\",[1],\"b\"]}}");
+    }
+
+    @Test
     void a_change_that_can_not_be_meant_is_wrong_usage() {
         assertThat(update().err()).contains("Give at least one of --set");
         assertThat(update("--set", "/name").err()).contains("--set needs a path and a value, such as /name=Ann");

@@ -6,6 +6,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -23,10 +24,11 @@ class DocumentModelTest {
     private static final int STEPS = Integer.getInteger("document.steps", 60);
     private static final List<String> ELEMENTS = List.of("a", "b", "c");
 
-    /** An added element, an increment, or a number that was set. */
+    /** An added or appended element, an increment, or a number that was set. An appended one has its index. */
     private record Written(int change, Kind kind, String element, int number) {
         enum Kind {
             ADD,
+            APPEND,
             INCREMENT,
             SET
         }
@@ -72,6 +74,17 @@ class DocumentModelTest {
             return live(Written.Kind.ADD).stream().map(Written::element).collect(Collectors.toCollection(TreeSet::new));
         }
 
+        /** Changes are numbered in the order of their times. */
+        List<Written> appended() {
+            return live(Written.Kind.APPEND).stream()
+                    .sorted(Comparator.comparingInt(Written::change).thenComparingInt(Written::number))
+                    .toList();
+        }
+
+        List<String> list() {
+            return appended().stream().map(Written::element).toList();
+        }
+
         boolean hasNumber() {
             return !live(Written.Kind.INCREMENT).isEmpty()
                     || !live(Written.Kind.SET).isEmpty();
@@ -94,8 +107,8 @@ class DocumentModelTest {
             remove(seen.live(Written.Kind.INCREMENT), seen);
         }
 
-        void discard(String element, Model seen) {
-            List<Written> added = seen.live(Written.Kind.ADD).stream()
+        void discard(Written.Kind kind, String element, Model seen) {
+            List<Written> added = seen.live(kind).stream()
                     .filter(one -> one.element.equals(element))
                     .toList();
             remove(added, seen);
@@ -109,11 +122,13 @@ class DocumentModelTest {
         /** Clients delete what they have read, also at a replica that does not know all of that. */
         SPLIT,
         /** Clients also write documents back to such a replica. It shows the right result once it knows all. */
-        UNINFORMED
+        UNINFORMED,
+        /** As {@link #USUAL}, but clients also append to a list, and take elements out of it. */
+        LISTS
     }
 
     /** @param number "none" if there is none */
-    private record Shown(Set<String> elements, String number) {
+    private record Shown(Set<String> elements, String number, List<String> list) {
         static Shown of(TestReplica replica) {
             String shown = replica.read();
             Stamp stamp = new Stamp(new Dot(9, 1), 1);
@@ -131,7 +146,11 @@ class DocumentModelTest {
                     : JsonReader.elements(set.text()).stream()
                             .map(element -> element.substring(1, element.length() - 1))
                             .collect(Collectors.toCollection(TreeSet::new));
-            return new Shown(elements, number == null ? "none" : number.text());
+            FieldView list = view.at(Leaf.path("/list"));
+            return new Shown(
+                    elements,
+                    number == null ? "none" : number.text(),
+                    list == null ? List.of() : JsonReader.elements(list.text()));
         }
     }
 
@@ -151,9 +170,12 @@ class DocumentModelTest {
          * The client's last read. Only a replica that did not know all of a write may show something else than the
          * model.
          */
-        Shown shown = new Shown(Set.of(), "none");
+        Shown shown = new Shown(Set.of(), "none", List.of());
         /** Before a client's document is replaced, the node reads it from R replicas. One of them has what it read. */
         int readAt;
+
+        /** How many elements the client's last write has dropped from the list. */
+        int dropped;
 
         int change;
         int refused;
@@ -232,7 +254,7 @@ class DocumentModelTest {
         private void patch(int at) {
             change++;
             String element = ELEMENTS.get(random.nextInt(ELEMENTS.size()));
-            int kind = random.nextInt(5);
+            int kind = random.nextInt(this.kind == Kind.LISTS ? 10 : 5);
             int number = random.nextInt(1, 10);
             patch(at, kind, element, number);
             if (this.kind != Kind.SLOW && random.nextInt(3) == 0) {
@@ -250,7 +272,9 @@ class DocumentModelTest {
                 case 1 -> "{'discard':{'/set':['" + element + "']}}";
                 case 2 -> "{'remove':['/n']}";
                 case 3 -> "{'set':{'/n':" + number + "}}";
-                default -> "{'increment':{'/n':" + number + "}}";
+                case 4 -> "{'increment':{'/n':" + number + "}}";
+                case 5 -> "{'discard':{'/list':" + number % 3 + "}}";
+                default -> "{'append':{'/list':" + appended(number) + "}}";
             };
             log(key + " at " + at + ": " + json);
             replica.patch(json.replace('\'', '"'), key);
@@ -259,14 +283,27 @@ class DocumentModelTest {
             }
             switch (kind) {
                 case 0 -> model.attempts.add(new Attempt(new Written(change, Written.Kind.ADD, element, 0), at));
-                case 1 -> model.discard(element, model.copy());
+                case 1 -> model.discard(Written.Kind.ADD, element, model.copy());
                 case 2 -> model.removeNumber(model.copy());
                 case 3 -> {
                     model.removeNumber(model.copy());
                     model.attempts.add(new Attempt(new Written(change, Written.Kind.SET, "", number), at));
                 }
-                default -> model.attempts.add(new Attempt(new Written(change, Written.Kind.INCREMENT, "", number), at));
+                case 4 -> model.attempts.add(new Attempt(new Written(change, Written.Kind.INCREMENT, "", number), at));
+                case 5 -> model.discard(Written.Kind.APPEND, String.valueOf(number % 3), model.copy());
+                default -> {
+                    List<Integer> appended = appended(number);
+                    for (int i = 0; i < appended.size(); i++) {
+                        String text = appended.get(i).toString();
+                        model.attempts.add(new Attempt(new Written(change, Written.Kind.APPEND, text, i), at));
+                    }
+                }
             }
+        }
+
+        /** One element, or three of which at least two are equal. */
+        private static List<Integer> appended(int number) {
+            return number <= 3 ? List.of(number % 3) : List.of(number % 3, number % 2, number % 3);
         }
 
         /** The client changes what it has read, and writes all of it. */
@@ -287,6 +324,11 @@ class DocumentModelTest {
             int number = (hasNumber ? Integer.parseInt(shown.number) : 0) + (isNumberChanged ? 1 : 0);
             if (hasNumber || isNumberChanged) {
                 json.add("\"n\":" + number);
+            }
+            // The client may drop the beginning of the list.
+            dropped = kind == Kind.LISTS ? Math.min(random.nextInt(3), shown.list.size()) : 0;
+            if (dropped < shown.list.size()) {
+                json.add("\"list\":" + shown.list.subList(dropped, shown.list.size()));
             }
             String document = '{' + String.join(",", json) + '}';
             writeBack(at, document, other, isOtherChanged, elements.contains(other), isNumberChanged, number);
@@ -318,8 +360,9 @@ class DocumentModelTest {
             if (isOtherChanged && isOtherAdded) {
                 model.attempts.add(new Attempt(new Written(change, Written.Kind.ADD, other, 0), at));
             } else if (isOtherChanged) {
-                model.discard(other, read);
+                model.discard(Written.Kind.ADD, other, read);
             }
+            model.remove(read.appended().subList(0, dropped), read);
             if (isNumberChanged) {
                 model.removeNumber(read);
                 model.attempts.add(new Attempt(new Written(change, Written.Kind.SET, "", number), at));
@@ -330,6 +373,7 @@ class DocumentModelTest {
             Model model = models.get(at);
             Shown shown = Shown.of(replicas.get(at));
             assertThat(shown.elements).as("elements at %d after%s", at, history).isEqualTo(model.elements());
+            assertThat(shown.list).as("list at %d after%s", at, history).isEqualTo(model.list());
             assertThat(shown.number)
                     .as("number at %d after%s", at, history)
                     .isEqualTo(model.hasNumber() ? String.valueOf(model.number()) : "none");
@@ -367,6 +411,13 @@ class DocumentModelTest {
     void a_document_shows_what_the_model_shows_after_any_history() {
         for (int seed = 0; seed < SEEDS; seed++) {
             run(seed, Kind.USUAL);
+        }
+    }
+
+    @Test
+    void a_list_has_each_appended_element_once_and_in_order_after_any_history() {
+        for (int seed = 0; seed < SEEDS / 2; seed++) {
+            run(seed, Kind.LISTS);
         }
     }
 

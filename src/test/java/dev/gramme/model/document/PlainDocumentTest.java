@@ -101,13 +101,19 @@ class PlainDocumentTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            ["tea","tea"] | {"discard":{"/a":"milk"}}
-            [6,6,1]       | {"add":{"/a":3}}
-            [6,6.0,1]     | {"discard":{"/a":1}}
+            [6,6,1]   | {"add":{"/a":3}}
+            [6,6.0,1] | {"add":{"/a":3},"discard":{"/a":1}}
+            [6,6.0,1] | {"discard":{"/a":1},"add":{"/a":3}}
             """)
     void a_set_operation_that_would_drop_repeated_elements_is_refused(String array, String change) {
         assertThatThrownBy(() -> changed("{\"a\":" + array + '}', change))
                 .hasMessageContaining("/a is an array: it has repeated elements");
+    }
+
+    @Test
+    void a_discard_keeps_the_repeats_of_other_elements() {
+        assertEquals("{\"a\":[\"tea\",\"tea\"]}", changed("{\"a\":[\"tea\",\"tea\"]}", "{\"discard\":{\"/a\":\"milk\"}}"));
+        assertEquals("{\"a\":[6,6.0]}", changed("{\"a\":[6,6.0,1]}", "{\"discard\":{\"/a\":1}}"));
     }
 
     @Test

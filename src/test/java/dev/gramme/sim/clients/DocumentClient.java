@@ -33,9 +33,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client of documents that merge themselves. It increments a counter, adds and discards elements of a set, writes
- * documents back that it has read, and deletes them. If a change is not acknowledged, or the answer gets lost, it sends
- * the same request to another node.
+ * A client of documents that merge themselves. It increments a counter, adds and discards elements of a set, appends to
+ * a list in {@link Workload#LISTS}, writes documents back that it has read, and deletes them. If a change is not
+ * acknowledged, or the answer gets lost, it sends the same request to another node.
  */
 public final class DocumentClient {
     private static final int MAX_ATTEMPTS = 4;
@@ -82,7 +82,8 @@ public final class DocumentClient {
 
     /** Returns the clients of a simulation. */
     public static List<DocumentClient> of(SimCluster cluster) {
-        boolean isMain = cluster.workload().equals(Workload.DOCUMENTS);
+        boolean isMain = cluster.workload().equals(Workload.DOCUMENTS)
+                || cluster.workload().equals(Workload.LISTS);
         int clients = isMain ? 5 : cluster.scenario().hasDocuments() ? 2 : 0;
         return IntStream.rangeClosed(1, clients)
                 .mapToObj(number -> new DocumentClient(cluster, number, isMain ? 4 : 2))
@@ -112,7 +113,8 @@ public final class DocumentClient {
         if (dice < 5) {
             read(key);
         } else if (dice < 9) {
-            patch(key, DocumentChange.Kind.ADD, "");
+            boolean hasLists = cluster.workload().equals(Workload.LISTS);
+            patch(key, hasLists ? DocumentChange.Kind.APPEND : DocumentChange.Kind.ADD, "");
         } else if (dice < 12) {
             patch(key, DocumentChange.Kind.ADD, random.pick(ELEMENTS));
         } else if (dice < 15) {
@@ -158,6 +160,8 @@ public final class DocumentClient {
                 .put("add", new JsonObject().put("/items", added));
         if (kind == DocumentChange.Kind.DISCARD) {
             json.put("discard", new JsonObject().put("/items", element));
+        } else if (kind == DocumentChange.Kind.APPEND) {
+            json.put("append", new JsonObject().put("/log", new JsonArray(change.appended())));
         } else if (!element.isEmpty()) {
             added.add(element);
         }

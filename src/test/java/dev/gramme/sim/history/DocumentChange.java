@@ -16,6 +16,8 @@ public record DocumentChange(Write write, Kind kind, String element, SortedSet<S
     public enum Kind {
         /** Adds to the document. */
         ADD,
+        /** Also appends to the list {@code log}. */
+        APPEND,
         /** Removes the element, and adds the name. */
         DISCARD,
         /** Replaces what the client has read. */
@@ -29,7 +31,7 @@ public record DocumentChange(Write write, Kind kind, String element, SortedSet<S
     private static final int MAX_AMOUNT = 7;
 
     public int amount() {
-        return kind == Kind.ADD || kind == Kind.DISCARD ? amountOf(write.number()) : 0;
+        return kind == Kind.ADD || kind == Kind.APPEND || kind == Kind.DISCARD ? amountOf(write.number()) : 0;
     }
 
     /** Returns by how much the patch with this number increments {@code count}. */
@@ -45,9 +47,14 @@ public record DocumentChange(Write write, Kind kind, String element, SortedSet<S
         return kind == Kind.DISCARD || element.isEmpty() ? List.of(write.name()) : List.of(write.name(), element);
     }
 
+    /** Returns the elements that the change appends. Two of them are equal, and all changes share the last. */
+    public List<String> appended() {
+        return kind == Kind.APPEND ? List.of(write.name(), write.name(), "end") : List.of();
+    }
+
     private boolean removes(String item) {
         return switch (kind) {
-            case ADD, RENEW -> false;
+            case ADD, APPEND, RENEW -> false;
             case DISCARD -> element.equals(item);
             case PUT, DELETE -> !kept.contains(item) && !added().contains(item);
         };

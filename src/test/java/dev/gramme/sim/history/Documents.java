@@ -21,8 +21,9 @@ public final class Documents {
      * The answer to a client's read.
      *
      * @param items the names of changes, and elements that clients add and discard
+     * @param log the elements that clients have appended
      */
-    public record Content(long count, SortedSet<String> items) {
+    public record Content(long count, SortedSet<String> items, List<String> log) {
         /** Returns the numbers of the changes whose names are there. */
         public BitSet changes() {
             BitSet changes = new BitSet();
@@ -141,11 +142,13 @@ public final class Documents {
     public static Content contentOf(GetOutcome.Read read) {
         long count = 0;
         SortedSet<String> items = new TreeSet<>();
+        List<String> log = new ArrayList<>();
         for (Version version : read.visible().values()) {
             JsonObject json = new JsonObject(version.content().value().text());
             count += json.getLong("count", 0L);
             json.getJsonArray("items", new JsonArray()).forEach(item -> items.add((String) item));
+            json.getJsonArray("log", new JsonArray()).forEach(element -> log.add((String) element));
         }
-        return new Content(count, items);
+        return new Content(count, items, log);
     }
 }

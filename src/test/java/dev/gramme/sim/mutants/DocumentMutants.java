@@ -1,5 +1,8 @@
 package dev.gramme.sim.mutants;
 
+import dev.gramme.model.document.Change;
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.WriteMode;
@@ -87,6 +90,23 @@ final class DocumentMutants {
                     ? new Event.Put(
                             request, new PutCommand(put.key(), put.seen(), put.seenTime(), put.action(), put.options()))
                     : event;
+        }
+    }
+
+    /** Nodes take a retried append for a new one. */
+    static final class RepeatsAppends implements Tampering {
+        private long attempts;
+
+        @Override
+        public Event event(NodeId self, Event event) {
+            if (!(event instanceof Event.Put(long request, PutCommand put)) || !Change.appends(put.action())) {
+                return event;
+            }
+            Action anew = Actions.withIdempotencyKey(put.action(), Bytes.utf8("attempt " + attempts++));
+            return new Event.Put(
+                    request,
+                    new PutCommand(
+                            put.key(), put.seen(), put.seenTime(), anew, put.options(), put.requestTime(), put.mode()));
         }
     }
 

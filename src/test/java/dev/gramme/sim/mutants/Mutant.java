@@ -25,6 +25,7 @@ import dev.gramme.sim.checks.history.DotsAreUnique;
 import dev.gramme.sim.checks.history.FailedWritesNeverAppear;
 import dev.gramme.sim.checks.history.LaterWritesWin;
 import dev.gramme.sim.checks.history.ListingsAreComplete;
+import dev.gramme.sim.checks.history.ListsKeepAppends;
 import dev.gramme.sim.checks.history.ReachableQuorumsSucceed;
 import dev.gramme.sim.checks.history.RemovedElementsStayAway;
 import dev.gramme.sim.checks.history.SiblingsAreConcurrent;
@@ -222,6 +223,8 @@ enum Mutant {
             AntiEntropyMutants.CountsIncompleteOwners::new),
     DROPS_WHAT_WAS_READ(
             "documents beside isolated nodes", RemovedElementsStayAway.class, DocumentMutants.DropsWhatWasRead::new),
+    REPEATS_APPENDS(
+            "lists during crashes, with wrong clocks", ListsKeepAppends.class, DocumentMutants.RepeatsAppends::new),
     ORDERS_ELEMENTS_BY_NODE("documents", DocumentsConverge.class, DocumentMutants.OrdersElementsByNode::new),
     DELIVERS_HINTS_WITHOUT_ADMISSION(
             "crashes", BackgroundWorkIsAdmitted.class, () -> new BackgroundMutants.AlwaysAdmits(BackgroundWork.HINTS));

@@ -1,6 +1,8 @@
 package dev.gramme.protocol.node.admin;
 
+import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.Failure;
+import dev.gramme.protocol.coordinator.Admission;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.WriteWaiter;
@@ -76,6 +78,11 @@ public final class RestoreOperation {
                 // Indexes follow from the values.
                 .filter(each -> !Entries.isHidden(each.key().bucket()))
                 .toList();
+        String objection = Admission.objectionToLists(context.cluster());
+        if (!objection.isEmpty() && records.stream().anyMatch(each -> DocumentState.hasLists(each.state()))) {
+            refuse(event.request(), Failure.UNAVAILABLE, "the backup has appended elements, and " + objection, out);
+            return;
+        }
         if (backupRestore.isWaitingForFences(records, context.cluster())) {
             refuse(
                     event.request(),

@@ -11,11 +11,14 @@ import dev.gramme.http.MemoryNode;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.Reply;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.MiniCluster;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.MultiMap;
@@ -26,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -113,6 +117,34 @@ class DocumentWritesTest {
                             .status());
         }
         assertEquals("{\"visits\":2}", document(last));
+    }
+
+    @Test
+    void appends_at_several_nodes_keep_their_order_and_a_retried_one_counts_once() {
+        patch(last, "{\"append\":{\"/log\":[\"b\"]}}");
+        for (NodeId node : List.of(first, outsider, last)) {
+            patch(node, "{\"append\":{\"/log\":[\"a\",\"a\"]}}", "Idempotency-Key", "once");
+        }
+        patch(outsider, "{\"append\":{\"/log\":\"b\"}}");
+        assertEquals("{\"log\":[\"b\",\"a\",\"a\",\"b\"]}", document(first));
+    }
+
+    @Test
+    void lists_are_neither_written_nor_restored_while_a_member_runs_a_released_version() {
+        String append = "{\"append\":{\"/log\":1}}";
+        patch(first, append);
+        List<Message.KeyState> backup = List.of(new Message.KeyState(KEY, 0, five.held(first, KEY)));
+        ClusterView now = five.view();
+        TreeMap<NodeId, Integer> formats = new TreeMap<>(Map.of(last, MessageCodec.FORMAT_OF_LISTS - 1));
+        five.setView(first, new ClusterView(now.topology(), now.liveness(), new TreeSet<>(), formats, new TreeMap<>()));
+        String advice = "append needs the new version on all members: upgrade [" + last + "] first";
+
+        Reply refused = patch(first, append);
+        assertEquals(503, refused.status());
+        assertThat(refused.body()).asString(StandardCharsets.UTF_8).contains(advice);
+        assertThat(five.restores.get(five.restore(first, backup)).detail()).contains(advice);
+        assertEquals(204, patch(first, ONE_MORE).status());
+        assertEquals("{\"log\":[1],\"visits\":1}", document(first));
     }
 
     @Test

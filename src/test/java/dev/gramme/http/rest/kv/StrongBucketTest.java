@@ -122,6 +122,15 @@ class StrongBucketTest {
     }
 
     @Test
+    void a_retried_append_counts_once() {
+        put(first, "{\"log\":[1,1]}");
+        patch(second, "{\"append\":{\"/log\":[2,2]}}", "Idempotency-Key", "once");
+        patch(outsider, "{\"append\":{\"/log\":[2,2]}}", "Idempotency-Key", "once");
+
+        assertEquals("{\"log\":[1,1,2,2]}", text(get(last)));
+    }
+
+    @Test
     void only_the_first_create_succeeds_until_the_key_is_deleted() {
         assertEquals(204, put(outsider, "1", "If-None-Match", "*").status());
         assertEquals(412, put(last, "2", "If-None-Match", "*").status());

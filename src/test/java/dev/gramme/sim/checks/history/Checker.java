@@ -31,6 +31,7 @@ public interface Checker {
             new CountersAreExact(),
             new ChangesStay(),
             new RemovedElementsStayAway(),
+            new ListsKeepAppends(),
             new DocumentsConverge(),
             new StrongKeysAreLinearizable());
 

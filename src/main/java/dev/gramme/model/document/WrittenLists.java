@@ -1,0 +1,93 @@
+package dev.gramme.model.document;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the appended elements in a document that a client writes back. Its JSON has only arrays, and does not say which
+ * of their elements were appended.
+ *
+ * <p>If the client has left a list as it was, or only taken appended elements or all others out of it, the write leaves
+ * the rest alone. Any other array replaces all that the client has read, as {@code set} does. So a write never appends,
+ * and two concurrent ones can't double an element. An unchanged set is recognised too, also if it holds no texts.
+ */
+final class WrittenLists {
+    private final ReadDocument read;
+    private final Set<Part.Id> kept = new HashSet<>();
+
+    WrittenLists(ReadDocument read) {
+        this.read = read;
+    }
+
+    /** Returns what the change replaces: all that the client has read, but for the appended elements that it keeps. */
+    ReadDocument replaced() {
+        return read.ignoring(kept);
+    }
+
+    /** Returns the change without the appended elements that it keeps. */
+    Change withoutKept(Change change) {
+        if (!change.isWrittenBack()
+                || read.parts().allMatch(part -> part.leaf().isValue())
+                || !(change.operations().getFirst() instanceof Operation.Write write)) {
+            return change;
+        }
+        Map<String, List<Part>> fields =
+                read.parts().collect(Collectors.groupingBy(part -> part.leaf().path()));
+        Map<String, String> values = read.values();
+        List<Leaf> leaves = new ArrayList<>();
+        write.leaves().stream()
+                .collect(Collectors.groupingBy(Leaf::path, LinkedHashMap::new, Collectors.toList()))
+                .forEach((path, written) -> leaves.addAll(
+                        withoutKept(written, fields.getOrDefault(path, List.of()), values.getOrDefault(path, ""))));
+        return Change.put(leaves);
+    }
+
+    /**
+     * @param written the leaves of one field
+     * @param field the parts that the client has read there
+     * @param value the one of them that is shown, as {@link ReadDocument#values} has it; empty if there is none
+     */
+    private List<Leaf> withoutKept(List<Leaf> written, List<Part> field, String value) {
+        Leaf first = written.getFirst();
+        List<Part> appended =
+                field.stream().filter(part -> part.leaf().isAppended()).toList();
+        if (first.isValue() ? !first.text().startsWith("[") : appended.isEmpty()) {
+            return written;
+        }
+        List<Leaf> elements = first.isElement()
+                ? written
+                : JsonReader.elements(first.text()).stream()
+                        .map(text -> Leaf.element(first.path(), text))
+                        .toList();
+        List<String> texts = elements.stream().map(ReadDocument::comparable).toList();
+        List<Part> found = new ArrayList<>();
+        int end = elements.size();
+        for (Part part : appended.reversed()) {
+            if (end > 0 && texts.get(end - 1).equals(ReadDocument.comparable(part.leaf()))) {
+                found.add(part);
+                end--;
+            }
+        }
+        Set<String> set = field.stream()
+                .map(Part::leaf)
+                .filter(Leaf::isElement)
+                .map(ReadDocument::comparable)
+                .collect(Collectors.toSet());
+        List<Leaf> start = elements.subList(0, end);
+        Leaf array =
+                Leaf.value(first.path(), start.stream().map(Leaf::text).collect(Collectors.joining(",", "[", "]")));
+        boolean isAsRead = set.isEmpty()
+                ? ReadDocument.comparable(array).equals(value)
+                : end == set.size() && set.equals(new HashSet<>(texts.subList(0, end)));
+        if (!isAsRead && (end > 0 || found.isEmpty())) {
+            return written;
+        }
+        found.forEach(part -> kept.add(part.id()));
+        return set.isEmpty() && isAsRead ? List.of(array) : start;
+    }
+}

@@ -1,0 +1,263 @@
+package dev.gramme.model.document;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.gramme.model.request.Action;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import java.util.Collections;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The operation {@code append}. The JSON has single quotes. */
+class ListTest {
+    private final TestReplica.Time time = new TestReplica.Time();
+    private final TestReplica one = new TestReplica(1, time);
+    private final TestReplica two = new TestReplica(2, time);
+
+    private static String json(String quoted) {
+        return quoted.replace('\'', '"');
+    }
+
+    private static String appending(String elements) {
+        return json("{'append':{'/log':" + elements + "}}");
+    }
+
+    private static String document(String log) {
+        return json("{'log':" + log + "}");
+    }
+
+    private static Action.Patch patch(String change) {
+        return Change.patch(Bytes.utf8(json(change))).asPatch(Bytes.EMPTY);
+    }
+
+    private void sync() {
+        one.receive(two);
+        two.receive(one);
+        assertThat(one.read()).isEqualTo(two.read());
+    }
+
+    private void assertLog(String log) {
+        sync();
+        assertThat(one.read()).isEqualTo(document(log));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {}                  | {'append':{'/log':['a','a']}}                    | {'log':['a','a']}
+            {}                  | {'append':{'/log':[]}}                           | {'log':[]}
+            {}                  | {'append':{'/a/log':[[1],null]}}                 | {'a':{'log':[[1],null]}}
+            [1]                 | {'append':{'':{'n':1.50}}}                       | [1,{'n':1.50}]
+            {'log':[]}          | {'append':{'/log':'a'}}                          | {'log':['a']}
+            {'log':['b','a']}   | {'append':{'/log':['b','c']}}                    | {'log':['b','a','b','c']}
+            {'log':[6,6,1]}     | {'append':{'/log':[6]}}                          | {'log':[6,6,1,6]}
+            {'log':['a','b']}   | {'append':{'/log':'a'},'discard':{'/log':'a'}}   | {'log':['b','a']}
+            {'log':['a','b']}   | {'discard':{'/log':'a'},'append':{'/log':'a'}}   | {'log':['b','a']}
+            {'log':[1]}         | {'discard':{'/log':1},'append':{'/log':[2,2]}}   | {'log':[2,2]}
+            {'log':[6,1,6,1,2]} | {'discard':{'/log':1.0},'append':{'/log':1}}     | {'log':[6,6,2,1]}
+            {'a':{'b':1}}       | {'remove':['/a/b'],'append':{'/a/log':1}}        | {'a':{'log':[1]}}
+            """)
+    void an_append_has_the_same_result_in_a_bucket_that_merges_and_in_a_strong_one(
+            String before, String change, String after) {
+        one.put(json(before), CausalContext.EMPTY);
+        one.patch(json(change));
+        assertThat(one.read()).isEqualTo(json(after));
+        Content plain = Content.value(Bytes.utf8(json(before)), "application/json");
+        assertThat(PlainDocument.changed(plain, patch(change)).text()).isEqualTo(json(after));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'text'", "1", "null", "{}", "{'a':1}"})
+    void only_an_array_takes_an_append(String value) {
+        one.put(document(value), CausalContext.EMPTY);
+        assertThatThrownBy(() -> one.patch(appending("1"))).hasMessageContaining("nothing can be appended to it");
+    }
+
+    @Test
+    void a_list_is_no_number_and_no_object() {
+        one.patch(appending("1"));
+        assertThatThrownBy(() -> one.patch(json("{'increment':{'/log':1}}"))).hasMessageContaining("is an array");
+        assertThatThrownBy(() -> one.patch(json("{'set':{'/log/a':1}}"))).hasMessageContaining("is an array");
+        assertThatThrownBy(() -> patch("{'set':{'/log':[]},'append':{'/log':1}}"))
+                .hasMessageContaining("two operations change /log");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'x','y'", "6,6,1"})
+    void concurrent_appends_all_stay_and_the_array_before_them_is_there_once(String array) {
+        one.put(document('[' + array + ']'), CausalContext.EMPTY);
+        sync();
+        two.patch(appending("['a','a']"));
+        one.patch(appending("['a','b']"));
+        assertLog('[' + array + ",'a','a','a','b']");
+    }
+
+    @Test
+    void an_append_follows_the_ones_that_it_has_seen_also_if_its_clock_is_behind() {
+        two.patch(appending("1"));
+        sync();
+        time.wallMillis -= 10_000;
+        one.patch(appending("2"));
+        assertLog("[1,2]");
+    }
+
+    @Test
+    void a_retried_append_is_there_once_at_the_place_of_its_first_attempt() {
+        two.patch(appending("['a','a']"), "retried");
+        two.patch(appending("'b'"));
+        one.patch(appending("['a','a']"), "retried");
+        assertLog("['a','a','b']");
+    }
+
+    @Test
+    void a_discard_removes_all_equal_elements_that_it_has_seen() {
+        one.put(document("['a','b']"), CausalContext.EMPTY);
+        one.patch(appending("['a','c','c','a']"));
+        sync();
+        two.patch(appending("'a'"));
+        one.patch(json("{'discard':{'/log':'a'}}"));
+        assertLog("['b','c','c','a']");
+        one.patch(json("{'discard':{'/log':['a','b','c']}}"));
+        assertLog("[]");
+    }
+
+    @Test
+    void concurrent_discards_of_appended_elements_leave_an_array_with_repeats_alone() {
+        one.put(document("[6,6]"), CausalContext.EMPTY);
+        one.patch(appending("[1,2.0,1,3]"));
+        sync();
+        one.patch(json("{'discard':{'/log':1}}"));
+        two.patch(json("{'discard':{'/log':2}}"));
+        assertLog("[6,6,3]");
+        assertThat(DocumentState.of(one.state).conflicts()).isEmpty();
+    }
+
+    @Test
+    void an_add_does_not_repeat_an_appended_element() {
+        one.patch(appending("['a','a']"));
+        one.patch(json("{'add':{'/log':['a','b']}}"));
+        assertLog("['b','a','a']");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {'set':{'/log':[7,7]}} | [7,7,2] | {}
+            {'set':{'/log':['x']}} | ['x',2] | {}
+            {'set':{'/log':'x'}}   | [2]     | {/log=['x']}
+            {'remove':['/log']}    | [2]     | {}
+            """)
+    void an_append_stays_if_another_client_replaces_the_list(String change, String log, String conflicts) {
+        one.patch(appending("1"));
+        sync();
+        two.patch(appending("2"));
+        one.patch(json(change));
+        assertLog(log);
+        assertThat(DocumentState.of(one.state).conflicts()).hasToString(json(conflicts));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            [6,6]     | [6,6,'a','b','b']         | [6,6,'b','b','c']
+            ['x','y'] | ['x','y','a','b','b']     | ['x','y','b','b','c']
+            []        | ['a','b','b']             | ['b','b','c']
+            ['x']     | ['x','a','b']             | ['x','b','c']
+            [6,6]     | ['a','b']                 | ['b','c']
+            """)
+    void a_put_leaves_the_appended_elements_that_its_client_has_kept_as_they_are_now(
+            String array, String written, String log) {
+        one.put(document(array), CausalContext.EMPTY);
+        one.patch(appending("['a','b','b']"));
+        CausalContext seen = one.context();
+        one.patch(appending("'c'"));
+        sync();
+        one.put(document(written), seen);
+        two.put(two.read().replace("\"a\",", ""), two.context());
+        assertLog(log);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"[1,2,3] | true", "[1,2,2,3] | true", "[1,2,3] | false"})
+    void a_put_keeps_an_array_of_which_another_client_has_made_a_set(String array, boolean isInformed) {
+        one.put(document(array), CausalContext.EMPTY);
+        CausalContext seen = one.context();
+        one.patch(json("{'append':{'/log':4},'discard':{'/log':2}}"));
+        (isInformed ? one : two).put(document(array), seen);
+        assertLog("[1,3,4]");
+    }
+
+    @Test
+    void a_put_keeps_a_set_of_numbers_that_another_client_has_changed() {
+        one.patch(json("{'add':{'/log':[1,2,3]}}"));
+        CausalContext seen = one.context();
+        one.patch(json("{'add':{'/log':4},'discard':{'/log':2}}"));
+        one.put(document("[1,2,3]"), seen);
+        assertLog("[1,3,4]");
+    }
+
+    @Test
+    void a_long_element_stays_discarded_when_a_client_writes_it_back() {
+        String element = "'" + "long ".repeat(30) + "'";
+        one.patch(appending("[1," + element + ",1]"));
+        CausalContext seen = one.context();
+        one.patch(json("{'discard':{'/log':" + element + "}}"));
+        one.put(document("[1," + element + ",1]"), seen);
+        assertLog("[1,1]");
+    }
+
+    @Test
+    void a_put_with_other_elements_replaces_the_list_that_its_client_has_read() {
+        one.patch(appending("[1,1]"));
+        CausalContext seen = one.context();
+        one.patch(appending("2"));
+        sync();
+        one.put(document("[1,8,1]"), seen);
+        two.put(document("[1,9,1]"), seen);
+        assertLog("[1,9,1,2]");
+    }
+
+    @Test
+    void a_put_at_a_node_that_does_not_know_the_list_doubles_nothing() {
+        one.put(document("[0]"), CausalContext.EMPTY);
+        one.patch(appending("[1,1]"));
+        CausalContext seen = one.context();
+        one.patch(appending("2"));
+        two.put(document("[0,1,1]"), seen);
+        assertLog("[0,1,1,2]");
+    }
+
+    @Test
+    void an_append_to_an_expired_document_begins_a_new_list() {
+        one.change(patch(appending("1")).withExpiry(time.wallMillis + 100), CausalContext.EMPTY);
+        one.patch(appending("2"));
+        assertLog("[1,2]");
+        time.wallMillis += 100;
+        one.patch(appending("3"));
+        assertLog("[3]");
+    }
+
+    @Test
+    void each_appended_element_counts_as_a_value() {
+        String half = Collections.nCopies(DocumentLimits.MAX_VALUES / 2, 1).toString();
+        one.patch(appending(half));
+        one.patch(appending(half));
+        assertThatThrownBy(() -> one.patch(appending("1"))).hasMessageContaining("would have 4097 values");
+        assertThatThrownBy(() -> patch(appending(
+                        Collections.nCopies(DocumentLimits.MAX_VALUES + 1, 1).toString())))
+                .hasMessageContaining("the request has 4097 values");
+    }
+
+    @Test
+    void a_condition_sees_the_list_before_the_append() {
+        Action.Patch once = patch("{'if':{'/log':{'lacks':'a'}},'append':{'/log':['a','a']}}");
+        Bytes first = PlainDocument.changed(null, once);
+        assertThat(first.text()).isEqualTo(document("['a','a']"));
+        assertThatThrownBy(() -> PlainDocument.changed(Content.value(first, "application/json"), once))
+                .hasMessageContaining("does not hold");
+    }
+}
