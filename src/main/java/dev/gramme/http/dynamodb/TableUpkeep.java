@@ -27,7 +27,9 @@ import java.math.BigDecimal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jboss.logging.Logger;
@@ -44,6 +46,9 @@ class TableUpkeep {
     /** The search for expired items rests so many times as long as it works. */
     private static final int REST_FACTOR = 20;
 
+    /** The time of a search includes waiting, so its rest is also limited by the pages and items that it has read. */
+    private static final int MAX_REST_MILLIS_PER_READ = 5;
+
     /** Leaves room among the background deletes for those of clients. */
     private static final int MAX_DELETES = 4;
 
@@ -58,6 +63,7 @@ class TableUpkeep {
     private final RingAdmin ring;
     private final LocalNode node;
     private final IdempotencyKeys idempotencyKeys;
+    private final AtomicLong reads = new AtomicLong();
 
     TableUpkeep(
             Vertx vertx,
@@ -79,22 +85,22 @@ class TableUpkeep {
     }
 
     void start(@Observes Router router) {
-        repeat(this::emptyDeletedTables, 0, LEAST_PAUSE_MILLIS);
-        repeat(this::deleteExpiredItems, REST_FACTOR, LEAST_PAUSE_MILLIS);
+        repeat(this::emptyDeletedTables, tookMillis -> LEAST_PAUSE_MILLIS, LEAST_PAUSE_MILLIS);
+        repeat(this::deleteExpiredItems, tookMillis -> restMillis(tookMillis, reads.getAndSet(0)), LEAST_PAUSE_MILLIS);
     }
 
-    private void repeat(Supplier<Uni<?>> task, int restFactor, long afterMillis) {
+    static long restMillis(long tookMillis, long reads) {
+        return Math.max(LEAST_PAUSE_MILLIS, Math.min(REST_FACTOR * tookMillis, MAX_REST_MILLIS_PER_READ * reads));
+    }
+
+    private void repeat(Supplier<Uni<?>> task, LongUnaryOperator rest, long afterMillis) {
         vertx.setTimer(afterMillis, timer -> {
             long began = System.nanoTime();
             Uni.createFrom()
                     .deferred(task::get)
                     .onTermination()
                     .invoke(() -> repeat(
-                            task,
-                            restFactor,
-                            Math.max(
-                                    LEAST_PAUSE_MILLIS,
-                                    restFactor * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began))))
+                            task, rest, rest.applyAsLong(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began))))
                     .subscribe()
                     .with(done -> {}, TableUpkeep::postponed);
         });
@@ -182,6 +188,7 @@ class TableUpkeep {
                 true);
         return Uni.createFrom()
                 .deferred(() -> walk.next(Page.MAX_STEP))
+                .invoke(some -> reads.addAndGet(1L + some.size()))
                 .call(some -> forEach(
                         some.stream().filter(expired::holdsFor).toList(),
                         item -> items.write(new ItemWrite(

@@ -72,6 +72,12 @@ class TableUpkeepTest {
         assertThat(DynamoDbServer.await(items.get(stored, key, true))).isEmpty();
     }
 
+    @Test
+    void a_search_that_has_only_waited_does_not_delay_the_next() {
+        assertThat(TableUpkeep.restMillis(12_000, 256 + 24)).isEqualTo(5_000);
+        assertThat(TableUpkeep.restMillis(12_000, 1_000_000)).isEqualTo(240_000);
+    }
+
     private static Answer setTimeToLive(boolean isEnabled, String attribute) {
         return dynamo.send(
                 "UpdateTimeToLive",
