@@ -97,7 +97,7 @@ public class AccessFilter {
 
     private void check(RoutingContext http, AccessKeyTable table) {
         KeyPath keyPath = KeyPathFilter.find(http);
-        if ((keyPath != null && table.isOpen()) || isSigned(http)) {
+        if ((keyPath != null && table.isOpen()) || isForDynamoDb(http)) {
             http.next();
             return;
         }
@@ -135,9 +135,13 @@ public class AccessFilter {
         }
     }
 
-    /** Whether the request is for DynamoDB's API. That checks signatures itself, because they cover the body. */
-    private static boolean isSigned(RoutingContext http) {
-        return http.request().method() == HttpMethod.POST
+    /**
+     * Whether the request is for DynamoDB's API. That checks signatures itself, because they cover the body. Its health
+     * check needs none.
+     */
+    private static boolean isForDynamoDb(RoutingContext http) {
+        HttpMethod method = http.request().method();
+        return (method == HttpMethod.POST || method == HttpMethod.GET)
                 && http.normalizedPath().equals("/");
     }
 

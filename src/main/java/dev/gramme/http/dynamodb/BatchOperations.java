@@ -5,20 +5,26 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.http.Client;
 import dev.gramme.model.access.Right;
+import dev.gramme.model.expression.Projection;
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.WireItems;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * BatchGetItem and BatchWriteItem. Their items are carried out at once, each alone; those that fail come back as
@@ -64,16 +70,18 @@ class BatchOperations implements Operations {
     }
 
     private static Map<String, Input.Member> requestItems(Call call) {
-        Input.Member given = call.input().get("RequestItems");
-        if (given.entries().isEmpty()) {
-            throw Refusal.invalid("The requestItems parameter is required for " + call.operation());
+        boolean isWrite = call.operation().equals("BatchWriteItem");
+        Input.Member given = call.input().terse().get("RequestItems");
+        if (isWrite && given.entries().isEmpty()) {
+            throw Refusal.invalid("The requestItems parameter is required for BatchWriteItem");
         }
+        given.required().length(1, Integer.MAX_VALUE);
         if (!given.entries().keySet().stream()
                 .allMatch(name -> Call.nameIn(name).matches("[a-zA-Z0-9_.-]{3,255}"))) {
             given.violates(
                     "Map keys must satisfy constraint: [Member must have length less than or equal to 255, Member must have length greater than or equal to 3, Member must satisfy regular expression pattern: [a-zA-Z0-9_.-]+]");
         }
-        return given.entries();
+        return (isWrite ? call.input().get("RequestItems") : given).entries();
     }
 
     private Uni<ObjectNode> get(Call call) {
@@ -90,20 +98,23 @@ class BatchOperations implements Operations {
                                 .size())
                         .sum(),
                 MAX_KEYS);
+        Map<String, Projection> projections = new LinkedHashMap<>();
+        asked.forEach((name, given) -> projections.put(name, ItemOperations.projection(given.object())));
+        Map<String, List<Item>> keysByTable = itemsByTable(
+                asked, given -> given.object().get("Keys").elements().stream().map(key -> WireItems.item(key.json())));
         ObjectNode answer = Replies.object();
         answer.putObject("UnprocessedKeys");
         List<Part<?>> parts = new ArrayList<>();
         List<Capacity> capacities = new ArrayList<>();
         AtomicLong bytes = new AtomicLong();
-        asked.forEach((name, given) -> {
-            UnaryOperator<Item> projection = ItemOperations.projection(given.object());
+        keysByTable.forEach((name, keys) -> {
+            Input.Member given = Objects.requireNonNull(asked.get(name));
+            Projection projection = Objects.requireNonNull(projections.get(name));
             boolean isConsistent = given.object().get("ConsistentRead").flag(false);
-            List<Item> keys = given.object().get("Keys").elements().stream()
-                    .map(key -> WireItems.item(key.json()))
-                    .toList();
             StoredTable stored = tables.require(call, Call.nameIn(name));
             keys.forEach(stored.table()::checkKey);
-            checkKeys(call, Right.READ, stored, keys);
+            projection.paths().forEach(path -> path.checkAgainst(stored.table()));
+            keys.forEach(key -> call.require(Right.READ, stored.table(), key));
             Capacity capacity = new Capacity(stored.table(), wanted);
             capacities.add(capacity);
             ArrayNode found = answer.withObjectProperty("Responses").putArray(name);
@@ -112,7 +123,7 @@ class BatchOperations implements Operations {
                 boolean fits = bytes.addAndGet(size) <= MAX_ANSWER_BYTES;
                 if (fits) {
                     capacity.read(null, size, isConsistent);
-                    item.map(projection).map(WireItems::json).ifPresent(found::add);
+                    item.map(projection::of).map(WireItems::json).ifPresent(found::add);
                 }
                 return fits;
             };
@@ -153,40 +164,41 @@ class BatchOperations implements Operations {
         ObjectNode unprocessed = answer.putObject("UnprocessedItems");
         List<Part<?>> parts = new ArrayList<>();
         List<Capacity> capacities = new ArrayList<>();
-        asked.forEach((name, given) -> {
-            List<Item> written =
-                    given.objects().stream().map(BatchOperations::itemOf).toList();
-            StoredTable stored = tables.require(call, Call.nameIn(name));
-            Capacity capacity = new Capacity(stored.table(), wanted);
-            capacities.add(capacity);
-            for (int i = 0; i < written.size(); i++) {
-                JsonNode request = given.json().get(i);
-                parts.add(write(
-                        call,
-                        stored,
-                        written.get(i),
-                        request.hasNonNull("DeleteRequest"),
-                        capacity,
-                        () -> unprocessed.withArrayProperty(name).add(request)));
-            }
-            checkKeys(call, Right.WRITE, stored, written);
-            if (wantsMetrics) {
-                written.stream()
-                        .flatMap(item -> ItemOperations.collectionMetrics(stored.table(), item).stream())
-                        .distinct()
-                        .forEach(metrics -> answer.withObjectProperty("ItemCollectionMetrics")
-                                .withArrayProperty(name)
-                                .add(metrics));
-            }
-        });
+        Set<Key> keys = new HashSet<>();
+        itemsByTable(asked, given -> given.objects().stream().map(BatchOperations::itemOf))
+                .forEach((name, written) -> {
+                    StoredTable stored = tables.require(call, Call.nameIn(name));
+                    Capacity capacity = new Capacity(stored.table(), wanted);
+                    capacities.add(capacity);
+                    for (int i = 0; i < written.size(); i++) {
+                        JsonNode request =
+                                Objects.requireNonNull(asked.get(name)).json().get(i);
+                        parts.add(write(
+                                call,
+                                stored,
+                                written.get(i),
+                                request.hasNonNull("DeleteRequest"),
+                                capacity,
+                                () -> unprocessed.withArrayProperty(name).add(request)));
+                    }
+                    written.forEach(item -> checkNew(keys.add(stored.keyOf(item))));
+                    written.forEach(item -> call.require(Right.WRITE, stored.table(), item));
+                    if (wantsMetrics) {
+                        written.stream()
+                                .flatMap(item -> ItemOperations.collectionMetrics(stored.table(), item).stream())
+                                .distinct()
+                                .forEach(metrics -> answer.withObjectProperty("ItemCollectionMetrics")
+                                        .withArrayProperty(name)
+                                        .add(metrics));
+                    }
+                });
         return run(parts, capacities, answer);
     }
 
     private Part<?> write(
             Call call, StoredTable stored, Item item, boolean isDelete, Capacity capacity, Runnable postpone) {
-        if (isDelete) {
-            stored.table().checkKey(item);
-        } else {
+        stored.table().checkKey(isDelete ? item : item.only(stored.table().key().names()));
+        if (!isDelete) {
             stored.table().checkItem(item);
         }
         ItemWrite.Shown shown = new ItemWrite.Shown(capacity.isWanted(), false, false);
@@ -227,11 +239,20 @@ class BatchOperations implements Operations {
         }
     }
 
-    private static void checkKeys(Call call, Right right, StoredTable stored, List<Item> all) {
-        if (all.stream().map(stored.table()::nameOf).distinct().count() < all.size()) {
+    /** Reads all keys or items before any table is looked for. A table may occur twice: by its name and by its ARN. */
+    private static Map<String, List<Item>> itemsByTable(
+            Map<String, Input.Member> asked, Function<Input.Member, Stream<Item>> reading) {
+        Map<String, List<Item>> all = new LinkedHashMap<>();
+        asked.forEach((name, given) -> all.put(name, reading.apply(given).toList()));
+        Set<Map.Entry<String, Item>> seen = new HashSet<>();
+        all.forEach((name, some) -> some.forEach(item -> checkNew(seen.add(Map.entry(Call.nameIn(name), item)))));
+        return all;
+    }
+
+    private static void checkNew(boolean isNew) {
+        if (!isNew) {
             throw Refusal.invalid("Provided list of item keys contains duplicates");
         }
-        all.forEach(item -> call.require(right, stored.table(), item));
     }
 
     /** Fails if all parts have failed, or if one would fail again. */

@@ -6,7 +6,9 @@ import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.Value;
 import dev.gramme.model.version.Bytes;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param client null if the cluster asks for no keys
  * @param region that the client has signed for
  * @param idempotencyKey the same in all attempts of an SDK's call, and in no other request
- * @param mayBeRetry whether an earlier attempt may have been carried out
+ * @param attempt the number of this attempt at an SDK's call, from 1; 0 if the SDK does not tell
  */
 record Call(
         String operation,
@@ -27,8 +29,44 @@ record Call(
         @Nullable Client client,
         String region,
         Bytes idempotencyKey,
-        boolean mayBeRetry) {
+        int attempt) {
+    private static final Pattern ATTEMPT = Pattern.compile("attempt=([0-9]{1,9})");
+    private static final Pattern RETRIES = Pattern.compile("^([0-9]{1,9})/");
     private static final Pattern ARN = Pattern.compile("arn:[^:]+:dynamodb:[^:]*:[^:]*:table/([a-zA-Z0-9_.-]{3,255})");
+
+    /** Returns the id that all attempts at an SDK's call share; null if there is none. */
+    static @Nullable String invocationOf(HttpServerRequest request) {
+        return sdkHeader(request, "invocation-id");
+    }
+
+    static int attemptOf(HttpServerRequest request) {
+        Matcher attempt = ATTEMPT.matcher(String.valueOf(sdkHeader(request, "request")));
+        Matcher retries = RETRIES.matcher(String.valueOf(sdkHeader(request, "retry")));
+        return attempt.find()
+                ? Integer.parseInt(attempt.group(1))
+                : retries.find() ? Integer.parseInt(retries.group(1)) + 1 : 0;
+    }
+
+    /** The SDK for PHP has a prefix of its own. An empty header counts as none. */
+    private static @Nullable String sdkHeader(HttpServerRequest request, String name) {
+        return Stream.of("amz-sdk-", "aws-sdk-")
+                .map(prefix -> request.getHeader(prefix + name))
+                .filter(value -> value != null && !value.isBlank())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Whether an earlier attempt may have been carried out. */
+    boolean mayBeRetry() {
+        return attempt != 1;
+    }
+
+    /** Returns the idempotency key in the form of a random UUID. */
+    String id() {
+        return new StringBuilder(UUID.nameUUIDFromBytes(idempotencyKey.array()).toString())
+                .replace(14, 15, "4")
+                .toString();
+    }
 
     /** Returns the name in the parameter TableName. AWS checks it before all others. */
     String tableName() {

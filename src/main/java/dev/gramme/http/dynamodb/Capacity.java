@@ -74,7 +74,7 @@ final class Capacity {
     }
 
     private static @Nullable Item entry(TableIndex index, @Nullable Item item) {
-        return item != null && index.key().isIn(item) ? index.project(item) : null;
+        return item != null && index.contains(item) ? index.project(item) : null;
     }
 
     private static double writeUnits(@Nullable Item item) {

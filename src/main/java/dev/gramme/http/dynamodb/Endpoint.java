@@ -13,6 +13,7 @@ import dev.gramme.http.RequestRunner;
 import dev.gramme.http.RestLimits;
 import dev.gramme.http.access.AccessFilter;
 import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.RequestTypes;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.runtime.beans.AccessKeys;
@@ -73,6 +74,12 @@ public class Endpoint {
 
     void addRoute(@Observes Router router) {
         router.post("/").handler(this::handle);
+        if (isOn) {
+            router.get("/")
+                    .handler(http -> http.response()
+                            .putHeader(HttpHeaders.CONTENT_TYPE, "text/plain")
+                            .end("healthy: " + Signature.hostOf(http.request())));
+        }
     }
 
     private void handle(RoutingContext http) {
@@ -144,9 +151,8 @@ public class Endpoint {
         if (!json.isObject()) {
             throw new Refusal(Refusal.Kind.SERIALIZATION, "The body is not a JSON object.");
         }
-        String invocation = request.getHeader("amz-sdk-invocation-id");
-        boolean isFirstAttempt =
-                String.valueOf(request.getHeader("amz-sdk-request")).matches(".*attempt=1(\\D.*)?");
+        RequestTypes.check(name, json);
+        String invocation = Call.invocationOf(request);
         // With the body's checksum, so that a client that reuses its id loses no other write.
         Bytes idempotencyKey = invocation == null
                 ? idempotencyKeys.of(null)
@@ -164,7 +170,7 @@ public class Endpoint {
                         client,
                         region,
                         idempotencyKey,
-                        invocation != null && !isFirstAttempt))
+                        invocation == null ? 1 : Call.attemptOf(request)))
                 .map(Replies::of);
     }
 

@@ -5,6 +5,7 @@ import dev.gramme.model.expression.KeyCondition;
 import dev.gramme.model.expression.Placeholders;
 import dev.gramme.model.expression.Projection;
 import dev.gramme.model.expression.Update;
+import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.WireItems;
 import java.util.LinkedHashMap;
@@ -66,7 +67,7 @@ final class Expressions {
         if (given.text().isEmpty()) {
             throw Refusal.invalid("Empty attribute name provided");
         }
-        return given.text();
+        return Item.checkName(given.text());
     }
 
     private <T> Map<String, T> read(String parameter, char sign, Function<Input.Member, T> reading) {

@@ -3,11 +3,13 @@ package dev.gramme.http.dynamodb;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.WireItems;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -18,18 +20,25 @@ final class Input {
     private final JsonNode json;
     private final String path;
     private final List<String> violations;
+    private final boolean isTerse;
 
     Input(JsonNode request) {
-        this(request, "", new ArrayList<>());
+        this(request, "", new ArrayList<>(), false);
     }
 
-    private Input(JsonNode json, String path, List<String> violations) {
+    private Input(JsonNode json, String path, List<String> violations, boolean isTerse) {
         if (!json.isObject() && !json.isMissingNode() && !json.isNull()) {
             throw Refusal.unexpected(json, "Structure");
         }
         this.json = json;
         this.path = path;
         this.violations = violations;
+        this.isTerse = isTerse;
+    }
+
+    /** Returns this object with AWS's other wording of violations: no value, and names as the request has them. */
+    Input terse() {
+        return new Input(json, path, violations, true);
     }
 
     boolean has(String name) {
@@ -37,7 +46,8 @@ final class Input {
     }
 
     Member get(String name) {
-        return new Member(json.path(name), path + Character.toLowerCase(name.charAt(0)) + name.substring(1));
+        return new Member(
+                json.path(name), path + (isTerse ? name : Character.toLowerCase(name.charAt(0)) + name.substring(1)));
     }
 
     /** @throws Refusal if a constraint of any member of the request does not hold */
@@ -72,19 +82,29 @@ final class Input {
         }
 
         Member violates(String constraint) {
-            String shown = !isGiven()
-                    ? "null"
-                    : "'"
-                            + (value.isValueNode()
-                                    ? value.asText()
-                                    : value.isObject()
-                                            ? value.toString()
-                                            : value.valueStream()
-                                                    .map(each -> each.isValueNode() ? each.asText() : each.toString())
-                                                    .toList())
-                            + "'";
-            violations.add("Value " + shown + " at '" + at + "' failed to satisfy constraint: " + constraint);
+            String shown = isTerse ? "" : isGiven() ? "'" + shown(value) + "' " : "null ";
+            violations.add("Value " + shown + "at '" + at + "' failed to satisfy constraint: " + constraint);
             return this;
+        }
+
+        /** As AWS prints its Java objects. Only two lists of objects have constraints: key schemas and batches. */
+        private String shown(JsonNode part) {
+            if (part.isValueNode()) {
+                return part.asText();
+            }
+            if (part.isArray()) {
+                return part.valueStream().map(this::shown).toList().toString();
+            }
+            if (part.equals(value)) {
+                return part.propertyStream()
+                        .map(entry -> entry.getKey() + '=' + shown(entry.getValue()))
+                        .collect(Collectors.joining(", ", "{", "}"));
+            }
+            return at.endsWith("keySchema")
+                    ? "KeySchemaElement(attributeName="
+                            + part.path("AttributeName").textValue() + ", keyType="
+                            + part.path("KeyType").textValue() + ')'
+                    : "WriteRequest(...)";
         }
 
         Member required() {
@@ -115,7 +135,7 @@ final class Input {
             if (isGiven() && !value.isTextual()) {
                 throw Refusal.unexpected(value, "String");
             }
-            return value.asText();
+            return WireItems.checkUnicode(value.asText());
         }
 
         /** Returns an empty text if the member is missing. */
@@ -127,10 +147,7 @@ final class Input {
         }
 
         boolean flag(boolean otherwise) {
-            if (isGiven() && !value.isBoolean()) {
-                throw Refusal.unexpected(value, "Boolean");
-            }
-            return value.asBoolean(otherwise);
+            return isGiven() ? WireItems.flag(value) : otherwise;
         }
 
         long number(long least, long most, long otherwise) {
@@ -147,7 +164,7 @@ final class Input {
 
         /** A missing one has no members. */
         Input object() {
-            return new Input(value, at + '.', violations);
+            return new Input(value, at + '.', violations, isTerse);
         }
 
         List<Member> elements() {

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 
 /** GetItem, PutItem, UpdateItem and DeleteItem. */
 @Singleton
@@ -33,12 +32,12 @@ class ItemOperations implements Operations {
     }
 
     /** Reads what GetItem and each table of BatchGetItem have in common. */
-    static UnaryOperator<Item> projection(Input input) {
+    static Projection projection(Input input) {
         Expressions expressions =
                 new Expressions(input, List.of(OlderParameters.ATTRIBUTES), List.of(Expressions.PROJECTION));
         Projection projection = expressions.projection();
         expressions.checkAllUsed();
-        return projection == null ? item -> item : projection::of;
+        return projection == null ? Projection.ALL : projection;
     }
 
     private Uni<ObjectNode> get(Call call) {
@@ -49,15 +48,16 @@ class ItemOperations implements Operations {
         boolean isConsistent = input.get("ConsistentRead").flag(false);
         input.check();
         Item key = WireItems.item(given.json());
-        UnaryOperator<Item> projection = projection(input);
+        Projection projection = projection(input);
         StoredTable stored = tables.require(call, name);
         stored.table().checkKey(key);
+        projection.paths().forEach(path -> path.checkAgainst(stored.table()));
         call.require(Right.READ, stored.table(), key);
         return items.get(stored, stored.keyOf(key), isConsistent).map(found -> {
             Capacity capacity = new Capacity(stored.table(), wanted);
             capacity.read(null, capacity.isWanted() ? found.map(Item::itemBytes).orElse(0) : 0, isConsistent);
             ObjectNode answer = Replies.object();
-            found.ifPresent(item -> answer.set("Item", WireItems.json(projection.apply(item))));
+            found.ifPresent(item -> answer.set("Item", WireItems.json(projection.of(item))));
             return capacity.addTo(answer);
         });
     }

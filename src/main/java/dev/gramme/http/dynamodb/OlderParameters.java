@@ -192,12 +192,7 @@ final class OlderParameters {
         input.get(UPDATES)
                 .entries()
                 .forEach((attribute, given) -> actions.add(action(Path.of(attribute), given.object())));
-        return new Update(
-                actions,
-                actions.isEmpty()
-                        || actions.stream()
-                                .anyMatch(action ->
-                                        action.kind() == Update.Kind.SET || action.kind() == Update.Kind.ADD));
+        return new Update(actions, false);
     }
 
     private static Update.Action action(Path path, Input given) {

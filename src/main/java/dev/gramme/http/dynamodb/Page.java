@@ -28,6 +28,8 @@ final class Page {
     private final Table table;
     private final @Nullable TableIndex index;
     private final Walk walk;
+    private final Capacity capacity;
+    private final boolean fetchesItems;
     private final ArrayNode items = JsonNodeFactory.instance.arrayNode();
     private int count;
     private int scanned;
@@ -39,6 +41,8 @@ final class Page {
         this.table = table;
         this.index = index;
         this.walk = walk;
+        this.capacity = new Capacity(table, asked.capacity());
+        this.fetchesItems = index != null && asked.needsMoreThan(index);
     }
 
     /** Returns the attributes of a LastEvaluatedKey. */
@@ -64,7 +68,7 @@ final class Page {
     }
 
     private void take(Item item) {
-        if (isFull() || (index != null && !index.key().isIn(item))) {
+        if (isFull() || (index != null && !index.contains(item))) {
             return;
         }
         Item inIndex = index == null ? item : index.project(item);
@@ -73,6 +77,9 @@ final class Page {
         scanned++;
         bytes += inIndex.itemBytes();
         last = item;
+        if (fetchesItems) {
+            capacity.read(null, item.itemBytes(), asked.isConsistent());
+        }
         Condition filter = asked.filter();
         Projection projection = asked.projection();
         if (filter == null || filter.holdsFor(known)) {
@@ -92,7 +99,6 @@ final class Page {
         if (isFull()) {
             answer.set("LastEvaluatedKey", WireItems.json(last.only(keyNames(table, index))));
         }
-        Capacity capacity = new Capacity(table, asked.capacity());
         capacity.read(index, bytes, asked.isConsistent());
         return capacity.addTo(answer);
     }

@@ -93,6 +93,7 @@ class PageOperations implements Operations {
         KeySchema key = index == null ? stored.table().key() : index.key();
         KeyCondition condition = KeyCondition.of(asked.keyTests(), key);
         checkFilter(asked, key, call.input().has(Expressions.FILTER) ? "Filter Expression" : "QueryFilter");
+        asked.paths().forEach(path -> path.checkAgainst(stored.table()));
         Item start = asked.start();
         if (start != null && !condition.whole().holdsFor(start)) {
             throw Refusal.invalid(
@@ -102,14 +103,14 @@ class PageOperations implements Operations {
         }
         call.require(Right.READ, name, index != null && index.isGlobal() ? null : condition.hash());
         if (index == null) {
-            return new Page(
-                            asked,
-                            stored.table(),
-                            null,
-                            key.range() == null
-                                    ? only(stored, condition, asked)
-                                    : collection(stored, condition, start, backwards, asked.isConsistent()))
-                    .read();
+            return key.range() == null
+                    ? only(stored, condition, asked)
+                    : new Page(
+                                    asked,
+                                    stored.table(),
+                                    null,
+                                    collection(stored, condition, start, backwards, asked.isConsistent()))
+                            .read();
         }
         KeyRange all = KeyRange.ofRecords(
                 Entries.bucketOf(stored.bucket().bucket(), stored.inBucket(index)),
@@ -143,16 +144,17 @@ class PageOperations implements Operations {
                 });
     }
 
-    /** A table without sort keys has one item for a partition key. */
-    private Walk only(StoredTable stored, KeyCondition condition, PageParameters asked) {
+    /** A table without sort keys has one item for a partition key, so no page follows. */
+    private Uni<ObjectNode> only(StoredTable stored, KeyCondition condition, PageParameters asked) {
+        if (asked.start() != null) {
+            throw Refusal.invalid("The query can return at most one row and cannot be restarted");
+        }
         Key key = new Key(stored.bucket().bucket(), Table.nameOf(condition.hash()));
-        return new Walk() {
+        Walk walk = new Walk() {
             @Override
             public Uni<List<Item>> next(int wanted) {
-                return asked.start() != null
-                        ? Uni.createFrom().item(List.of())
-                        : items.get(stored, key, asked.isConsistent())
-                                .map(found -> found.stream().toList());
+                return items.get(stored, key, asked.isConsistent())
+                        .map(found -> found.stream().toList());
             }
 
             @Override
@@ -160,6 +162,7 @@ class PageOperations implements Operations {
                 return true;
             }
         };
+        return new Page(asked, stored.table(), null, walk).read().invoke(page -> page.remove("LastEvaluatedKey"));
     }
 
     private Walk collection(
@@ -200,6 +203,7 @@ class PageOperations implements Operations {
         StoredTable stored = tables.require(call, name);
         call.require(Right.READ, name, null);
         TableIndex index = asked.indexIn(stored.table());
+        asked.paths().forEach(path -> path.checkAgainst(stored.table()));
         // The entries of a local index may lag, so a consistent scan takes the items of the table that belong to it.
         TableIndex listed = asked.isConsistent() ? null : index;
         String bucket = listed == null

@@ -8,9 +8,11 @@ import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableIndex;
 import dev.gramme.model.table.WireItems;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,23 +41,22 @@ record PageParameters(
         String indexName = input.get("IndexName").name().text();
         String select = input.get("Select").oneOf(SPECIFIC, COUNT, ALL, PROJECTED);
         Capacity.Wanted capacity = Capacity.Wanted.of(input);
-        long limit = input.get("Limit").number(1, Integer.MAX_VALUE, Integer.MAX_VALUE);
+        long limit = (isQuery ? input.terse() : input).get("Limit").number(1, Integer.MAX_VALUE, Integer.MAX_VALUE);
         boolean isConsistent = input.get("ConsistentRead").flag(false);
         input.check();
         String olderFilter = isQuery ? "QueryFilter" : "ScanFilter";
-        Expressions expressions = isQuery
-                ? new Expressions(
-                        input,
-                        List.of(
-                                OlderParameters.ATTRIBUTES,
-                                olderFilter,
-                                OlderParameters.JOINED_BY,
-                                OlderParameters.KEY_CONDITIONS),
-                        List.of(Expressions.PROJECTION, Expressions.FILTER, Expressions.KEY_CONDITION))
-                : new Expressions(
-                        input,
-                        List.of(OlderParameters.ATTRIBUTES, olderFilter, OlderParameters.JOINED_BY),
-                        List.of(Expressions.PROJECTION, Expressions.FILTER));
+        List<String> older =
+                new ArrayList<>(List.of(OlderParameters.ATTRIBUTES, olderFilter, OlderParameters.JOINED_BY));
+        // KeyConditions goes together with all other expressions.
+        if (isQuery && input.has(Expressions.KEY_CONDITION)) {
+            older.add(OlderParameters.KEY_CONDITIONS);
+        }
+        Expressions expressions = new Expressions(
+                input,
+                older,
+                isQuery
+                        ? List.of(Expressions.PROJECTION, Expressions.FILTER, Expressions.KEY_CONDITION)
+                        : List.of(Expressions.PROJECTION, Expressions.FILTER));
         Map<String, Condition.Test> keyTests = isQuery ? expressions.keyCondition() : Map.of();
         Condition filter = expressions.condition(Expressions.FILTER, olderFilter);
         Projection projection = expressions.projection();
@@ -100,6 +101,21 @@ record PageParameters(
         return select.equals(ALL);
     }
 
+    /** Returns the paths that the projection and the filter read. */
+    Stream<Path> paths() {
+        return Stream.concat(
+                projection == null ? Stream.empty() : projection.paths().stream(),
+                filter == null ? Stream.empty() : filter.paths());
+    }
+
+    /** Whether DynamoDB would fetch each item from the table, because a local index lacks attributes. */
+    boolean needsMoreThan(TableIndex index) {
+        Set<String> projected = index.projected();
+        return !index.isGlobal()
+                && projected != null
+                && (wantsAllAttributes() || !paths().map(Path::attribute).allMatch(projected::contains));
+    }
+
     /** Returns the index that is asked; null for the table itself. Checks all that depends on it. */
     @Nullable
     TableIndex indexIn(Table table) {
@@ -113,7 +129,7 @@ record PageParameters(
         if (start != null) {
             if (!start.attributes().keySet().equals(Page.keyNames(table, index))
                     || !table.key().isIn(start)
-                    || (index != null && !index.key().isIn(start))) {
+                    || (index != null && !index.contains(start))) {
                 throw Refusal.invalid(
                         "The provided starting key is invalid: The provided key element does not match the schema");
             }

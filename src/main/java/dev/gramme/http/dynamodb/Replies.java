@@ -94,7 +94,7 @@ final class Replies {
 
     private static Refusal beyondDocuments(String detail) {
         return Refusal.invalid(
-                "An item of an always-writable table has up to 4,096 values and 1 MiB of JSON, and ADD needs numbers with up to 20 digits before and after the point. This write goes beyond that: "
+                "An item of an always-writable table has up to 4,096 values and 1 MiB of JSON, a path has up to 1,000 bytes, and ADD needs numbers with up to 20 digits before and after the point. This write goes beyond that: "
                         + detail);
     }
 

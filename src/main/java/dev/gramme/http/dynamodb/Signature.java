@@ -3,6 +3,8 @@ package dev.gramme.http.dynamodb;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.version.Bytes;
 import io.vertx.core.http.HttpServerRequest;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.DateTimeException;
@@ -50,21 +52,15 @@ record Signature(String keyName, String scope, String headers, String hex) {
 
     /** @throws Refusal if the request is not for this API or not from now, or leaves its operation unsigned */
     void checkScope(HttpServerRequest request, Instant now) {
-        String time = String.valueOf(request.getHeader("X-Amz-Date"));
-        Instant signed;
-        try {
-            signed = TIME.parse(time, Instant::from);
-        } catch (DateTimeException e) {
-            throw new Refusal(
-                    Refusal.Kind.INCOMPLETE_SIGNATURE,
-                    "Authorization header requires existence of a 'X-Amz-Date' header in ISO-8601 'basic format'.");
-        }
-        if (!List.of(headers.split(";", -1)).containsAll(List.of("host", "x-amz-target"))) {
+        Instant signed = timeOf(request);
+        String time = TIME.format(signed);
+        List<String> names = List.of(headers.split(";", -1));
+        if (!names.contains("x-amz-target") || names.stream().noneMatch(Signature::isHost)) {
             throw new Refusal(
                     Refusal.Kind.INCOMPLETE_SIGNATURE,
                     "'Host' and 'X-Amz-Target' must be a 'SignedHeader' in the AWS Authorization.");
         }
-        if (!scope.startsWith(time.substring(0, 8)) || !scope.endsWith("/dynamodb/aws4_request")) {
+        if (!time.startsWith(scope.substring(0, 8)) || !scope.endsWith("/dynamodb/aws4_request")) {
             throw invalid("Credential should be scoped to the date of the request and to correct service: 'dynamodb'.");
         }
         if (signed.isBefore(now.minus(MAX_SKEW))) {
@@ -77,36 +73,76 @@ record Signature(String keyName, String scope, String headers, String hex) {
         }
     }
 
+    private static Instant timeOf(HttpServerRequest request) {
+        String own = request.getHeader("X-Amz-Date");
+        String time = own != null ? own : String.valueOf(request.getHeader("Date"));
+        try {
+            return (own == null && time.contains(" ") ? DateTimeFormatter.RFC_1123_DATE_TIME : TIME)
+                    .parse(time, Instant::from);
+        } catch (DateTimeException e) {
+            throw new Refusal(
+                    Refusal.Kind.INCOMPLETE_SIGNATURE,
+                    "Authorization header requires existence of either a 'X-Amz-Date' header in ISO-8601 'basic format' or a 'Date' header.");
+        }
+    }
+
+    private static boolean isHost(String header) {
+        return header.equals("host") || header.equals(":authority");
+    }
+
+    /** Returns the host and port that the client has asked. HTTP/2 has no header Host. */
+    static String hostOf(HttpServerRequest request) {
+        return Objects.requireNonNullElseGet(request.getHeader("Host"), () -> String.valueOf(request.authority()));
+    }
+
+    /**
+     * Returns the paths that the client may have signed. A proxy names the prefix that it has taken off. It need
+     * not be trusted, because a wrong one only fails the signature.
+     */
+    private static List<String> pathsOf(HttpServerRequest request) {
+        String prefix = request.getHeader("X-Forwarded-Prefix");
+        if (prefix == null) {
+            return List.of(request.path());
+        }
+        // A signature encodes the path a second time.
+        String path = URLEncoder.encode(prefix.replaceFirst("/$", ""), StandardCharsets.UTF_8)
+                .replace("%2F", "/")
+                .replace("%7E", "~");
+        return List.of(path + '/', path, request.path());
+    }
+
     /** @throws Refusal unless one of the secrets has signed this request */
     void verify(HttpServerRequest request, Bytes body, List<String> secrets) {
-        String signed = String.join(
-                "\n", ALGORITHM, request.getHeader("X-Amz-Date"), scope, hashOf(Bytes.utf8(canonical(request, body))));
+        String time = TIME.format(timeOf(request));
+        String behindPath = canonicalBehindPath(request, body);
+        List<String> texts = pathsOf(request).stream()
+                .map(path ->
+                        String.join("\n", ALGORITHM, time, scope, hashOf(Bytes.utf8("POST\n" + path + behindPath))))
+                .toList();
         for (String secret : secrets) {
             byte[] key = Bytes.utf8("AWS4" + secret).array();
             for (String part : scope.split("/", -1)) {
                 key = hmac(key, part);
             }
-            if (MessageDigest.isEqual(
-                    Bytes.utf8(HexFormat.of().formatHex(hmac(key, signed))).array(),
-                    Bytes.utf8(hex).array())) {
-                return;
+            for (String signed : texts) {
+                if (MessageDigest.isEqual(
+                        Bytes.utf8(HexFormat.of().formatHex(hmac(key, signed))).array(),
+                        Bytes.utf8(hex).array())) {
+                    return;
+                }
             }
         }
         throw invalid(
                 "The request signature we calculated does not match the signature you provided. Check your AWS Secret Access Key and signing method. Consult the service documentation for details.");
     }
 
-    private String canonical(HttpServerRequest request, Bytes body) {
-        StringBuilder lines = new StringBuilder("POST\n")
-                .append(request.path())
-                .append('\n')
+    private String canonicalBehindPath(HttpServerRequest request, Bytes body) {
+        StringBuilder lines = new StringBuilder("\n")
                 .append(Objects.requireNonNullElse(request.query(), ""))
                 .append('\n');
         for (String name : headers.split(";", -1)) {
-            // HTTP/2 has no header Host.
-            List<String> values = name.equals("host") && !request.headers().contains(name)
-                    ? List.of(String.valueOf(request.authority()))
-                    : request.headers().getAll(name);
+            List<String> values =
+                    isHost(name) ? List.of(hostOf(request)) : request.headers().getAll(name);
             lines.append(name)
                     .append(':')
                     .append(values.stream()

@@ -10,11 +10,13 @@ import dev.gramme.model.table.Table;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
 import java.math.BigDecimal;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.UUID;
+import java.util.SequencedMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates, describes, lists, updates and deletes tables. Each change is complete when it is answered, but for the build
@@ -23,7 +25,11 @@ import java.util.function.Function;
 @Singleton
 class TableOperations implements Operations {
     private static final int MAX_LISTED = 100;
+    private static final int MAX_REMEMBERED_DELETES = 1_024;
     private static final String CHANGED = "TableDescription";
+
+    /** The answers to this node's last deletes, by the ids of their calls. A deleted table has no room for an id. */
+    private final SequencedMap<String, ObjectNode> deletes = new LinkedHashMap<>();
 
     private final Tables tables;
     private final TableSizes sizes;
@@ -60,15 +66,13 @@ class TableOperations implements Operations {
     private Uni<ObjectNode> create(Call call) {
         String name = nameOf(call);
         Input input = call.input();
-        String arn = "arn:aws:dynamodb:" + call.region() + ":000000000000:table/" + name;
+        String arn = arnOf(call, name);
         ObjectNode definition = Replies.object();
         ObjectNode description = definition
                 .putObject(Table.DESCRIPTION)
                 .put("TableName", name)
                 .put("TableArn", arn)
-                .put(
-                        "TableId",
-                        UUID.nameUUIDFromBytes(call.idempotencyKey().array()).toString())
+                .put("TableId", call.id())
                 .put("CreationDateTime", now());
         description.set(
                 TableParameters.DEFINITIONS,
@@ -109,6 +113,10 @@ class TableOperations implements Operations {
         });
     }
 
+    private static String arnOf(Call call, String name) {
+        return "arn:aws:dynamodb:" + call.region() + ":000000000000:table/" + name;
+    }
+
     /** In seconds. */
     static BigDecimal now() {
         return BigDecimal.valueOf(System.currentTimeMillis(), 3);
@@ -140,8 +148,10 @@ class TableOperations implements Operations {
         BucketPage.BucketSize size = sizes.of(stored.bucket().bucket());
         ObjectNode shown =
                 shown(stored.table(), status).put("ItemCount", size.keys()).put("TableSizeBytes", size.bytes());
+        showThroughput(shown);
         Uni<?> all = Uni.createFrom().voidItem();
         for (JsonNode each : shown.path(Table.GLOBAL_INDEXES)) {
+            showThroughput((ObjectNode) each);
             Index index = stored.inBucket(Objects.requireNonNull(stored.table().index(TableRules.nameOf(each))));
             all = all.chain(() -> builds.partitionsDone(stored.bucket().bucket(), index))
                     .invoke(done -> {
@@ -151,6 +161,23 @@ class TableOperations implements Operations {
                     });
         }
         return all.replaceWith(shown);
+    }
+
+    /** Terraform waits for the warm throughput. Unless a client has set it, it is that of a new table at AWS. */
+    private static void showThroughput(ObjectNode tableOrIndex) {
+        ObjectNode units = tableOrIndex.withObjectProperty(TableParameters.THROUGHPUT);
+        TableUpdate.resetDecreases(units);
+        boolean isProvisioned = TableParameters.hasThroughput(tableOrIndex);
+        ObjectNode warm = Replies.object()
+                .put(
+                        "ReadUnitsPerSecond",
+                        isProvisioned ? units.path("ReadCapacityUnits").asLong() : 12_000)
+                .put(
+                        "WriteUnitsPerSecond",
+                        isProvisioned ? units.path("WriteCapacityUnits").asLong() : 4_000)
+                .put("Status", "ACTIVE");
+        warm.setAll(tableOrIndex.withObjectProperty(TableParameters.WARM_THROUGHPUT));
+        tableOrIndex.set(TableParameters.WARM_THROUGHPUT, warm);
     }
 
     private Uni<ObjectNode> list(Call call) {
@@ -171,7 +198,7 @@ class TableOperations implements Operations {
         TableUpdate update = new TableUpdate(call.input());
         return tables.change(call, name, () -> {
             StoredTable before = tables.requireByName(name);
-            return tables.update(before, Table.of(update.appliedTo(before.table())))
+            return tables.update(call, before, definition -> update.applyTo(definition, before.table()))
                     .chain(() ->
                             withBuilds(tables.requireByName(name), update.changesCapacity() ? "UPDATING" : "ACTIVE"))
                     .map(shown -> Replies.object().set(CHANGED, shown));
@@ -181,12 +208,45 @@ class TableOperations implements Operations {
     private Uni<ObjectNode> delete(Call call) {
         String name = nameOf(call);
         return tables.change(call, name, () -> {
-            ObjectNode shown = shown(tables.requireByName(name).table(), "DELETING");
+            ObjectNode earlier = earlierAnswer(call, name);
+            if (earlier != null) {
+                return Uni.createFrom().item(earlier);
+            }
+            ObjectNode shown = shown(tables.requireByName(name).table(), "DELETING")
+                    .remove(List.of(
+                            TableParameters.KEY_SCHEMA,
+                            TableParameters.DEFINITIONS,
+                            TableParameters.WARM_THROUGHPUT,
+                            Table.LOCAL_INDEXES,
+                            Table.GLOBAL_INDEXES,
+                            "CreationDateTime"));
             if (shown.path("DeletionProtectionEnabled").asBoolean()) {
                 throw Refusal.invalid(
                         "Resource cannot be deleted as it is currently protected against deletion. Disable deletion protection first.");
             }
-            return tables.delete(name).map(done -> Replies.object().set(CHANGED, shown));
+            return tables.delete(name)
+                    .map(done -> remember(call, Replies.object().set(CHANGED, shown)));
         });
+    }
+
+    private synchronized ObjectNode remember(Call call, ObjectNode answer) {
+        deletes.putLast(call.id(), answer);
+        if (deletes.size() > MAX_REMEMBERED_DELETES) {
+            deletes.pollFirstEntry();
+        }
+        return answer;
+    }
+
+    /** Returns null unless an earlier attempt has deleted the table. Of one at another node, only the name is known. */
+    private synchronized @Nullable ObjectNode earlierAnswer(Call call, String name) {
+        ObjectNode answer = deletes.get(call.id());
+        if (answer == null && call.attempt() > 1 && tables.find(name) == null && tables.remembers(name)) {
+            answer = Replies.object();
+            answer.putObject(CHANGED)
+                    .put("TableName", name)
+                    .put("TableArn", arnOf(call, name))
+                    .put("TableStatus", "DELETING");
+        }
+        return answer;
     }
 }

@@ -8,6 +8,8 @@ import dev.gramme.model.table.Refusal;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** Reads the parts of CreateTable and UpdateTable, each as it stands in a table's description. */
 final class TableParameters {
@@ -16,6 +18,22 @@ final class TableParameters {
     static final String DEFINITIONS = "AttributeDefinitions";
     static final String KEY_SCHEMA = "KeySchema";
     static final String INDEX_NAME = "IndexName";
+    static final String WARM_THROUGHPUT = "WarmThroughput";
+    static final String ON_DEMAND_THROUGHPUT = "OnDemandThroughput";
+    static final int MAX_TAG_KEY = 128;
+
+    private static final long MAX_UNITS = 1_000_000_000_000L;
+    private static final Pattern TAG = Pattern.compile("[\\p{L}\\p{M}\\p{N}\\p{Z}\\s+\\-=._:/@]*");
+
+    /** Parameters for what Gramme does not have, with its name. */
+    private static final Map<String, String> MISSING = new TreeMap<>(Map.of(
+            "ReplicaUpdates", "global tables",
+            "GlobalTableWitnessUpdates", "global tables",
+            "GlobalTableSourceArn", "global tables",
+            "MultiRegionConsistency", "global tables",
+            "ResourcePolicy", "resource policies, but access keys",
+            "VectorIndexes", "vector indexes",
+            "VectorIndexUpdates", "vector indexes"));
 
     private TableParameters() {}
 
@@ -49,6 +67,9 @@ final class TableParameters {
         for (String name : List.of("WriteCapacityUnits", "ReadCapacityUnits")) {
             Input.Member given = parent.get(THROUGHPUT).object().get(name);
             units.put(name, (parent.has(THROUGHPUT) ? given.required() : given).number(1, Long.MAX_VALUE, 0));
+            if (units.path(name).asLong() > MAX_UNITS) {
+                throw Refusal.invalid("Given value " + units.path(name) + " for " + name + " is out of bounds");
+            }
         }
         return units;
     }
@@ -66,31 +87,40 @@ final class TableParameters {
         if (projection.has("ProjectionType")) {
             projected.put("ProjectionType", projection.get("ProjectionType").oneOf("ALL", "INCLUDE", "KEYS_ONLY"));
         }
-        for (Input.Member attribute :
-                projection.get("NonKeyAttributes").length(1, 20).elements()) {
-            projected
-                    .withArrayProperty("NonKeyAttributes")
-                    .add(attribute.length(1, 255).text());
-        }
+        List<String> attributes = projection.get("NonKeyAttributes").length(1, 20).elements().stream()
+                .map(attribute -> attribute.required().length(1, 255).text())
+                .toList();
+        TableRules.checkDistinct(attributes, "element in NonKeyAttributes");
+        attributes.forEach(
+                attribute -> projected.withArrayProperty("NonKeyAttributes").add(attribute));
         if (isGlobal) {
             index.set(THROUGHPUT, throughput(given));
-            copyOnDemandLimits(given, index);
+            copyUnits(given, index);
         }
         return index;
     }
 
-    static void copyOnDemandLimits(Input given, ObjectNode into) {
-        for (String name : List.of("MaxReadRequestUnits", "MaxWriteRequestUnits")) {
-            Input.Member units = given.get("OnDemandThroughput").object().get(name);
+    /** Takes over the units of a table or an index that are only shown again. */
+    static void copyUnits(Input given, ObjectNode into) {
+        copyUnits(given, into, ON_DEMAND_THROUGHPUT, -1, "MaxReadRequestUnits", "MaxWriteRequestUnits");
+        copyUnits(given, into, WARM_THROUGHPUT, 1, "ReadUnitsPerSecond", "WriteUnitsPerSecond");
+        if (into.get(WARM_THROUGHPUT) instanceof ObjectNode warm) {
+            warm.put("Status", "ACTIVE");
+        }
+    }
+
+    private static void copyUnits(Input given, ObjectNode into, String parameter, long least, String... names) {
+        for (String name : names) {
+            Input.Member units = given.get(parameter).object().get(name);
             if (units.isGiven()) {
-                into.withObjectProperty("OnDemandThroughput").put(name, units.number(-1, Long.MAX_VALUE, 0));
+                into.withObjectProperty(parameter).put(name, units.number(least, Long.MAX_VALUE, 0));
             }
         }
     }
 
     /** Takes over the settings that only say something about the table, and deletion protection. */
     static void copySettings(Input given, ObjectNode description) {
-        copyOnDemandLimits(given, description);
+        copyUnits(given, description);
         if (given.has("TableClass")) {
             description
                     .putObject("TableClassSummary")
@@ -111,17 +141,27 @@ final class TableParameters {
             throw Refusal.invalid(
                     "Gramme does not encrypt tables: encrypt the nodes' disks, and leave SSESpecification out");
         }
-        if (given.has("ReplicaUpdates")) {
-            throw Refusal.invalid("Gramme has no global tables: leave ReplicaUpdates out");
-        }
+        MISSING.forEach((parameter, feature) -> {
+            if (given.has(parameter)) {
+                throw Refusal.invalid("Gramme has no " + feature + ": leave " + parameter + " out");
+            }
+        });
     }
 
     static Map<String, String> tags(Input.Member given) {
         Map<String, String> tags = new LinkedHashMap<>();
-        given.objects()
-                .forEach(tag -> tags.put(
-                        tag.get("Key").required().length(1, 128).text(),
-                        tag.get("Value").required().length(0, 256).text()));
+        for (Input tag : given.objects()) {
+            String key = tag.get("Key").required().length(1, MAX_TAG_KEY).text();
+            String value = tag.get("Value").required().length(0, 256).text();
+            if (!TAG.matcher(key + value).matches()) {
+                throw Refusal.invalidParameter(
+                        "The key and value of a tag may only contain letters, digits, white space and + - = . _ : / @");
+            }
+            if (tags.put(key, value) != null) {
+                throw Refusal.invalidParameter("Duplicate Tag Key: " + key);
+            }
+            TableRules.checkTagCount(tags.size());
+        }
         return tags;
     }
 }

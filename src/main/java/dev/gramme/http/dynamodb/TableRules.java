@@ -21,21 +21,13 @@ final class TableRules {
 
     static void checkDefinition(ObjectNode definition) {
         JsonNode table = definition.path(Table.DESCRIPTION);
-        boolean isOnDemand = isOnDemand(table);
-        if (isOnDemand == TableParameters.hasThroughput(table)) {
-            throw Refusal.invalidParameter(
-                    isOnDemand
-                            ? "Neither ReadCapacityUnits nor WriteCapacityUnits can be specified when BillingMode is PAY_PER_REQUEST"
-                            : "ReadCapacityUnits and WriteCapacityUnits must both be specified when BillingMode is PROVISIONED");
-        }
+        checkBilling(isOnDemand(table), TableParameters.hasThroughput(table));
         List<String> defined = names(table.path(TableParameters.DEFINITIONS));
         if (table.path(TableParameters.KEY_SCHEMA).size() > defined.size()) {
             throw Refusal.invalid("Invalid KeySchema: Some index key attribute have no definition");
         }
         checkKey(table, defined);
-        if (Set.copyOf(defined).size() < defined.size()) {
-            throw Refusal.invalid("Cannot have two attributes with the same name");
-        }
+        checkDistinct(defined, "AttributeName in AttributeDefinitions");
         checkIndexes(table, defined);
         Set<String> used = usedAttributes(table);
         if (used.size() < defined.size()) {
@@ -45,8 +37,40 @@ final class TableRules {
                             : "Some AttributeDefinitions are not used. AttributeDefinitions: " + defined
                                     + ", keys used: " + used);
         }
-        if (definition.path(Table.TAGS).size() > MAX_TAGS) {
+        checkTagCount(definition.path(Table.TAGS).size());
+    }
+
+    static void checkTagCount(int count) {
+        if (count > MAX_TAGS) {
             throw Refusal.invalidParameter("Number of Tags exceed the current limit for the provided ResourceArn");
+        }
+    }
+
+    static void checkBilling(boolean isOnDemand, boolean hasThroughput) {
+        if (isOnDemand == hasThroughput) {
+            throw Refusal.invalidParameter(
+                    isOnDemand
+                            ? "Neither ReadCapacityUnits nor WriteCapacityUnits can be specified when BillingMode is PAY_PER_REQUEST"
+                            : "ReadCapacityUnits and WriteCapacityUnits must both be specified when BillingMode is PROVISIONED");
+        }
+    }
+
+    /** A request that adds an index defines all attributes of its key, also those that the table knows. */
+    static void checkNewIndex(JsonNode index, JsonNode definitions) {
+        if (definitions.isEmpty()) {
+            throw Refusal.invalidParameter("AttributeDefinitions is not specified for index: " + nameOf(index));
+        }
+        checkDistinct(names(definitions), "AttributeName in AttributeDefinitions");
+        checkKey(index, names(definitions));
+        checkProjection(index.path("Projection"));
+    }
+
+    static void checkDistinct(List<String> names, String kind) {
+        Set<String> seen = new HashSet<>();
+        for (String name : names) {
+            if (!seen.add(name)) {
+                throw Refusal.invalidParameter("Duplicate " + kind + ": " + name);
+            }
         }
     }
 
@@ -104,15 +128,12 @@ final class TableRules {
         }
         table.path(Table.LOCAL_INDEXES).forEach(index -> checkLocal(index, keyOf(table), defined));
         table.path(Table.GLOBAL_INDEXES).forEach(index -> checkGlobal(index, isOnDemand(table), defined));
-        Set<String> names = new HashSet<>();
         int projected = 0;
         for (JsonNode index : indexes(table)) {
             checkProjection(index.path("Projection"));
             projected += index.path("Projection").path("NonKeyAttributes").size();
-            if (!names.add(nameOf(index))) {
-                throw Refusal.invalidParameter("Duplicate index name: " + nameOf(index));
-            }
         }
+        checkDistinct(indexes(table).stream().map(TableRules::nameOf).toList(), "index name");
         if (table.path(Table.LOCAL_INDEXES).size() > MAX_LOCAL_INDEXES) {
             throw Refusal.invalidParameter(
                     "Number of LocalSecondaryIndexes exceeds per-table limit of " + MAX_LOCAL_INDEXES);

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The operations on a table's tags and its time to live. */
+/** The operations on a table's tags and its time to live, and those that describe fixed settings. */
 @Singleton
 class TableSettings implements Operations {
     private final Tables tables;
@@ -32,35 +32,52 @@ class TableSettings implements Operations {
                 "UpdateTimeToLive",
                 this::updateTimeToLive,
                 "DescribeTimeToLive",
-                this::describeTimeToLive);
+                this::describeTimeToLive,
+                "DescribeContinuousBackups",
+                this::describeBackups,
+                "DescribeEndpoints",
+                TableSettings::describeEndpoints,
+                "DescribeLimits",
+                TableSettings::describeLimits);
     }
 
     private Uni<ObjectNode> tag(Call call) {
-        Map<String, String> added =
-                TableParameters.tags(call.input().get("Tags").required());
-        return changeTags(call, tags -> added.forEach(tags::put));
+        Input.Member given = call.input().get("Tags").required();
+        String name = nameInArn(call);
+        Map<String, String> added = TableParameters.tags(given);
+        call.input().check();
+        if (added.isEmpty()) {
+            throw Refusal.invalid("Atleast one Tag needs to be provided as Input.");
+        }
+        return changeTags(call, name, tags -> added.forEach(tags::put));
     }
 
     private Uni<ObjectNode> untag(Call call) {
         List<String> keys = call.input().get("TagKeys").required().elements().stream()
-                .map(Input.Member::text)
+                .map(key ->
+                        key.required().length(1, TableParameters.MAX_TAG_KEY).text())
                 .toList();
-        return changeTags(call, tags -> tags.remove(keys));
+        String name = nameInArn(call);
+        if (keys.isEmpty()) {
+            throw Refusal.invalid("Atleast one Tag Key needs to be provided as Input.");
+        }
+        TableRules.checkDistinct(keys, "Tag Key");
+        return changeTags(call, name, tags -> tags.remove(keys));
     }
 
-    private Uni<ObjectNode> changeTags(Call call, Consumer<ObjectNode> change) {
-        String name = nameInArn(call);
+    private Uni<ObjectNode> changeTags(Call call, String name, Consumer<ObjectNode> change) {
         return tables.change(call, name, () -> {
             StoredTable before = tagged(call, name);
-            ObjectNode definition = before.table().definition().deepCopy();
-            change.accept(definition.withObjectProperty(Table.TAGS));
-            TableRules.checkDefinition(definition);
-            Table table = Table.of(definition);
-            if (table.isAlwaysWritable() != before.table().isAlwaysWritable()) {
-                throw Refusal.invalid("The tag " + Table.ALWAYS_WRITABLE
-                        + " can only be given in CreateTable, and stays. Create another table, and copy the items.");
-            }
-            return tables.update(before, table).replaceWith(Replies.object());
+            return tables.update(call, before, definition -> {
+                        change.accept(definition.withObjectProperty(Table.TAGS));
+                        if (Table.of(definition).isAlwaysWritable()
+                                != before.table().isAlwaysWritable()) {
+                            throw Refusal.invalid(
+                                    "The tag " + Table.ALWAYS_WRITABLE
+                                            + " can only be given in CreateTable, and stays. Create another table, and copy the items.");
+                        }
+                    })
+                    .replaceWith(Replies.object());
         });
     }
 
@@ -103,21 +120,28 @@ class TableSettings implements Operations {
         String attribute =
                 given.object().get("AttributeName").required().length(1, 255).text();
         call.input().check();
-        return tables.change(call, name, () -> {
-            StoredTable before = tables.requireByName(name);
-            String present = before.table().timeToLive();
-            if (present != null && !present.equals(attribute)) {
-                throw Refusal.invalid(
-                        "TimeToLive is active on a different AttributeName: current AttributeName is " + present);
-            }
-            if (isEnabled == (present != null)) {
-                throw Refusal.invalid("TimeToLive is already " + (isEnabled ? "enabled" : "disabled"));
-            }
-            Table table = Table.of(
-                    before.table().definition().deepCopy().put(Table.TIME_TO_LIVE, isEnabled ? attribute : null));
-            return tables.update(before, table)
-                    .map(done -> Replies.object().set("TimeToLiveSpecification", given.json()));
-        });
+        ObjectNode answer = Replies.object();
+        answer.putObject("TimeToLiveSpecification").put("Enabled", isEnabled).put("AttributeName", attribute);
+        return tables.change(
+                call,
+                name,
+                () -> tables.update(
+                                call,
+                                tables.requireByName(name),
+                                definition -> setTimeToLive(definition, attribute, isEnabled))
+                        .replaceWith(answer));
+    }
+
+    private static void setTimeToLive(ObjectNode definition, String attribute, boolean isEnabled) {
+        String present = definition.path(Table.TIME_TO_LIVE).textValue();
+        if (present != null && !present.equals(attribute)) {
+            throw Refusal.invalid(
+                    "TimeToLive is active on a different AttributeName: current AttributeName is " + present);
+        }
+        if (isEnabled == (present != null)) {
+            throw Refusal.invalid("TimeToLive is already " + (isEnabled ? "enabled" : "disabled"));
+        }
+        definition.put(Table.TIME_TO_LIVE, isEnabled ? attribute : null);
     }
 
     private Uni<ObjectNode> describeTimeToLive(Call call) {
@@ -130,5 +154,39 @@ class TableSettings implements Operations {
                         "TimeToLiveDescription",
                         attribute == null ? description : description.put("AttributeName", attribute));
         return Uni.createFrom().item(answer);
+    }
+
+    /** Answers as AWS does for a table without point-in-time recovery. */
+    private Uni<ObjectNode> describeBackups(Call call) {
+        String name = call.tableName();
+        call.requireToSee(name);
+        if (tables.find(name) == null) {
+            throw new Refusal(Refusal.Kind.TABLE_NOT_FOUND, "Table not found: " + name);
+        }
+        ObjectNode answer = Replies.object();
+        answer.putObject("ContinuousBackupsDescription")
+                .put("ContinuousBackupsStatus", "ENABLED")
+                .putObject("PointInTimeRecoveryDescription")
+                .put("PointInTimeRecoveryStatus", "DISABLED");
+        return Uni.createFrom().item(answer);
+    }
+
+    private static Uni<ObjectNode> describeEndpoints(Call call) {
+        ObjectNode answer = Replies.object();
+        answer.putArray("Endpoints")
+                .addObject()
+                .put("Address", Signature.hostOf(call.http().request()))
+                .put("CachePeriodInMinutes", 1_440);
+        return Uni.createFrom().item(answer);
+    }
+
+    /** AWS's default quotas. Nothing is limited by them. */
+    private static Uni<ObjectNode> describeLimits(Call call) {
+        return Uni.createFrom()
+                .item(Replies.object()
+                        .put("AccountMaxReadCapacityUnits", 80_000)
+                        .put("AccountMaxWriteCapacityUnits", 80_000)
+                        .put("TableMaxReadCapacityUnits", 40_000)
+                        .put("TableMaxWriteCapacityUnits", 40_000));
     }
 }

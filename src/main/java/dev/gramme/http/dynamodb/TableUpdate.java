@@ -5,8 +5,11 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -14,6 +17,9 @@ import java.util.stream.Stream;
 final class TableUpdate {
     private static final String MODE = "BillingMode";
     private static final String INDEX_UPDATES = "GlobalSecondaryIndexUpdates";
+    private static final String DECREASES = "NumberOfDecreasesToday";
+    private static final String LAST_DECREASE = "LastDecreaseDateTime";
+    private static final List<String> ACTIONS = List.of("Create", "Update", "Delete");
 
     private final Input input;
     private final ArrayNode definitions;
@@ -31,21 +37,60 @@ final class TableUpdate {
         TableParameters.copySettings(input, Replies.object());
         indexUpdates.forEach(TableUpdate::readIndexUpdate);
         input.check();
+        TableParameters.refuseWhatIsNotThere(input);
         if (indexUpdates.isEmpty()
                 && Stream.of(
                                 MODE,
                                 TableParameters.THROUGHPUT,
                                 "DeletionProtectionEnabled",
                                 "TableClass",
-                                "OnDemandThroughput",
+                                TableParameters.ON_DEMAND_THROUGHPUT,
+                                TableParameters.WARM_THROUGHPUT,
                                 "StreamSpecification",
-                                "SSESpecification",
-                                "ReplicaUpdates")
+                                "SSESpecification")
                         .noneMatch(input::has)) {
             throw Refusal.invalid(
                     "At least one of ProvisionedThroughput, BillingMode, UpdateStreamEnabled, GlobalSecondaryIndexUpdates or SSESpecification or ReplicaUpdates is required");
         }
-        TableParameters.refuseWhatIsNotThere(input);
+        if (input.get(MODE).text().equals(TableParameters.ON_DEMAND)) {
+            TableRules.checkBilling(true, input.has(TableParameters.THROUGHPUT));
+        }
+        checkIndexUpdates();
+    }
+
+    private void checkIndexUpdates() {
+        Set<String> names = new HashSet<>();
+        for (Input update : indexUpdates) {
+            List<String> actions = ACTIONS.stream().filter(update::has).toList();
+            if (actions.size() != 1) {
+                throw Refusal.invalidParameter(
+                        actions.isEmpty()
+                                ? "One of GlobalSecondaryIndexUpdate.Update, GlobalSecondaryIndexUpdate.Create, GlobalSecondaryIndexUpdate.Delete must not be null"
+                                : "Only one global secondary index action is allowed per GlobalSecondaryIndexUpdate object");
+            }
+            Input asked = update.get(actions.getFirst()).object();
+            String name = asked.get(TableParameters.INDEX_NAME).text();
+            if (!names.add(name)) {
+                throw Refusal.invalidParameter(
+                        "Only one global secondary index update per index is allowed simultaneously. Index: " + name);
+            }
+            if (update.has("Create")) {
+                TableRules.checkNewIndex(TableParameters.index(asked, true, ""), definitions);
+            }
+            if (update.has("Update")
+                    && Stream.of(
+                                    TableParameters.THROUGHPUT,
+                                    TableParameters.ON_DEMAND_THROUGHPUT,
+                                    TableParameters.WARM_THROUGHPUT)
+                            .noneMatch(asked::has)) {
+                throw Refusal.invalidParameter("No throughput is specified for index: " + name);
+            }
+        }
+        if (indexUpdates.stream().filter(update -> !update.has("Update")).count() > 1) {
+            throw new Refusal(
+                    Refusal.Kind.LIMIT_EXCEEDED,
+                    "Subscriber limit exceeded: Only 1 online index can be created or deleted simultaneously per table");
+        }
     }
 
     private static void readIndexUpdate(Input update) {
@@ -60,6 +105,7 @@ final class TableUpdate {
                         .required()
                         .name();
                 TableParameters.throughput(update.get(action).object());
+                TableParameters.copyUnits(update.get(action).object(), Replies.object());
             }
         }
     }
@@ -80,59 +126,70 @@ final class TableUpdate {
         return input.has(MODE) || input.has(TableParameters.THROUGHPUT) || !indexUpdates.isEmpty();
     }
 
-    /** Returns the new definition. */
-    ObjectNode appliedTo(Table table) {
-        ObjectNode definition = table.definition().deepCopy();
+    /** @param definition a copy of the table's */
+    void applyTo(ObjectNode definition, Table table) {
         ObjectNode description = definition.withObjectProperty(Table.DESCRIPTION);
         changeCapacity(description);
         TableParameters.copySettings(input, description);
-        if (indexUpdates.stream()
-                        .filter(update -> update.has("Create") || update.has("Delete"))
-                        .count()
-                > 1) {
-            throw new Refusal(
-                    Refusal.Kind.LIMIT_EXCEEDED,
-                    "Subscriber limit exceeded: Only 1 online index can be created or deleted simultaneously per table");
-        }
         indexUpdates.forEach(update -> changeIndex(update, table, description));
         if (description.path(Table.GLOBAL_INDEXES).isEmpty()) {
             description.remove(Table.GLOBAL_INDEXES);
         }
         keepUsedDefinitions(description);
-        TableRules.checkDefinition(definition);
-        return definition;
     }
 
     private void changeCapacity(ObjectNode description) {
-        JsonNode before = description.path(TableParameters.THROUGHPUT);
-        if (input.has(TableParameters.THROUGHPUT)
-                && !input.has(MODE)
-                && indexUpdates.isEmpty()
-                && Stream.of("ReadCapacityUnits", "WriteCapacityUnits")
-                        .allMatch(units -> before.path(units).asLong()
-                                == throughput.path(units).asLong())) {
-            long read = throughput.path("ReadCapacityUnits").asLong();
-            long write = throughput.path("WriteCapacityUnits").asLong();
-            throw Refusal.invalid(
-                    "The provisioned throughput for the table will not change. The requested value equals the current value. Current ReadCapacityUnits provisioned for the table: "
-                            + read + ". Requested ReadCapacityUnits: " + read
-                            + ". Current WriteCapacityUnits provisioned for the table: " + write
-                            + ". Requested WriteCapacityUnits: " + write
-                            + ". Refer to the Amazon DynamoDB Developer Guide for current limits and how to request higher limits.");
-        }
         setBillingMode(input, description);
-        boolean becomesOnDemand = input.has(MODE) && TableRules.isOnDemand(description);
-        if (becomesOnDemand || input.has(TableParameters.THROUGHPUT)) {
+        if (input.has(MODE) && TableRules.isOnDemand(description)) {
             description.set(TableParameters.THROUGHPUT, throughput);
-        }
-        if (becomesOnDemand) {
             description
                     .path(Table.GLOBAL_INDEXES)
-                    .forEach(index -> ((ObjectNode) index).set(TableParameters.THROUGHPUT, throughput));
+                    .forEach(index -> ((ObjectNode) index).set(TableParameters.THROUGHPUT, throughput.deepCopy()));
+        } else if (input.has(TableParameters.THROUGHPUT)
+                && !changeUnits(description, throughput)
+                && indexUpdates.isEmpty()) {
+            throw unchanged("table", throughput);
         }
     }
 
-    private static void changeIndex(Input update, Table table, ObjectNode description) {
+    /** Sets the provisioned units of a table or an index, and returns whether they differ from the present ones. */
+    private static boolean changeUnits(ObjectNode tableOrIndex, JsonNode asked) {
+        ObjectNode units = tableOrIndex.withObjectProperty(TableParameters.THROUGHPUT);
+        boolean isIncrease = false;
+        boolean isDecrease = false;
+        for (String name : List.of("ReadCapacityUnits", "WriteCapacityUnits")) {
+            isIncrease |= asked.path(name).asLong() > units.path(name).asLong();
+            isDecrease |= asked.path(name).asLong() < units.path(name).asLong();
+            units.set(name, asked.path(name));
+        }
+        if (isIncrease) {
+            units.put("LastIncreaseDateTime", TableOperations.now());
+        }
+        if (isDecrease) {
+            resetDecreases(units);
+            units.put(DECREASES, units.path(DECREASES).asInt() + 1).put(LAST_DECREASE, TableOperations.now());
+        }
+        return isIncrease || isDecrease;
+    }
+
+    /** The count of decreases begins anew at midnight, UTC. */
+    static void resetDecreases(ObjectNode units) {
+        if (TimeUnit.SECONDS.toDays(units.path(LAST_DECREASE).asLong())
+                < TimeUnit.MILLISECONDS.toDays(System.currentTimeMillis())) {
+            units.put(DECREASES, 0);
+        }
+    }
+
+    private static Refusal unchanged(String subject, JsonNode units) {
+        return Refusal.invalid(String.format(
+                Locale.ROOT,
+                "The provisioned throughput for the %1$s will not change. The requested value equals the current value. Current ReadCapacityUnits provisioned for the %1$s: %2$s. Requested ReadCapacityUnits: %2$s. Current WriteCapacityUnits provisioned for the %1$s: %3$s. Requested WriteCapacityUnits: %3$s. Refer to the Amazon DynamoDB Developer Guide for current limits and how to request higher limits.",
+                subject,
+                units.path("ReadCapacityUnits"),
+                units.path("WriteCapacityUnits")));
+    }
+
+    private void changeIndex(Input update, Table table, ObjectNode description) {
         ArrayNode indexes = description.withArrayProperty(Table.GLOBAL_INDEXES);
         if (update.has("Create")) {
             ObjectNode index = TableParameters.index(
@@ -142,12 +199,9 @@ final class TableUpdate {
             if (table.index(TableRules.nameOf(index)) != null) {
                 throw Refusal.invalid("Attempting to create an index which already exists");
             }
+            checkNotRedefined(description.path(TableParameters.DEFINITIONS));
             indexes.add(index);
             return;
-        }
-        if (!update.has("Update") && !update.has("Delete")) {
-            throw Refusal.invalidParameter(
-                    "One of GlobalSecondaryIndexUpdate.Update, GlobalSecondaryIndexUpdate.Create, GlobalSecondaryIndexUpdate.Delete must not be null");
         }
         Input asked = update.get(update.has("Delete") ? "Delete" : "Update").object();
         String name = asked.get(TableParameters.INDEX_NAME).text();
@@ -158,10 +212,24 @@ final class TableUpdate {
                         Refusal.Kind.NOT_FOUND,
                         "Requested resource not found: Index " + name + " for table " + table.name()));
         ObjectNode index = (ObjectNode) (update.has("Delete") ? indexes.remove(position) : indexes.get(position));
-        if (asked.has(TableParameters.THROUGHPUT)) {
-            index.set(TableParameters.THROUGHPUT, TableParameters.throughput(asked));
+        ObjectNode units = TableParameters.throughput(asked);
+        if (asked.has(TableParameters.THROUGHPUT) && !changeUnits(index, units)) {
+            throw unchanged("index " + name, units);
         }
-        TableParameters.copyOnDemandLimits(asked, index);
+        TableParameters.copyUnits(asked, index);
+    }
+
+    private void checkNotRedefined(JsonNode present) {
+        for (JsonNode known : present) {
+            if (definitions
+                    .valueStream()
+                    .anyMatch(given ->
+                            given.path("AttributeName").equals(known.path("AttributeName")) && !given.equals(known))) {
+                throw Refusal.invalidParameter(
+                        "Attributes cannot be redefined. Please check that your attribute has the same type as previously defined. Existing definition: "
+                                + known);
+            }
+        }
     }
 
     /** The type of an attribute stays while a key has it. */

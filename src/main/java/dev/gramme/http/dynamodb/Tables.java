@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 /** Finds tables among the buckets, and stores their definitions. */
 @Singleton
 class Tables {
+    private static final String LAST_CHANGE = "LastChange";
+
     private final Buckets buckets;
     private final AccessKeys keys;
     private final AuditLog auditLog;
@@ -72,6 +75,11 @@ class Tables {
             throw new Refusal(Refusal.Kind.NOT_FOUND, otherwise);
         }
         return table;
+    }
+
+    /** Whether the cluster remembers a table of this name, also a deleted one. */
+    boolean remembers(String name) {
+        return !TableBuckets.of(name, buckets.all()).isEmpty();
     }
 
     /** By their names. */
@@ -139,8 +147,19 @@ class Tables {
         return store(bucket.withRecords(), table, Index::built);
     }
 
-    Uni<?> update(StoredTable before, Table table) {
-        return store(before.bucket(), table, index -> index);
+    /**
+     * Changes a table, unless an earlier attempt of this call was its last change.
+     *
+     * @param change changes a copy of the definition
+     */
+    Uni<?> update(Call call, StoredTable before, Consumer<ObjectNode> change) {
+        if (before.table().definition().path(LAST_CHANGE).asText().equals(call.id())) {
+            return Uni.createFrom().voidItem();
+        }
+        ObjectNode definition = before.table().definition().deepCopy().put(LAST_CHANGE, call.id());
+        change.accept(definition);
+        TableRules.checkDefinition(definition);
+        return store(before.bucket(), Table.of(definition), index -> index);
     }
 
     private Uni<?> store(BucketProperties bucket, Table table, UnaryOperator<Index> asked) {

@@ -64,16 +64,26 @@ record WriteParameters(
     }
 
     void checkAgainst(Table table) {
+        if (condition != null) {
+            condition.paths().forEach(path -> path.checkAgainst(table));
+        }
         if (isPut) {
             table.checkItem(item);
             return;
         }
         table.checkKey(item);
+        if (update == null) {
+            return;
+        }
         for (String name : table.key().names()) {
-            if (update != null && update.attributes().contains(name)) {
+            if (update.attributes().contains(name)) {
                 throw Refusal.invalidParameter(
                         "Cannot update attribute " + name + ". This attribute is part of the key");
             }
+        }
+        for (Update.Action action : update.actions()) {
+            action.path().checkAgainst(table);
+            action.operand().paths().forEach(path -> path.checkAgainst(table));
         }
     }
 
@@ -105,12 +115,7 @@ record WriteParameters(
         if (whole == null || update == null || returnValues.startsWith("ALL_")) {
             return whole == null ? Item.EMPTY : whole;
         }
-        // Another element has moved to the position of a removed one.
-        boolean isNew = returnValues.endsWith("_NEW");
-        return new Projection(update.actions().stream()
-                        .filter(action -> !isNew || action.kind() != Update.Kind.REMOVE)
-                        .map(Update.Action::path)
-                        .toList())
-                .of(whole);
+        // Removed paths count too: another element of a list may have moved to such a position.
+        return new Projection(update.paths()).of(whole);
     }
 }

@@ -19,6 +19,11 @@ public sealed interface Condition {
     /** Returns all tests of the condition. */
     Stream<Test> tests();
 
+    /** Returns the paths that the condition reads. */
+    default Stream<Path> paths() {
+        return tests().flatMap(test -> test.operands().stream()).flatMap(Operand::paths);
+    }
+
     /** The operators and functions that are true or false, as expressions write them. */
     enum Operator {
         EQUAL("="),
@@ -158,9 +163,7 @@ public sealed interface Condition {
 
         /** Returns the attributes that the test looks at. */
         public Stream<String> attributes() {
-            return operands.stream()
-                    .map(operand -> operand instanceof Operand.Size size ? size.of() : operand)
-                    .flatMap(operand -> operand instanceof Path path ? Stream.of(path.attribute()) : Stream.empty());
+            return paths().map(Path::attribute);
         }
 
         @Override

@@ -53,6 +53,9 @@ public record KeyCondition(Value.Scalar hash, Condition.@Nullable Test range, Co
                 throw Refusal.invalid("KeyConditionExpressions must only contain one condition per key");
             }
         });
+        if (tests.size() > 2) {
+            throw Refusal.invalid("Conditions can be of length 1 or 2 only");
+        }
         return tests;
     }
 
@@ -108,6 +111,9 @@ public record KeyCondition(Value.Scalar hash, Condition.@Nullable Test range, Co
             throw Refusal.invalid("Query condition missed key schema element: "
                     + (ofHash == null || range == null ? key.hash() : range).name());
         }
+        if (!tests.values().stream().map(Condition.Test::operator).allMatch(OF_RANGES::contains)) {
+            throw Refusal.invalid("Attempted conditional constraint is not an indexable operation");
+        }
         if (tests.size() > key.names().size() || ofHash.operator() != Condition.Operator.EQUAL) {
             throw Refusal.invalid("Query key condition not supported");
         }
@@ -119,9 +125,6 @@ public record KeyCondition(Value.Scalar hash, Condition.@Nullable Test range, Co
     }
 
     private static void checkLiterals(Condition.Test test, KeySchema.Attribute attribute, KeySchema key) {
-        if (!OF_RANGES.contains(test.operator())) {
-            throw Refusal.invalid("Attempted conditional constraint is not an indexable operation");
-        }
         for (Operand operand : test.operands().subList(1, test.operands().size())) {
             Value value = operand.required(Item.EMPTY);
             if (value.type() != attribute.type()) {

@@ -24,6 +24,20 @@ public sealed interface Operand
         return value;
     }
 
+    /** Returns the paths that the operand reads. */
+    default Stream<Path> paths() {
+        return switch (this) {
+            case Path path -> Stream.of(path);
+            case Literal literal -> Stream.empty();
+            case Size size -> size.of().paths();
+            case IfNotExists call ->
+                Stream.concat(call.path().paths(), call.otherwise().paths());
+            case ListAppend call ->
+                Stream.concat(call.first().paths(), call.second().paths());
+            case Sum sum -> Stream.concat(sum.first().paths(), sum.second().paths());
+        };
+    }
+
     static Refusal wrongType() {
         return Refusal.invalid("An operand in the update expression has an incorrect data type");
     }
@@ -75,7 +89,7 @@ public sealed interface Operand
         public Value in(Item item) {
             if (first.required(item) instanceof Value.Decimal(BigDecimal one)
                     && second.required(item) instanceof Value.Decimal(BigDecimal other)) {
-                return new Value.Decimal(subtracts ? one.subtract(other) : one.add(other));
+                return Value.Decimal.sum(one, subtracts ? other.negate() : other);
             }
             throw wrongType();
         }

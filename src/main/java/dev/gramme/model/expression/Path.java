@@ -1,6 +1,8 @@
 package dev.gramme.model.expression;
 
 import dev.gramme.model.table.Item;
+import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.Table;
 import dev.gramme.model.table.Value;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -43,8 +45,24 @@ public record Path(List<Step> steps) implements Operand {
                 : one instanceof Name ? -1 : 1;
     }
 
+    /** @throws Refusal if no attribute can have this name */
     public static Path of(String attribute) {
-        return new Path(List.of(new Name(attribute)));
+        return new Path(List.of(new Name(Item.checkName(attribute))));
+    }
+
+    /** @throws Refusal if this path leads into a key attribute of the table or of one of its indexes */
+    public void checkAgainst(Table table) {
+        if (steps.size() < 2) {
+            return;
+        }
+        boolean isKey = table.key().names().contains(attribute());
+        if (isKey
+                || table.indexes().stream()
+                        .anyMatch(index -> index.key().names().contains(attribute()))) {
+            throw Refusal.invalid(
+                    "Key attributes must be scalars; list random access '[]' and map lookup '.' are not allowed: "
+                            + (isKey ? "Key: " : "IndexKey: ") + attribute());
+        }
     }
 
     public String attribute() {

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The parts of an item that a client wants. No path lies within another one. */
 public record Projection(List<Path> paths) {
+    /** The whole item. */
+    public static final Projection ALL = new Projection(List.of(new Path(List.of())));
+
     /** Lists keep only the wanted elements, in their order. A map or list without a wanted part is left out. */
     public Item of(Item item) {
         return select(item, paths, 0) instanceof Item selected ? selected : Item.EMPTY;

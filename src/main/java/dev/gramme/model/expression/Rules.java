@@ -131,6 +131,10 @@ final class Rules {
 
     private void checkTypeName(Operand name) {
         requireTypes(Condition.Operator.HAS_TYPE.text, List.of(name), Set.of(Value.Type.S));
+        if (name instanceof Path) {
+            broken(
+                    "Incorrect operand type for operator or function; operator or function: attribute_type, operand type: {NS,SS,L,BS,N,M,B,BOOL,NULL,S}");
+        }
         if (name instanceof Operand.Literal(Value.Text(String text)) && Value.Type.named(text) == null) {
             broken("Invalid attribute type name found; type: " + text
                     + ", valid types: {B,NULL,SS,BOOL,L,BS,N,NS,S,M}");

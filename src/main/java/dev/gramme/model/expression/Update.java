@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Changes of an item. All operands are read from the item as it was, and all positions count as they were.
  *
- * @param createsItem whether a missing item comes into being, if only with its key
+ * @param isExpression false if the older parameters have asked for it
  */
-public record Update(List<Action> actions, boolean createsItem) {
+public record Update(List<Action> actions, boolean isExpression) {
 
     public enum Kind {
         SET,
@@ -66,6 +66,12 @@ public record Update(List<Action> actions, boolean createsItem) {
         }
     }
 
+    /** Whether a missing item comes into being, if only with its key. It does not if the update only removes. */
+    public boolean createsItem() {
+        return actions.isEmpty()
+                || actions.stream().anyMatch(action -> action.kind == Kind.SET || action.kind == Kind.ADD);
+    }
+
     public List<Path> paths() {
         return actions.stream().map(Action::path).toList();
     }
@@ -82,6 +88,9 @@ public record Update(List<Action> actions, boolean createsItem) {
         SortedMap<Path, Value> written = new TreeMap<>(Path.ORDER);
         SortedSet<Path> removed = new TreeSet<>(Path.ORDER.reversed());
         for (Action action : actions) {
+            if (!isExpression) {
+                checkSameType(action, item);
+            }
             Value result = action.result(item);
             checkParent(action.path, item);
             if (result != null) {
@@ -99,6 +108,15 @@ public record Update(List<Action> actions, boolean createsItem) {
             changed = with(changed, path.steps(), null);
         }
         return (Item) changed;
+    }
+
+    private static void checkSameType(Action action, Item item) {
+        Value before = action.path.in(item);
+        if (action.kind != Kind.SET
+                && before != null
+                && before.type() != action.operand.required(item).type()) {
+            throw Refusal.invalid("Type mismatch for attribute to update");
+        }
     }
 
     private static void checkParent(Path path, Item item) {

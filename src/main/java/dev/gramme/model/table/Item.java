@@ -13,6 +13,18 @@ public record Item(Map<String, Value> attributes) implements Value {
     public static final Item EMPTY = new Item(Map.of());
     public static final int MAX_BYTES = 400 * 1_024;
     public static final int MAX_DEPTH = 32;
+    public static final int MAX_NAME_BYTES = 65_535;
+
+    /** @throws Refusal if no attribute can have this name */
+    public static String checkName(String name) {
+        if (name.isEmpty()) {
+            throw Refusal.invalidParameter("Empty attribute name");
+        }
+        if (name.length() > MAX_NAME_BYTES / 3 && Bytes.utf8(name).size() > MAX_NAME_BYTES) {
+            throw Refusal.invalidParameter("Attribute name is too large, must be less than 65536 bytes");
+        }
+        return WireItems.checkUnicode(name);
+    }
 
     public @Nullable Value get(String name) {
         return attributes.get(name);

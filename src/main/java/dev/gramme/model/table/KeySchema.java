@@ -51,6 +51,16 @@ public record KeySchema(Attribute hash, @Nullable Attribute range) {
         return hash.of(item) != null && (range == null || range.of(item) != null);
     }
 
+    /** Whether the item has all attributes of this key, and their values pass {@link #checkValues}. */
+    public boolean isValidIn(Item item) {
+        return fits(hash.of(item), MAX_HASH_BYTES) && (range == null || fits(range.of(item), MAX_RANGE_BYTES));
+    }
+
+    private static boolean fits(@Nullable Value value, int maxBytes) {
+        int bytes = value == null ? 0 : value.sizeBytes();
+        return bytes > 0 && bytes <= maxBytes;
+    }
+
     /** @throws Refusal if one of the item's values for this key is empty or too long */
     public void checkValues(Item item) {
         for (Attribute attribute : attributes()) {

@@ -21,6 +21,7 @@ public final class Refusal extends RuntimeException {
         ACCESS_DENIED(400, OF_SERVICES + "AccessDeniedException"),
         THROTTLING(400, "com.amazon.coral.availability#ThrottlingException"),
         NOT_FOUND(400, OWN + "ResourceNotFoundException"),
+        TABLE_NOT_FOUND(400, OWN + "TableNotFoundException"),
         IN_USE(400, OWN + "ResourceInUseException"),
         LIMIT_EXCEEDED(400, OWN + "LimitExceededException"),
         CONDITION_FAILED(400, OWN + "ConditionalCheckFailedException"),

@@ -1,6 +1,8 @@
 package dev.gramme.model.table;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -33,7 +35,12 @@ public final class StoredItems {
     public static final String CONTENT_TYPE = "application/json";
 
     private static final int MAX_JSON_BYTES = 4 << 20;
-    private static final JsonMapper JSON = JsonMapper.builder()
+    private static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
+                    // With room to spare, so that Item.checkName can say what is wrong with a longer name.
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxNameLength(2 * Item.MAX_NAME_BYTES)
+                            .build())
+                    .build())
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .enable(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN)
             .build();

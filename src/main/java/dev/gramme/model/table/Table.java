@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * A table, as its definition describes it.
  *
  * @param definition an object with the {@code Table} as DescribeTable shows it, the {@code Tags} by their keys, and
- *     maybe the {@code TimeToLiveAttribute}. Nobody changes it
+ *     maybe the {@code TimeToLiveAttribute} and the id of the {@code LastChange}. Nobody changes it
  */
 public record Table(String name, KeySchema key, List<TableIndex> indexes, ObjectNode definition) {
     public static final String ALWAYS_WRITABLE = "gramme:always-writable";
@@ -73,7 +73,7 @@ public record Table(String name, KeySchema key, List<TableIndex> indexes, Object
         key.checkValues(asked);
     }
 
-    /** @throws Refusal unless the table can store this item */
+    /** @throws Refusal unless this item, as {@link WireItems#item} returns it, has the keys that the table needs */
     public void checkItem(Item item) {
         for (KeySchema.Attribute attribute : key.attributes()) {
             Value value = item.get(attribute.name());
@@ -87,9 +87,6 @@ public record Table(String name, KeySchema key, List<TableIndex> indexes, Object
         }
         key.checkValues(item);
         indexes.forEach(index -> index.check(item, false));
-        if (item.itemBytes() > Item.MAX_BYTES) {
-            throw Refusal.invalid("Item size has exceeded the maximum allowed size");
-        }
     }
 
     /**

@@ -36,6 +36,11 @@ public record TableIndex(
                         .toList());
     }
 
+    /** An item that is older than the index may have an invalid key. The bucket's index has an entry even for that. */
+    public boolean contains(Item item) {
+        return key.isValidIn(item);
+    }
+
     public Item project(Item item) {
         return projected == null ? item : item.only(projected);
     }

@@ -107,8 +107,7 @@ public sealed interface Value permits Value.Scalar, Value.Bool, Value.Null, Valu
                 throw Refusal.invalid("Attempting to store more than 38 significant digits in a Number");
             }
             if (exponent > MAX_EXPONENT) {
-                throw Refusal.invalid(
-                        "Number overflow. Attempting to store a number with magnitude larger than supported range");
+                throw overflow();
             }
             if (exponent < MIN_EXPONENT) {
                 throw Refusal.invalid(
@@ -116,9 +115,24 @@ public sealed interface Value permits Value.Scalar, Value.Bool, Value.Null, Valu
             }
         }
 
+        /** @throws Refusal if DynamoDB has no such number. A sum with too many digits counts as an overflow */
+        public static Decimal sum(BigDecimal one, BigDecimal other) {
+            BigDecimal sum = one.add(other).stripTrailingZeros();
+            if (sum.precision() > MAX_DIGITS) {
+                throw overflow();
+            }
+            return new Decimal(sum);
+        }
+
+        private static Refusal overflow() {
+            return Refusal.invalid(
+                    "Number overflow. Attempting to store a number with magnitude larger than supported range");
+        }
+
         public static Decimal parse(String text) {
             if (text.length() > MAX_CHARACTERS || !FORM.matcher(text).matches()) {
-                throw Refusal.invalid("The parameter cannot be converted to a numeric value: " + text);
+                throw Refusal.invalid(
+                        "The parameter cannot be converted to a numeric value" + (text.isEmpty() ? "" : ": " + text));
             }
             return new Decimal(new BigDecimal(text));
         }

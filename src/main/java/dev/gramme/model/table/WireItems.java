@@ -9,6 +9,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -21,10 +22,11 @@ public final class WireItems {
 
     public static Item item(JsonNode json) {
         Item item = map(json);
-        if (item.get("") != null) {
-            throw Refusal.invalidParameter("Empty attribute name");
-        }
+        item.attributes().keySet().forEach(Item::checkName);
         item.checkDepth();
+        if (item.itemBytes() > Item.MAX_BYTES) {
+            throw Refusal.invalid("Item size has exceeded the maximum allowed size");
+        }
         return item;
     }
 
@@ -33,7 +35,10 @@ public final class WireItems {
             throw Refusal.unexpected(json, "Map");
         }
         Map<String, Value> attributes = new LinkedHashMap<>();
-        json.properties().forEach(field -> attributes.put(field.getKey(), value(field.getValue())));
+        for (Map.Entry<String, JsonNode> field : json.properties()) {
+            // Only the names of the item's own attributes must not be empty.
+            attributes.put(field.getKey().isEmpty() ? "" : Item.checkName(field.getKey()), value(field.getValue()));
+        }
         return new Item(attributes);
     }
 
@@ -73,11 +78,23 @@ public final class WireItems {
         };
     }
 
-    private static boolean flag(JsonNode json) {
-        if (!json.isBoolean()) {
-            throw Refusal.unexpected(json, "Boolean");
+    /** AWS also takes some texts for booleans. */
+    public static boolean flag(JsonNode json) {
+        return switch (json.isNumber() ? "" : json.asText().toLowerCase(Locale.ROOT)) {
+            case "true", "yes", "1" -> true;
+            case "false", "no", "0" -> false;
+            default -> throw Refusal.unexpected(json, "Boolean");
+        };
+    }
+
+    /** UTF-8 can't encode a lone surrogate, so different texts would become the same key. */
+    public static String checkUnicode(String text) {
+        for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
+            if (Character.isSurrogate(text.charAt(i)) && Character.isBmpCodePoint(text.codePointAt(i))) {
+                throw Refusal.invalidParameter("A string is not valid Unicode: it has a lone surrogate");
+            }
         }
-        return json.booleanValue();
+        return text;
     }
 
     private static Stream<JsonNode> elements(JsonNode json) {
@@ -87,13 +104,13 @@ public final class WireItems {
         return json.valueStream();
     }
 
-    private static Value.Scalar scalar(Value.Type type, JsonNode json) {
+    static Value.Scalar scalar(Value.Type type, JsonNode json) {
         if (!json.isTextual()) {
             throw Refusal.unexpected(json, "String");
         }
         String text = json.textValue();
         if (type != Value.Type.B) {
-            return type == Value.Type.S ? new Value.Text(text) : Value.Decimal.parse(text);
+            return type == Value.Type.S ? new Value.Text(checkUnicode(text)) : Value.Decimal.parse(text);
         }
         if (text.length() % 4 != 0) {
             throw new Refusal(

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import dev.gramme.model.bucket.Index;
+import dev.gramme.model.table.Item;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import java.io.IOException;
@@ -17,7 +19,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the fields of a value that the indexes of its bucket name, in one go through the JSON. */
 final class JsonFields {
-    private static final JsonFactory JSON = new JsonFactory();
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNameLength(Item.MAX_NAME_BYTES)
+                    .build())
+            .build();
 
     /** @param rest of the pointer, from where the parser stands */
     private record Wanted(String pointer, JsonPointer rest) {}

@@ -111,6 +111,13 @@ class AccessFilterTest {
     }
 
     @Test
+    void the_health_check_of_the_dynamodb_api_needs_no_key() throws IOException {
+        add("app", Right.READ, "carts");
+        assertEquals(200, ask("GET", "/", null).status());
+        assertEquals(401, ask("PUT", "/", null).status());
+    }
+
+    @Test
     void a_cluster_without_keys_serves_everybody() throws IOException {
         assertEquals(200, ask("PUT", "/v1/kv/carts/k", null).status());
         assertEquals(200, ask("GET", "/v1/cluster/status", null).status());

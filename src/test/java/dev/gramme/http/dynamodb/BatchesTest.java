@@ -47,15 +47,18 @@ class BatchesTest {
         String key = "{id:{N:'%d'}}";
 
         write("one:" + numbered(25, put)).isOk();
-        write("one:" + numbered(26, put)).isInvalid("less than or equal to 25");
+        write("one:" + numbered(26, put))
+                .isInvalid("Value '{one=[WriteRequest(", "]}' at 'requestItems'", "less than or equal to 25");
         write("one:" + numbered(13, put) + ", two:" + numbered(13, put)).isInvalid("Too many items requested");
         assertThat(get("one:{Keys:" + numbered(100, key) + "}")
                         .at("/Responses/one")
                         .size())
                 .isEqualTo(25);
-        get("one:{Keys:" + numbered(101, key) + "}").isInvalid("less than or equal to 100");
+        get("one:{Keys:" + numbered(101, key) + "}")
+                .isInvalid("Value at 'RequestItems.one.member.Keys' failed", "less than or equal to 100");
         get("one:{Keys:[{id:{N:'1'}}, {id:{N:'1.0'}}]}").isInvalid("contains duplicates");
-        get("").isInvalid("The requestItems parameter is required for BatchGetItem");
+        get("").isInvalid("Value at 'RequestItems' failed", "greater than or equal to 1");
+        write("").isInvalid("The requestItems parameter is required for BatchWriteItem");
     }
 
     @Test
@@ -67,6 +70,35 @@ class BatchesTest {
 
         assertThat(first.at("/Responses/one").size()).isEqualTo(41);
         first.has("/UnprocessedKeys", "{one:{Keys:[{id:{N:'41'}}], ProjectionExpression:'id'}}");
+    }
+
+    @Test
+    void a_key_counts_as_repeated_also_under_the_arn_of_its_table() {
+        String arn = "'arn:aws:dynamodb:x:0:table/one':";
+
+        write("one:[{PutRequest:{Item:{id:{N:'1'}, a:{N:'1'}}}}], " + arn + "[{DeleteRequest:{Key:{id:{N:'1'}}}}]")
+                .isInvalid("contains duplicates");
+        get("one:{Keys:[{id:{N:'1'}}]}, " + arn + "{Keys:[{id:{N:'1'}}]}").isInvalid("contains duplicates");
+        write("one:[{PutRequest:{Item:{id:{N:'1'}}}}], two:[{PutRequest:{Item:{id:{N:'1'}}}}], " + arn
+                        + "[{DeleteRequest:{Key:{id:{N:'2'}}}}]")
+                .isOk();
+    }
+
+    @Test
+    void all_parts_of_a_batch_are_checked_before_any_table_is_looked_up() {
+        String keys = "{Keys:[{id:{N:'1'}}]}";
+
+        get("gone:" + keys + ", lost:{Keys:[{id:{N:'1'}}, {id:{N:'1.0'}}]}").isInvalid("contains duplicates");
+        get("gone:" + keys + ", lost:{Keys:[{id:{N:'1'}}], ProjectionExpression:'('}")
+                .isInvalid("Syntax error");
+        write("gone:[{PutRequest:{Item:{}}}], lost:[{PutRequest:{Item:{a:{S:'" + "x".repeat(410_000) + "'}}}}]")
+                .isInvalid("Item size has exceeded");
+    }
+
+    @Test
+    void the_keys_of_a_batch_must_fit_the_table() {
+        write("one:[{PutRequest:{Item:{a:{N:'1'}}}}]").isInvalid("The provided key element does not match the schema");
+        get("one:{Keys:[{id:{N:'1'}}], ProjectionExpression:'id.x'}").isInvalid("Key attributes must be scalars");
     }
 
     private static String numbered(int count, String format) {

@@ -63,6 +63,20 @@ class CapacityTest {
                 .has("/ConsumedCapacity", "[{TableName:'shop', CapacityUnits:1.0}]");
     }
 
+    @Test
+    void a_local_index_pays_for_each_item_that_it_fetches_from_the_table() {
+        dynamo.create(table("shop", "id:S", "nr:N").local("byCode", TableSpec.KEYS_ONLY, "id:S", "code:S"));
+        for (int nr = 0; nr < 3; nr++) {
+            dynamo.put("shop", "{id:{S:'ann'}, nr:{N:'" + nr + "'}, code:{S:'c'}, note:{S:'x'}}");
+        }
+        String query =
+                "IndexName:'byCode', ConsistentRead:true, KeyConditionExpression:'id = :i', ExpressionAttributeValues:{':i':{S:'ann'}}, ";
+
+        total("Query", query + "Select:'ALL_ATTRIBUTES'").has(UNITS, "4.0");
+        total("Query", query + "ProjectionExpression:'note'").has(UNITS, "4.0");
+        total("Query", query + "ProjectionExpression:'code'").has(UNITS, "1.0");
+    }
+
     private static Answer total(String operation, String parameters) {
         return dynamo.send(operation, "{TableName:'shop', ReturnConsumedCapacity:'TOTAL', %s}", parameters);
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.runtime.beans.NotReadyException;
+import java.net.URI;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -12,6 +14,7 @@ import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The parts of the protocol that all operations share. */
@@ -57,5 +60,47 @@ class EndpointTest {
                 .isEqualTo(503);
         assertThat(Replies.refusalOf(new NotReadyException("starting")).kind().status)
                 .isEqualTo(503);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            PutItem        | {Item:23}
+            PutItem        | {Item:{a:{L:[{M:{b:{SS:[1]}}}]}}}
+            GetItem        | {Key:{a:{B:'AA'}}}
+            Query          | {KeyConditions:{a:{AttributeValueList:{}}}}
+            Scan           | {TableName:'!', Limit:true}
+            CreateTable    | {GlobalSecondaryIndexes:[{Projection:{NonKeyAttributes:'a'}}]}
+            TagResource    | {Tags:[{Key:1}]}
+            BatchGetItem   | {RequestItems:{'!':{Keys:[[]]}}}
+            BatchWriteItem | {RequestItems:{'!':[{PutRequest:{Item:7}}]}}
+            """)
+    void all_types_are_checked_before_any_constraint(String operation, String request) {
+        dynamo.send(operation, request).isRefused("SerializationException");
+    }
+
+    @Test
+    void the_endpoint_is_described_as_the_client_has_named_it() {
+        String address = URI.create(dynamo.client().url()).getAuthority();
+
+        dynamo.send("DescribeEndpoints", "{}")
+                .is("{Endpoints:[{Address:'" + address + "', CachePeriodInMinutes:1440}]}");
+    }
+
+    @Test
+    void the_limits_are_the_default_quotas_of_aws() {
+        dynamo.send("DescribeLimits", "{}")
+                .is(
+                        "{AccountMaxReadCapacityUnits:80000, AccountMaxWriteCapacityUnits:80000, TableMaxReadCapacityUnits:40000, TableMaxWriteCapacityUnits:40000}");
+    }
+
+    @Test
+    void a_get_of_the_root_says_healthy() throws Exception {
+        URI root = URI.create(dynamo.client().url() + "/");
+
+        HttpResponse<String> response =
+                dynamo.client().http().send(HttpRequest.newBuilder(root).build(), HttpResponse.BodyHandlers.ofString());
+
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.body()).isEqualTo("healthy: " + root.getAuthority());
     }
 }

@@ -61,6 +61,9 @@ class ItemsTest {
 
         dynamo.send("GetItem", get, ANN, "m.y, l[1]").is("{Item:{m:{M:{y:{N:'2'}}}, l:{L:[{N:'2'}]}}}");
         dynamo.send("GetItem", get, ANN, "gone").is("{Item:{}}");
+        dynamo.send("GetItem", get, ANN, "id.x")
+                .isInvalid(
+                        "Key attributes must be scalars; list random access '[]' and map lookup '.' are not allowed: Key: id");
     }
 
     @ParameterizedTest
@@ -133,6 +136,8 @@ class ItemsTest {
             Item:{}, ConditionExpression:'a = b', ExpressionAttributeNames:{} | ExpressionAttributeNames must not be empty
             Item:{}, ConditionExpression:'a = b', ExpressionAttributeNames:{a:'b'} | ExpressionAttributeNames contains invalid key
             Item:{}, ExpressionAttributeValues:{':v':{N:'1'}} | can only be specified when using expressions
+            Item:{}, ConditionExpression:'attribute_type(a, b)' | Incorrect operand type for operator or function
+            Item:{}, Expected:{'':{Exists:false}} | Empty attribute name
             Item:{}, ReturnValues:'ALL_NEW' | ReturnValues can only be ALL_OLD or NONE
             """)
     void values_are_checked_before_expressions_and_both_before_the_table_is_looked_up(
@@ -143,6 +148,63 @@ class ItemsTest {
     @Test
     void an_item_needs_a_table() {
         dynamo.send("PutItem", "{TableName:'gone', Item:{}}").isRefused("ResourceNotFoundException");
+    }
+
+    @Test
+    void the_size_of_an_item_is_checked_before_the_table_is_looked_up() {
+        dynamo.send("PutItem", "{TableName:'gone', Item:{a:{S:'%s'}}}", "x".repeat(410_000))
+                .isInvalid("Item size has exceeded the maximum allowed size");
+    }
+
+    @Test
+    void a_name_has_up_to_65535_bytes() {
+        dynamo.create(table("shop", "id:S").global("byCity", TableSpec.ALL, "city:S"));
+        String longest = "n".repeat(65_535);
+        String item = "{id:{S:'ann'}, '%s':{M:{'%1$s':{N:'1'}}}, city:{S:'Ulm'}}".formatted(longest);
+        String tooLong = "é".repeat(32_768);
+
+        dynamo.put("shop", item);
+
+        dynamo.get("shop", ANN).has("/Item", item);
+        dynamo.send("Scan", "{TableName:'shop', IndexName:'byCity'}").has("/Items/0", item);
+        dynamo.send("PutItem", "{TableName:'shop', Item:{id:{S:'ann'}, '%s':{N:'1'}}}", tooLong)
+                .isInvalid("Attribute name is too large");
+        dynamo.send("GetItem", "{TableName:'shop', Key:%s, AttributesToGet:['%s']}", ANN, tooLong)
+                .isInvalid("Attribute name is too large");
+        delete("ConditionExpression:'#n = a', ExpressionAttributeNames:{'#n':'" + tooLong + "'}")
+                .isInvalid("Attribute name is too large");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'Item':{'id':{'S':'a\\ud800'}}",
+                "'Item':{'id':{'S':'a'},'s':{'SS':['\\ude00\\ud83d']}}",
+                "'Item':{'id':{'S':'a'}},'ConditionExpression':'#n = a','ExpressionAttributeNames':{'#n':'\\udc00'}"
+            })
+    void a_lone_surrogate_is_refused(String parameters) {
+        dynamo.create(table("shop", "id:S"));
+
+        dynamo.client()
+                .sendVerbatim("PutItem", ("{'TableName':'shop'," + parameters + "}").replace('\'', '"'))
+                .isInvalid("lone surrogate");
+    }
+
+    @Test
+    void some_texts_are_taken_for_booleans() {
+        dynamo.create(table("shop", "id:S"));
+        dynamo.put("shop", "{id:{S:'ann'}, a:{BOOL:'true'}, b:{BOOL:'no'}, c:{NULL:'YES'}}");
+
+        dynamo.send("GetItem", "{TableName:'shop', Key:%s, ConsistentRead:'1'}", ANN)
+                .is("{Item:{id:{S:'ann'}, a:{BOOL:true}, b:{BOOL:false}, c:{NULL:true}}}");
+        dynamo.send("PutItem", "{TableName:'shop', Item:{id:{S:'ann'}, a:{BOOL:'maybe'}}}")
+                .isRefused("SerializationException");
+    }
+
+    @Test
+    void an_empty_number_is_refused_without_being_quoted() {
+        dynamo.send("PutItem", "{TableName:'shop', Item:{a:{N:''}}}")
+                .has("/message", "'The parameter cannot be converted to a numeric value'");
     }
 
     private static Answer delete(String parameters) {

@@ -137,7 +137,7 @@ class JavaSdkTest {
                     .isEqualTo("0 -1 -2 -3 -4 -5");
         }
         sdk.updateTable(update -> update.tableName("orders")
-                .attributeDefinitions(DynamoDb.definitions("city:S"))
+                .attributeDefinitions(DynamoDb.definitions("city:S", "nr:N"))
                 .globalSecondaryIndexUpdates(change -> change.create(index -> index.indexName("byCity")
                         .keySchema(DynamoDb.key("city", "nr"))
                         .projection(whole -> whole.projectionType(ProjectionType.ALL)))));

@@ -96,11 +96,34 @@ class OlderParametersTest {
             Expected:{a:{ComparisonOperator:'LT', Value:{SS:['a']}}} | ComparisonOperator LT is not valid for SS
             Expected:{a:{ComparisonOperator:'BETWEEN', AttributeValueList:[{N:'2'}, {N:'1'}]}} | the lower bound is greater
             ConditionalOperator:'OR' | ConditionalOperator can only be used when
+            AttributeUpdates:{tags:{Action:'ADD', Value:{N:'1'}}} | Type mismatch for attribute to update
+            AttributeUpdates:{age:{Action:'DELETE', Value:{NS:['7']}}} | Type mismatch for attribute to update
+            AttributeUpdates:{'':{Value:{N:'1'}}} | Empty attribute name
             AttributeUpdates:{a:{Action:'PUT'}} | Only DELETE action is allowed when no attribute value is specified
             AttributeUpdates:{a:{Action:'ADD', Value:{S:'x'}}} | ADD action is not supported for the type S
             """)
     void wrong_parameters_are_refused(String parameters, String message) {
         update(parameters).isInvalid(message);
+    }
+
+    @Test
+    void key_conditions_go_together_with_all_expressions_but_their_own() {
+        String query =
+                "{TableName:'shop', KeyConditions:{id:{ComparisonOperator:'EQ', AttributeValueList:[{S:'ann'}]}}, %s}";
+        String seven = ", ExpressionAttributeValues:{':n':{N:'7'}}";
+
+        dynamo.send("Query", query, "ProjectionExpression:'age', FilterExpression:'age = :n'" + seven)
+                .has("/Items", "[{age:{N:'7'}}]");
+        dynamo.send("Query", query, "KeyConditionExpression:'id = :n'" + seven)
+                .isInvalid("Non-expression parameters: {KeyConditions}");
+        dynamo.send("Query", query, "AttributesToGet:['age'], FilterExpression:'age = :n'" + seven)
+                .isInvalid("Non-expression parameters: {AttributesToGet}");
+    }
+
+    @Test
+    void a_key_condition_must_select_a_range() {
+        dynamo.send("Query", "{TableName:'shop', KeyConditions:{id:{ComparisonOperator:'NOT_NULL'}}}")
+                .isInvalid("Attempted conditional constraint is not an indexable operation");
     }
 
     private static Answer update(String parameters) {

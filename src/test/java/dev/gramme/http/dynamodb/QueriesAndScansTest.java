@@ -91,6 +91,9 @@ class QueriesAndScansTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             KeyConditionExpression:'nr = :i' | Query condition missed key schema element: id
+            KeyConditionExpression:'id = :i', Limit:0 | 1 validation error detected: Value at 'Limit' failed to satisfy constraint
+            KeyConditionExpression:'id = :i', ProjectionExpression:'id[0]' | Key attributes must be scalars
+            KeyConditionExpression:'id = :i', FilterExpression:'attribute_type(a, b)' | operator or function: attribute_type
             KeyConditionExpression:'id = :i OR nr = :i' | Invalid operator used in KeyConditionExpression: OR
             KeyConditionExpression:'id = :i', FilterExpression:'nr = a' | Filter Expression can only contain non-primary key attributes: Primary key attribute: nr
             KeyConditionExpression:'id = :i', ExclusiveStartKey:{id:{S:'bob'}, nr:{N:'1'}} | outside query boundaries
@@ -105,7 +108,8 @@ class QueriesAndScansTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             Segment:0 | The TotalSegments parameter is required
             Segment:2, TotalSegments:2 | must be less than parameter TotalSegments
-            Limit:0 | Member must have value greater than or equal to 1
+            Limit:0 | Value '0' at 'limit' failed to satisfy constraint: Member must have value greater than or equal to 1
+            FilterExpression:'attribute_exists(nr.x)' | Key attributes must be scalars
             ExclusiveStartKey:{id:{S:'ann'}} | The provided starting key is invalid
             IndexName:'gone' | The table does not have the specified index: gone
             Select:'SPECIFIC_ATTRIBUTES' | Must specify the AttributesToGet or ProjectionExpression
@@ -115,6 +119,21 @@ class QueriesAndScansTest {
         dynamo.create(table("shop", "id:S", "nr:N"));
 
         scan(parameters).isInvalid(message);
+    }
+
+    @Test
+    void a_query_without_a_sort_key_has_a_single_page() {
+        dynamo.create(table("shop", "id:S"));
+        dynamo.put("shop", "{id:{S:'ann'}}");
+
+        query(ANN + ", Limit:1").is("{Items:[{id:{S:'ann'}}], Count:1, ScannedCount:1}");
+        query(ANN + ", ExclusiveStartKey:{id:{S:'ann'}}").isInvalid("at most one row");
+    }
+
+    @Test
+    void a_third_key_condition_is_refused_before_the_table_is_looked_up() {
+        query(ANN.replace("id = :i", "a = :i AND b = :i AND c = :i"))
+                .isInvalid("Conditions can be of length 1 or 2 only");
     }
 
     private static void fill(TableKind kind) {

@@ -108,6 +108,52 @@ class SecondaryIndexesTest {
         updateTable(CREATE_BY_A.formatted("byCity")).isOk();
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void a_new_index_leaves_out_items_whose_key_is_invalid(TableKind kind) {
+        dynamo.create(table("shop", "id:S").kind(kind));
+        String item = "{id:{S:'%s'}, town:{%s}, street:{S:'%s'}}";
+        dynamo.put(
+                "shop",
+                item.formatted("valid", "S:'Ulm'", "x".repeat(1_024)),
+                item.formatted("empty town", "S:''", "x"),
+                item.formatted("long town", "S:'" + "x".repeat(70_000) + "'", "x"),
+                item.formatted("number", "N:'1'", "x"),
+                item.formatted("empty street", "S:'Ulm'", ""),
+                item.formatted("long street", "S:'Ulm'", "x".repeat(1_025)));
+
+        updateTable(
+                        "AttributeDefinitions:[{AttributeName:'town', AttributeType:'S'}, {AttributeName:'street', AttributeType:'S'}], GlobalSecondaryIndexUpdates:[{Create:{IndexName:'byTown', KeySchema:[{AttributeName:'town', KeyType:'HASH'}, {AttributeName:'street', KeyType:'RANGE'}], Projection:{ProjectionType:'ALL'}}}]")
+                .isOk();
+        eventually(() -> dynamo.send("DescribeTable", "{TableName:'shop'}")
+                .has("/Table/GlobalSecondaryIndexes/0/IndexStatus", "'ACTIVE'"));
+
+        assertThat(dynamo.send("Scan", "{TableName:'shop', IndexName:'byTown'}")
+                        .has("/ScannedCount", "1")
+                        .column("id"))
+                .containsExactly("valid");
+        assertThat(query(
+                                "IndexName:'byTown', Limit:1, KeyConditionExpression:'town = :t', ExpressionAttributeValues:{':t':{S:'Ulm'}}")
+                        .column("id"))
+                .containsExactly("valid");
+        dynamo.send("Scan", "{TableName:'shop'}").has("/Count", "6");
+    }
+
+    @Test
+    void a_request_for_a_new_index_defines_its_whole_key_with_the_known_types() {
+        fill(TableKind.STRONG);
+        String create =
+                "GlobalSecondaryIndexUpdates:[{Create:{IndexName:'again', KeySchema:[{AttributeName:'city', KeyType:'HASH'}], Projection:{ProjectionType:'ALL'}}}], AttributeDefinitions:";
+        String city = "{AttributeName:'city', AttributeType:'S'}";
+
+        updateTable(create + "null").isInvalid("AttributeDefinitions is not specified for index: again");
+        updateTable(create + "[{AttributeName:'id', AttributeType:'S'}]")
+                .isInvalid("not defined in AttributeDefinitions");
+        updateTable(create + "[{AttributeName:'city', AttributeType:'N'}]").isInvalid("Attributes cannot be redefined");
+        updateTable(create + "[" + city + ", " + city + "]").isInvalid("Duplicate");
+        updateTable(create + "[" + city + "]").isOk();
+    }
+
     private static void fill(TableKind kind) {
         dynamo.create(table("shop", "id:S", "nr:N")
                 .kind(kind)

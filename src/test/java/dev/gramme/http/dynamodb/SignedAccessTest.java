@@ -8,14 +8,27 @@ import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.Grant;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.access.SecretText;
+import dev.gramme.model.version.Bytes;
+import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Signatures and permissions in a cluster that asks for access keys. */
 class SignedAccessTest {
@@ -72,6 +85,63 @@ class SignedAccessTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            /store/   | /store  | host       | x-amz-date | uuuuMMdd'T'HHmmss'Z'
+            /store    | /store/ | host       | x-amz-date | uuuuMMdd'T'HHmmss'Z'
+            /a%2520b/ | /a%20b  | host       | x-amz-date | uuuuMMdd'T'HHmmss'Z'
+            /         |         | host       | date       | uuuuMMdd'T'HHmmss'Z'
+            /         |         | host       | date       | EEE, dd MMM uuuu HH:mm:ss 'GMT'
+            /         |         | host       | date       | EEE, dd MMM uuuu HH:mm:ss '-0000'
+            /         |         | :authority | x-amz-date | uuuuMMdd'T'HHmmss'Z'
+            """)
+    void a_signature_may_cover_a_path_prefix_the_date_header_or_the_authority(
+            String signedPath, String prefix, String hostHeader, String dateHeader, String dateFormat)
+            throws Exception {
+        ZonedDateTime now = ZonedDateTime.now(ZoneOffset.UTC);
+        Map<String, String> headers = new TreeMap<>(Map.of(
+                hostHeader,
+                URI.create(owner.url()).getAuthority(),
+                dateHeader,
+                DateTimeFormatter.ofPattern(dateFormat, Locale.US).format(now),
+                "x-amz-target",
+                "DynamoDB_20120810.ListTables"));
+        headers.put("Authorization", authorization(signedPath, headers, now));
+        headers.remove(hostHeader); // The HTTP client sets it.
+        if (prefix != null) {
+            headers.put("X-Forwarded-Prefix", "/other");
+            owner.post(headers, "{}").isRefused(INVALID, "does not match");
+            headers.put("X-Forwarded-Prefix", prefix);
+        }
+
+        owner.post(headers, "{}").isOk();
+    }
+
+    /** Signs the body {@code {}} with headers that AWS's signer for Java would not choose. */
+    private String authorization(String path, Map<String, String> headers, ZonedDateTime now) throws Exception {
+        String time =
+                DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).format(now);
+        String scope = time.substring(0, 8) + "/eu-west-1/dynamodb/aws4_request";
+        String names = String.join(";", headers.keySet());
+        StringBuilder request = new StringBuilder("POST\n" + path + "\n\n");
+        headers.forEach((name, value) -> request.append(name + ":" + value + "\n"));
+        request.append("\n" + names + "\n" + sha256("{}"));
+        String signed = String.join("\n", "AWS4-HMAC-SHA256", time, scope, sha256(request.toString()));
+        byte[] key = Bytes.utf8("AWS4" + owner.secret()).array();
+        for (String part :
+                Stream.concat(Stream.of(scope.split("/")), Stream.of(signed)).toList()) {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(key, "HmacSHA256"));
+            key = mac.doFinal(Bytes.utf8(part).array());
+        }
+        return "AWS4-HMAC-SHA256 Credential=%s/%s, SignedHeaders=%s, Signature=%s"
+                .formatted(owner.keyName(), scope, names, HexFormat.of().formatHex(key));
+    }
+
+    private static String sha256(String text) {
+        return HexFormat.of().formatHex(Bytes.utf8(text).sha256().array());
+    }
+
     @Test
     void only_the_signing_secret_of_a_key_for_this_api_signs() {
         listTables(dynamo.addKey(new Grant("plain", List.of(Right.READ), List.of(Grant.ALL))))
@@ -106,6 +176,7 @@ class SignedAccessTest {
         listTables(reader).is("{TableNames:['shop']}");
         reader.send("GetItem", ANN).is("{}");
         reader.send("DescribeTable", "{TableName:'other'}").isRefused(DENIED);
+        reader.send("DescribeContinuousBackups", "{TableName:'other'}").isRefused(DENIED);
         reader.send("Scan", "{TableName:'gone'}").isRefused(DENIED);
         reader.send("PutItem", "{TableName:'shop', Item:{id:{S:'ann'}}}").isRefused(DENIED, "lacks the right write");
         reader.send("DeleteTable", "{TableName:'shop'}").isRefused(DENIED, "lacks the right admin");

@@ -1,7 +1,9 @@
 package dev.gramme.http.dynamodb;
 
 import static dev.gramme.http.dynamodb.TableSpec.table;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -91,6 +93,11 @@ class TablesTest {
             AttributeDefinitions:[{AttributeName:'id', AttributeType:'S'}, {AttributeName:'a', AttributeType:'S'}] | does not exactly match
             GlobalSecondaryIndexes:[] | List of GlobalSecondaryIndexes is empty
             StreamSpecification:{StreamEnabled:true} | Gramme has no streams
+            ResourcePolicy:'{}' | Gramme has no resource policies
+            VectorIndexes:[{IndexName:'near'}] | Gramme has no vector indexes
+            Tags:[{Key:'a', Value:'#'}] | may only contain letters
+            AttributeDefinitions:[{AttributeName:'id', AttributeType:'S'}, {AttributeName:'id', AttributeType:'N'}] | Duplicate AttributeName in AttributeDefinitions: id
+            KeySchema:[{AttributeName:'a', KeyType:'HASH'}, {AttributeName:'b', KeyType:'RANGE'}, {AttributeName:'c'}] | Value '[KeySchemaElement(attributeName=a, keyType=HASH), KeySchemaElement(attributeName=b,
             SSESpecification:{Enabled:true} | Gramme does not encrypt tables
             """)
     void a_wrong_definition_is_refused(String parameters, String message) {
@@ -107,6 +114,9 @@ class TablesTest {
                 .isInvalid("Duplicate index name: twice");
         refusalOf(table("shop", "id:S").global("byCity", "{ProjectionType:'INCLUDE'}", "city:S"))
                 .isInvalid("NonKeyAttributes is not specified");
+        refusalOf(table("shop", "id:S")
+                        .global("byCity", "{ProjectionType:'INCLUDE', NonKeyAttributes:['a', 'a']}", "city:S"))
+                .isInvalid("Duplicate element in NonKeyAttributes: a");
         refusalOf(table("shop", "id:S").provisioned(1, 1).global("byCity", TableSpec.ALL, "city:S"))
                 .isInvalid("ProvisionedThroughput must be specified for index: byCity");
     }
@@ -138,6 +148,9 @@ class TablesTest {
 
         update("ProvisionedThroughput:{ReadCapacityUnits:5, WriteCapacityUnits:6}")
                 .isInvalid("The provisioned throughput for the table will not change");
+        update("BillingMode:'PROVISIONED', " + units(5, 6))
+                .isInvalid(
+                        "The provisioned throughput for the table will not change", "Requested WriteCapacityUnits: 6.");
         dynamo.send("UpdateTable", "{TableName:'shop'}").isInvalid("At least one of ProvisionedThroughput");
     }
 
@@ -184,6 +197,163 @@ class TablesTest {
 
         tags("TagResource", "Tags:[{Key:'gramme:always-writable', Value:'true'}]")
                 .isInvalid("can only be given in CreateTable");
+    }
+
+    @Test
+    void tables_and_global_indexes_have_a_warm_throughput() {
+        String warm = "{ReadUnitsPerSecond:%d, WriteUnitsPerSecond:%d, Status:'ACTIVE'}";
+        dynamo.create(table("shop", "id:S").global("byCity", TableSpec.ALL, "city:S"));
+        describe()
+                .has("/Table/WarmThroughput", warm.formatted(12_000, 4_000))
+                .has("/Table/GlobalSecondaryIndexes/0/WarmThroughput", warm.formatted(12_000, 4_000));
+
+        update("WarmThroughput:{ReadUnitsPerSecond:13000}").isOk();
+        update("GlobalSecondaryIndexUpdates:[{Update:{IndexName:'byCity', WarmThroughput:{WriteUnitsPerSecond:5000}}}]")
+                .isOk();
+
+        describe()
+                .has("/Table/WarmThroughput", warm.formatted(13_000, 4_000))
+                .has("/Table/GlobalSecondaryIndexes/0/WarmThroughput", warm.formatted(12_000, 5_000));
+    }
+
+    @Test
+    void increases_and_decreases_of_the_throughput_are_recorded() {
+        dynamo.create(table("shop", "id:S").provisioned(5, 5));
+        String shown = "/TableDescription/ProvisionedThroughput/";
+
+        Answer increased =
+                update(units(6, 5)).lacks(shown + "LastDecreaseDateTime").has(shown + "NumberOfDecreasesToday", "0");
+        Answer decreased = update(units(6, 4));
+
+        assertThat(increased.at(shown + "LastIncreaseDateTime").asLong()).isPositive();
+        assertThat(decreased.at(shown + "LastDecreaseDateTime").asLong()).isPositive();
+        decreased
+                .has(
+                        shown + "LastIncreaseDateTime",
+                        increased.at(shown + "LastIncreaseDateTime").toString())
+                .has(shown + "NumberOfDecreasesToday", "1")
+                .has("/TableDescription/WarmThroughput/ReadUnitsPerSecond", "6");
+    }
+
+    @Test
+    void the_decreases_of_an_earlier_day_do_not_count() {
+        ObjectNode units = (ObjectNode) Answer.parse("{NumberOfDecreasesToday:3, LastDecreaseDateTime:1700000000.5}");
+
+        TableUpdate.resetDecreases(units);
+
+        assertThat(units.get("NumberOfDecreasesToday").asInt()).isZero();
+    }
+
+    @Test
+    void the_throughput_of_an_index_is_changed_by_itself() {
+        dynamo.create(table("shop", "id:S").global("byCity", TableSpec.ALL, "city:S"));
+        String ofIndex = "GlobalSecondaryIndexUpdates:[{Update:{IndexName:'byCity', " + units(2, 3) + "}}]";
+
+        update("BillingMode:'PROVISIONED', " + units(5, 5) + ", " + ofIndex)
+                .has("/TableDescription/ProvisionedThroughput/WriteCapacityUnits", "5")
+                .has("/TableDescription/GlobalSecondaryIndexes/0/ProvisionedThroughput/WriteCapacityUnits", "3");
+        update(ofIndex).isInvalid("The provisioned throughput for the index byCity will not change");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            GlobalSecondaryIndexUpdates:[{}] | must not be null
+            GlobalSecondaryIndexUpdates:[{Delete:{IndexName:'abc'}}, {Delete:{IndexName:'abc'}}] | Only one global secondary index update per index
+            GlobalSecondaryIndexUpdates:[{Create:{IndexName:'abc', KeySchema:[{AttributeName:'a', KeyType:'HASH'}], Projection:{ProjectionType:'ALL'}}, Delete:{IndexName:'def'}}] | Only one global secondary index action
+            GlobalSecondaryIndexUpdates:[{Update:{IndexName:'abc'}}] | No throughput is specified for index: abc
+            ProvisionedThroughput:{ReadCapacityUnits:1000000000001, WriteCapacityUnits:1} | Given value 1000000000001 for ReadCapacityUnits is out of bounds
+            BillingMode:'PAY_PER_REQUEST', ProvisionedThroughput:{ReadCapacityUnits:1, WriteCapacityUnits:1} | Neither ReadCapacityUnits
+            VectorIndexUpdates:[{}] | Gramme has no vector indexes
+            """)
+    void a_wrong_update_is_refused_before_the_table_is_looked_up(String parameters, String message) {
+        update(parameters).isInvalid(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            TagResource   | Tags:[] | Atleast one Tag needs to be provided as Input.
+            TagResource   | Tags:[{Key:'a!', Value:''}] | may only contain letters
+            TagResource   | Tags:[{Key:'a', Value:'1'}, {Key:'a', Value:'2'}] | Duplicate Tag Key: a
+            UntagResource | TagKeys:[] | Atleast one Tag Key
+            UntagResource | TagKeys:[''] | greater than or equal to 1
+            UntagResource | TagKeys:['a', 'a'] | Duplicate Tag Key: a
+            """)
+    void wrong_tags_are_refused_before_the_table_is_looked_up(String operation, String parameters, String message) {
+        tags(operation, parameters).isInvalid(message);
+    }
+
+    @Test
+    void a_tag_may_have_letters_of_any_script_and_some_signs() {
+        dynamo.create(table("shop", "id:S").with("Tags:[]"));
+
+        tags("TagResource", "Tags:[{Key:'größe ключ 7', Value:'+-=._:/@'}]").isOk();
+    }
+
+    @Test
+    void a_deleted_table_is_described_briefly_and_in_the_same_way_to_a_retry() {
+        String id = dynamo.create(table("shop", "id:S").global("byCity", TableSpec.ALL, "city:S"))
+                .at("/TableDescription/TableId")
+                .asText();
+        UUID call = UUID.randomUUID();
+        String request = "{TableName:'shop'}";
+
+        Answer first = dynamo.client().attempt(call, 1, "DeleteTable", request);
+
+        assertThat(UUID.fromString(id).version()).isEqualTo(4);
+        assertThat(first.has("/TableDescription/TableId", "'" + id + "'")
+                        .at("/TableDescription")
+                        .fieldNames())
+                .toIterable()
+                .contains("TableName", "TableArn", "BillingModeSummary", "ProvisionedThroughput", "ItemCount")
+                .doesNotContain("KeySchema", "AttributeDefinitions", "CreationDateTime", "GlobalSecondaryIndexes");
+        dynamo.send("DeleteTable", request).isRefused("ResourceNotFoundException");
+        dynamo.create(table("shop", "id:S"));
+        dynamo.client()
+                .attempt(call, 2, "DeleteTable", request)
+                .is(first.response().body());
+        describe().isOk();
+    }
+
+    @Test
+    void a_retried_delete_succeeds_at_a_node_that_has_not_seen_the_first_attempt() {
+        dynamo.create(table("shop", "id:S"));
+        dynamo.send("DeleteTable", "{TableName:'shop'}").isOk();
+
+        dynamo.client()
+                .attempt(UUID.randomUUID(), 2, "DeleteTable", "{TableName:'shop'}")
+                .has("/TableDescription/TableStatus", "'DELETING'");
+        dynamo.client()
+                .attempt(UUID.randomUUID(), 2, "DeleteTable", "{TableName:'never'}")
+                .isRefused("ResourceNotFoundException");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            UpdateTable      | GlobalSecondaryIndexUpdates:[{Delete:{IndexName:'byCity'}}]
+            UpdateTimeToLive | TimeToLiveSpecification:{Enabled:true, AttributeName:'ends'}
+            """)
+    void a_retry_of_a_change_succeeds_where_a_second_call_fails(String operation, String parameters) {
+        dynamo.create(table("shop", "id:S").global("byCity", TableSpec.ALL, "city:S"));
+        UUID call = UUID.randomUUID();
+        String request = "{TableName:'shop', " + parameters + "}";
+
+        dynamo.client().attempt(call, 1, operation, request).isOk();
+        dynamo.client().attempt(call, 2, operation, request).isOk();
+        assertThat(dynamo.send(operation, request).status()).isEqualTo(400);
+    }
+
+    @Test
+    void no_table_has_point_in_time_recovery() {
+        dynamo.send("DescribeContinuousBackups", "{TableName:'shop'}").isRefused("TableNotFoundException");
+        dynamo.create(table("shop", "id:S"));
+
+        dynamo.send("DescribeContinuousBackups", "{TableName:'shop'}")
+                .is(
+                        "{ContinuousBackupsDescription:{ContinuousBackupsStatus:'ENABLED', PointInTimeRecoveryDescription:{PointInTimeRecoveryStatus:'DISABLED'}}}");
+    }
+
+    private static String units(int read, int write) {
+        return "ProvisionedThroughput:{ReadCapacityUnits:%d, WriteCapacityUnits:%d}".formatted(read, write);
     }
 
     private static Answer refusalOf(TableSpec table) {

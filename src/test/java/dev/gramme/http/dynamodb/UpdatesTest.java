@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -13,6 +14,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** UpdateItem with expressions, also when it is retried or has rivals. */
@@ -143,6 +145,69 @@ class UpdatesTest {
         dynamo.create(table("shop", "id:S").kind(TableKind.ALWAYS_WRITABLE));
 
         update(ADD_ONE.replace("'1'", "'1E30'")).isInvalid("ADD needs numbers with up to 20 digits");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void an_update_that_only_removes_creates_no_item(TableKind kind) {
+        dynamo.create(table("shop", "id:S").kind(kind));
+        String tags = "ExpressionAttributeValues:{':a':{SS:['a']}}, UpdateExpression:";
+
+        update("UpdateExpression:'REMOVE note', ReturnValues:'ALL_NEW'").is("{}");
+        update("UpdateExpression:'REMOVE address.zip, l[3]'").is("{}");
+        update(tags + "'DELETE tags :a REMOVE note'").is("{}");
+        update("UpdateExpression:'REMOVE note', ConditionExpression:'attribute_exists(id)'")
+                .isRefused("ConditionalCheckFailedException");
+        dynamo.get("shop", ANN).is("{}");
+
+        update(tags + "'ADD tags :a REMOVE note'").is("{}");
+        dynamo.get("shop", ANN).is("{Item:{id:{S:'ann'}, tags:{SS:['a']}}}");
+        update("UpdateExpression:'REMOVE address.zip'").isInvalid("invalid for update");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void the_new_values_include_an_element_that_has_moved_up(TableKind kind) {
+        dynamo.create(table("shop", "id:S").kind(kind));
+        dynamo.put("shop", "{id:{S:'ann'}, a:{N:'1'}, l:{L:[{N:'1'}, {N:'2'}, {N:'3'}]}}");
+
+        update("UpdateExpression:'REMOVE l[0], a', ReturnValues:'UPDATED_NEW'").is("{Attributes:{l:{L:[{N:'2'}]}}}");
+        update("UpdateExpression:'REMOVE l[1]', ReturnValues:'UPDATED_NEW'").is("{}");
+    }
+
+    @Test
+    void a_sum_with_too_many_digits_is_an_overflow() {
+        dynamo.create(table("shop", "id:S"));
+
+        update("UpdateExpression:'SET z = :a + :b', ExpressionAttributeValues:{':a':{N:'1e60'}, ':b':{N:'1'}}")
+                .isInvalid("Number overflow");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            UpdateExpression:'SET a = id.x' | Key: id
+            UpdateExpression:'SET a = if_not_exists(b, city[0])' | IndexKey: city
+            UpdateExpression:'REMOVE city.x' | IndexKey: city
+            ConditionExpression:'size(id[0]) = a' | Key: id
+            """)
+    void no_path_leads_into_a_key(String parameters, String key) {
+        dynamo.create(table("shop", "id:S").global("byCity", TableSpec.ALL, "city:S"));
+
+        update(parameters).isInvalid("Key attributes must be scalars", "are not allowed: " + key);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"aws-sdk-invocation-id, 7c1f, 1", "amz-sdk-invocation-id, '', 2", "aws-sdk-invocation-id, '', 2"})
+    void the_invocation_id_of_php_counts_and_an_empty_one_does_not(String header, String id, int hits) {
+        dynamo.create(table("shop", "id:S"));
+        String body = Answer.parse(REQUEST.formatted(ADD_ONE)).toString();
+        Map<String, String> headers = dynamo.client().sign("UpdateItem", body);
+        headers.put(header, id);
+
+        dynamo.client().post(headers, body).isOk();
+        dynamo.client().post(headers, body).isOk();
+
+        dynamo.get("shop", ANN).has("/Item/hits", "{N:'" + hits + "'}");
     }
 
     private static Answer update(String parameters) {

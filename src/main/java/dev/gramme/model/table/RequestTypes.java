@@ -1,0 +1,95 @@
+package dev.gramme.model.table;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Checks the JSON types of a whole request, which AWS does before it looks at any constraint. A parameter has the same
+ * type wherever it occurs, except within tags and batches. Unknown parameters are ignored.
+ */
+public final class RequestTypes {
+    private static final Map<String, Consumer<JsonNode>> BY_NAME = new TreeMap<>();
+
+    static {
+        Consumer<JsonNode> text = json -> require(json.isTextual(), json, "String");
+        Consumer<JsonNode> bytes = json -> WireItems.scalar(Value.Type.B, json);
+        Consumer<JsonNode> structure = RequestTypes::checkStructure;
+        declare(text, """
+                S N TableName IndexName ExclusiveStartTableName ResourceArn NextToken AttributeName AttributeType
+                KeyType ProjectionType BillingMode TableClass Select ReturnValues ReturnConsumedCapacity Action
+                ReturnItemCollectionMetrics ReturnValuesOnConditionCheckFailure ConditionalOperator ComparisonOperator
+                ConditionExpression UpdateExpression ProjectionExpression FilterExpression KeyConditionExpression""");
+        declare(bytes, "B");
+        declare(WireItems::flag, """
+                BOOL NULL ConsistentRead ScanIndexForward Exists Enabled StreamEnabled DeletionProtectionEnabled""");
+        declare(json -> require(json.isNumber(), json, "Long"), """
+                Limit Segment TotalSegments ReadCapacityUnits WriteCapacityUnits MaxReadRequestUnits
+                MaxWriteRequestUnits ReadUnitsPerSecond WriteUnitsPerSecond""");
+        declare(structure, """
+                Value PutRequest DeleteRequest Projection Create Update Delete ProvisionedThroughput OnDemandThroughput
+                WarmThroughput StreamSpecification SSESpecification TimeToLiveSpecification""");
+        declare(listOf(text), "SS NS AttributesToGet NonKeyAttributes TagKeys");
+        declare(listOf(bytes), "BS");
+        declare(listOf(structure), """
+                L AttributeValueList AttributeDefinitions KeySchema LocalSecondaryIndexes GlobalSecondaryIndexes
+                GlobalSecondaryIndexUpdates""");
+        declare(mapOf(text), "ExpressionAttributeNames");
+        declare(mapOf(structure), """
+                M Item Key ExclusiveStartKey ExpressionAttributeValues Expected AttributeUpdates KeyConditions
+                QueryFilter ScanFilter""");
+        declare(listOf(mapOf(structure)), "Keys");
+        declare(listOf(mapOf(text)), "Tags");
+    }
+
+    private RequestTypes() {}
+
+    /** @throws Refusal if a parameter has the wrong type */
+    public static void check(String operation, JsonNode request) {
+        Consumer<JsonNode> structure = RequestTypes::checkStructure;
+        structure.accept(request);
+        checkIfGiven(
+                request.path("RequestItems"),
+                mapOf(operation.equals("BatchWriteItem") ? listOf(structure) : structure));
+    }
+
+    private static void declare(Consumer<JsonNode> type, String names) {
+        for (String name : names.split("\\s+", -1)) {
+            BY_NAME.put(name, type);
+        }
+    }
+
+    private static void checkStructure(JsonNode json) {
+        require(json.isObject(), json, "Structure");
+        for (Map.Entry<String, JsonNode> member : json.properties()) {
+            checkIfGiven(member.getValue(), BY_NAME.getOrDefault(member.getKey(), unknown -> {}));
+        }
+    }
+
+    private static Consumer<JsonNode> listOf(Consumer<JsonNode> type) {
+        return json -> {
+            require(json.isArray(), json, "List");
+            json.forEach(element -> checkIfGiven(element, type));
+        };
+    }
+
+    private static Consumer<JsonNode> mapOf(Consumer<JsonNode> type) {
+        return json -> {
+            require(json.isObject(), json, "Map");
+            json.forEach(value -> checkIfGiven(value, type));
+        };
+    }
+
+    private static void checkIfGiven(JsonNode json, Consumer<JsonNode> type) {
+        if (!json.isNull() && !json.isMissingNode()) {
+            type.accept(json);
+        }
+    }
+
+    private static void require(boolean holds, JsonNode json, String wanted) {
+        if (!holds) {
+            throw Refusal.unexpected(json, wanted);
+        }
+    }
+}
