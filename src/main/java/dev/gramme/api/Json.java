@@ -3,7 +3,10 @@ package dev.gramme.api;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -15,6 +18,7 @@ import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
 
@@ -79,6 +83,25 @@ public final class Json {
     /** Loads what {@link #read(byte[], Class)} needs for such a record. */
     public static void prepareToRead(Class<?> type) {
         MAPPER.readerFor(type);
+    }
+
+    /** Returns a parser for a part of the bytes, for JSON that may be too large to be read as a whole. */
+    public static JsonParser parser(byte[] json, int from, int length) throws IOException {
+        return MAPPER.createParser(json, from, length);
+    }
+
+    /** Reads the value at which a parser stands as compact JSON. Fractions keep all their digits. */
+    public static String compact(JsonParser parser) throws IOException {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = MAPPER.createGenerator(text)) {
+            int depth = 0;
+            do {
+                JsonToken token = parser.currentToken();
+                depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+                out.copyCurrentEventExact(parser);
+            } while (depth > 0 && parser.nextToken() != null);
+        }
+        return text.toString();
     }
 
     /**

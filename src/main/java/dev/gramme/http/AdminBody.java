@@ -20,7 +20,7 @@ public final class AdminBody {
 
     /** Does what {@link RequestBody#read} does. */
     public static Uni<Bytes> read(RoutingContext http, int maxBytes, int maxMillis, ProblemKind tooLarge) {
-        Uni<Bytes> body = RequestBody.read(http.request(), maxBytes, maxMillis, tooLarge);
+        Uni<Bytes> body = RequestBody.read(http, maxBytes, maxMillis, tooLarge);
         Uni<Void> check = http.get(CHECK);
         return check == null ? body : body.call(() -> check);
     }

@@ -2,6 +2,7 @@ package dev.gramme.http;
 
 import dev.gramme.model.access.Grant;
 import dev.gramme.model.access.Right;
+import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
 import io.vertx.ext.web.RoutingContext;
@@ -103,12 +104,22 @@ public final class Client {
      */
     public boolean may(Right right, @Nullable String bucket, Bytes beginning) {
         Right needed = needed(right, bucket);
+        String named = bucket == null ? null : nameInGrants(bucket);
         for (int i = 0; i < grants.size(); i++) {
-            if (grants.get(i).allows(needed, bucket, beginning)) {
+            if (grants.get(i).allows(needed, named, beginning)) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** For the bucket of a table, the table's name decides, as it does in DynamoDB's API. */
+    private String nameInGrants(String bucket) {
+        return TableBuckets.tableOf(
+                bucket,
+                () -> grants.stream()
+                        .flatMap(grant -> grant.buckets().stream())
+                        .map(scope -> scope.split("[*/]", 2)[0]));
     }
 
     /** A record of a background delete, written by hand, could delete any bucket. */
@@ -150,7 +161,7 @@ public final class Client {
 
     private List<String> prefixes(Right right, String bucket) {
         return grants.stream()
-                .flatMap(grant -> grant.prefixes(right, bucket).stream())
+                .flatMap(grant -> grant.prefixes(right, nameInGrants(bucket)).stream())
                 .distinct()
                 .toList();
     }
@@ -166,7 +177,11 @@ public final class Client {
                     .withHint(
                             "Ask for such keys alone. A listing takes the beginning as prefix=" + prefixes.getFirst());
         }
-        String where = bucket == null ? " for all buckets" : " for the bucket " + bucket;
+        String where = bucket == null
+                ? " for all buckets"
+                : nameInGrants(bucket).equals(bucket)
+                        ? " for the bucket " + bucket
+                        : " for the table " + nameInGrants(bucket);
         return Problem.of(
                 ProblemKind.RIGHT_MISSING,
                 described + " lacks the right " + needed.text() + (right == Right.METRICS ? "" : where));

@@ -1,6 +1,7 @@
 package dev.gramme.http;
 
 import dev.gramme.api.Json;
+import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerResponse;
 import jakarta.ws.rs.core.HttpHeaders;
@@ -29,6 +30,7 @@ public final class Reply {
     private final Ending ending;
     private final List<String> headers = new ArrayList<>(16);
     private byte @Nullable [] body;
+    private @Nullable BodyMemory memory;
 
     private Reply(int status, Ending ending) {
         this.status = status;
@@ -85,12 +87,19 @@ public final class Reply {
         return body;
     }
 
+    /** Lets the body count from when it is written until the connection has taken all of it, or is closed. */
+    void countIn(BodyMemory counting) {
+        memory = counting;
+    }
+
     public void writeTo(HttpServerResponse response) {
         writeHeadTo(response);
-        if (body == null) {
-            response.end();
-        } else {
-            response.end(Buffer.buffer(body));
+        Future<Void> sent = body == null ? response.end() : response.end(Buffer.buffer(body));
+        BodyMemory counting = memory;
+        if (counting != null) {
+            int size = size();
+            counting.addUnsent(size);
+            sent.onComplete(ended -> counting.addUnsent(-size));
         }
     }
 

@@ -6,6 +6,7 @@ import io.smallrye.mutiny.subscription.UniEmitter;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.ext.web.RoutingContext;
 import java.util.Arrays;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ public final class RequestBody {
     static final long MAX_DISCARDED_BYTES = 16L * 1024 * 1024;
 
     private final HttpServerRequest request;
+    private final BodyMemory.Share memory;
     private final int maxBytes;
     private final long deadlineNanos;
     private final ProblemKind tooLarge;
@@ -31,12 +33,9 @@ public final class RequestBody {
     private boolean done;
 
     private RequestBody(
-            HttpServerRequest request,
-            int maxBytes,
-            int maxMillis,
-            ProblemKind tooLarge,
-            UniEmitter<? super Bytes> emitter) {
-        this.request = request;
+            RoutingContext http, int maxBytes, int maxMillis, ProblemKind tooLarge, UniEmitter<? super Bytes> emitter) {
+        this.request = http.request();
+        this.memory = BodyMemory.of(http);
         this.maxBytes = maxBytes;
         this.deadlineNanos = System.nanoTime() + maxMillis * 1_000_000L;
         this.tooLarge = tooLarge;
@@ -48,22 +47,31 @@ public final class RequestBody {
      *
      * @param tooLarge the problem for a body of more than {@code maxBytes}
      */
-    public static Uni<Bytes> read(HttpServerRequest request, int maxBytes, int maxMillis, ProblemKind tooLarge) {
-        String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
-        // The server accepts only digits here. A number that does not fit into a long is too large anyway.
-        if (length != null && (length.length() > 18 || Long.parseLong(length.trim()) > maxBytes)) {
-            discard(request);
+    public static Uni<Bytes> read(RoutingContext http, int maxBytes, int maxMillis, ProblemKind tooLarge) {
+        long announced = announcedBytes(http.request());
+        if (announced > maxBytes) {
+            discard(http.request());
+            String length = http.request().getHeader(HttpHeaders.CONTENT_LENGTH);
             throw Problem.of(tooLarge, "the body has " + length + " bytes; at most " + maxBytes + " are allowed")
                     .toException();
         }
         return Uni.createFrom()
-                .emitter(emitter -> new RequestBody(request, maxBytes, maxMillis, tooLarge, emitter).start());
+                .emitter(emitter -> new RequestBody(
+                                http, announced > 0 ? (int) announced : maxBytes, maxMillis, tooLarge, emitter)
+                        .start());
+    }
+
+    /** Returns 0 if the headers do not say how long the body is. */
+    static long announcedBytes(HttpServerRequest request) {
+        String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
+        // The server accepts only digits here. A number that does not fit into a long is too large anyway.
+        return length == null ? 0 : length.length() > 18 ? Long.MAX_VALUE : Long.parseLong(length.trim());
     }
 
     /** Reads a body that must be empty. The other conditions are those of {@link #read}. */
-    public static Uni<Bytes> readEmpty(HttpServerRequest request, int maxMillis, Supplier<Problem> otherwise) {
+    public static Uni<Bytes> readEmpty(RoutingContext http, int maxMillis, Supplier<Problem> otherwise) {
         try {
-            return read(request, 0, maxMillis, ProblemKind.BODY_TOO_LARGE)
+            return read(http, 0, maxMillis, ProblemKind.BODY_TOO_LARGE)
                     .onFailure(e -> e instanceof ProblemException refused
                             && refused.problem().kind() == ProblemKind.BODY_TOO_LARGE)
                     .transform(e -> otherwise.get().toException());
@@ -96,6 +104,8 @@ public final class RequestBody {
             fail(tooLarge, "the body has more than " + maxBytes + " bytes, which is the limit");
         } else if (System.nanoTime() - deadlineNanos > 0) {
             fail(ProblemKind.BODY_TIMEOUT, "the time to send the body was over after " + size + " bytes");
+        } else if (!memory.takeBody((long) size + chunk.length())) {
+            fail(BodyMemory.exhausted());
         } else if (size == 0) {
             first = chunk;
             size = chunk.length();
@@ -141,9 +151,13 @@ public final class RequestBody {
     }
 
     private void fail(ProblemKind kind, String detail) {
+        fail(Problem.of(kind, detail).toException());
+    }
+
+    private void fail(ProblemException refusal) {
         done = true;
         discard(request);
-        emitter.fail(Problem.of(kind, detail).toException());
+        emitter.fail(refusal);
     }
 
     /** Reads and discards the rest of a body, up to {@link #MAX_DISCARDED_BYTES}. */

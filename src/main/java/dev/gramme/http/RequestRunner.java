@@ -7,6 +7,7 @@ import io.smallrye.mutiny.Uni;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -33,9 +34,15 @@ public class RequestRunner {
     private final Counter[][] endings = new Counter[timers.length][Reply.Ending.values().length];
 
     private final AuditLog auditLog;
-    private final BodyMemory bodyMemory = new BodyMemory(Runtime.getRuntime().maxMemory() / 8);
+    private final BodyMemory bodyMemory;
 
+    @Inject
     public RequestRunner(MeterRegistry registry, AuditLog auditLog) {
+        this(registry, auditLog, new BodyMemory(Runtime.getRuntime().maxMemory() / 8));
+    }
+
+    public RequestRunner(MeterRegistry registry, AuditLog auditLog, BodyMemory bodyMemory) {
+        this.bodyMemory = bodyMemory;
         this.auditLog = auditLog;
         Duration[] buckets = LongStream.of(BUCKETS_MICROS)
                 .mapToObj(m -> Duration.ofNanos(m * 1_000))
@@ -59,17 +66,29 @@ public class RequestRunner {
 
     /** @param work handles the request; it may throw a {@link ProblemException} or fail later */
     public Uni<Reply> run(MeasuredOperation measuredOperation, RoutingContext http, Supplier<Uni<Reply>> work) {
-        long count = bodyMemory.countOf(http.request());
-        if (!bodyMemory.take(count)) {
-            return measure(measuredOperation, http, () -> {
-                RequestBody.discard(http.request());
-                throw Problem.of(ProblemKind.OVERLOADED, "the bodies of other requests leave no memory for this one")
-                        .withOutcome(Problem.FAILED)
-                        .toException();
-            });
+        BodyMemory.Share share = bodyMemory.open(http);
+        long announced = RequestBody.announcedBytes(http.request());
+        // The operation refuses a body beyond the limit, or counts it as it arrives.
+        boolean hasRoom = bodyMemory.isBeyondLimit(announced) || share.takeBody(announced);
+        return measure(measuredOperation, http, () -> {
+                    if (!hasRoom) {
+                        RequestBody.discard(http.request());
+                        throw BodyMemory.exhausted();
+                    }
+                    return work.get().invoke(reply -> countUntilSent(reply, http));
+                })
+                .onTermination()
+                .invoke(share::close);
+    }
+
+    private void countUntilSent(Reply reply, RoutingContext http) {
+        if (reply.size() > BodyMemory.SMALL_BYTES) {
+            // Only the answer to a read can be withheld.
+            if (http.request().method() == HttpMethod.GET && bodyMemory.isFlooded()) {
+                throw BodyMemory.exhausted();
+            }
+            reply.countIn(bodyMemory);
         }
-        Uni<Reply> reply = measure(measuredOperation, http, work);
-        return count == 0 ? reply : reply.onTermination().invoke(() -> bodyMemory.giveBack(count));
     }
 
     private Uni<Reply> measure(MeasuredOperation measuredOperation, RoutingContext http, Supplier<Uni<Reply>> work) {

@@ -122,7 +122,7 @@ final class ExportLines {
             notItems.incrementAndGet();
             return false;
         }
-        json.writeRaw("{\"Item\":" + WireItems.json(item) + "}\n");
+        json.writeRaw("{\"Item\":" + WireItems.bytes(item).text() + "}\n");
         return true;
     }
 

@@ -6,13 +6,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.http.Client;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.expression.Projection;
+import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.WireItems;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,41 +23,102 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * BatchGetItem and BatchWriteItem. Their items are carried out at once, each alone; those that fail come back as
- * unprocessed.
+ * BatchGetItem and BatchWriteItem. Their items are carried out each alone, and at once unless they are large. Those
+ * that fail, or for which the memory has no room, come back as unprocessed.
  */
 @Singleton
 class BatchOperations implements Operations {
     private static final int MAX_KEYS = 100;
     private static final int MAX_WRITES = 25;
     private static final int MAX_ANSWER_BYTES = 16 << 20;
+    private static final int MAX_READS_AT_ONCE = 32;
+
+    /** After this time, a batch in which something has failed begins nothing more. */
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
      * One item of a batch.
      *
+     * @param bytes of the item that it writes
      * @param record takes the result into the answer, and says whether there was room for it
      * @param postpone puts the item among the unprocessed ones
      */
-    private record Part<T>(Uni<T> task, Predicate<T> record, Runnable postpone) {
-        /**
-         * Never fails. The result must be taken in the order of the request, and returns the failure if there was one.
-         */
-        Uni<Supplier<Optional<Throwable>>> run() {
+    private record Part<T>(int bytes, Uni<T> task, Predicate<T> record, Runnable postpone) {
+        /** Never fails. The result must be run in the order of the request. */
+        Uni<Runnable> run(Rounds rounds) {
             return task.onItemOrFailure().transform((result, failure) -> () -> {
-                if (failure != null || !record.test(result)) {
-                    postpone.run();
+                if (failure == null && record.test(result)) {
+                    rounds.isAnyDone = true;
+                    return;
                 }
-                return Optional.ofNullable(failure);
+                postpone.run();
+                Refusal refusal = failure == null ? null : Replies.refusalOf(failure);
+                rounds.isFull |= refusal == null || refusal.kind() == Refusal.Kind.THROTTLING;
+                if (refusal != null) {
+                    rounds.refusals.add(refusal);
+                }
             });
         }
     }
+
+    /** Carries out the parts of a batch, as many at a time as the size of their items allows. */
+    private static final class Rounds {
+        private final Deque<Part<?>> left;
+        private final IntSupplier atOnce;
+        private final long beganNanos = System.nanoTime();
+        private final List<Refusal> refusals = new ArrayList<>();
+        private boolean isAnyDone;
+        private boolean isFull;
+
+        Rounds(List<Part<?>> parts, IntSupplier atOnce) {
+            this.left = new ArrayDeque<>(parts);
+            this.atOnce = atOnce;
+        }
+
+        /** Fails if no part has succeeded, or if one would fail again. */
+        Uni<?> run() {
+            return Uni.createFrom()
+                    .deferred(this::round)
+                    .repeat()
+                    .whilst(results -> !left.isEmpty()
+                            && !isFull
+                            && (refusals.isEmpty() || System.nanoTime() - beganNanos < PATIENCE_NANOS))
+                    .collect()
+                    .last()
+                    .invoke(() -> {
+                        left.forEach(part -> part.postpone.run());
+                        for (Refusal refusal : refusals) {
+                            if (!isAnyDone || refusal.kind() == Refusal.Kind.VALIDATION) {
+                                throw refusal;
+                            }
+                        }
+                    });
+        }
+
+        private Uni<List<Runnable>> round() {
+            List<Uni<Runnable>> round = new ArrayList<>();
+            long bytes = 0;
+            do {
+                bytes += left.getFirst().bytes;
+                round.add(left.removeFirst().run(this));
+            } while (!left.isEmpty()
+                    && round.size() < atOnce.getAsInt()
+                    && bytes + left.getFirst().bytes <= Item.MAX_BYTES);
+            return Uni.join().all(round).andFailFast().invoke(results -> results.forEach(Runnable::run));
+        }
+    }
+
+    /** @param json null if there is no item */
+    private record Found(int bytes, @Nullable JsonNode json) {}
 
     private final Tables tables;
     private final ItemStore items;
@@ -100,13 +164,13 @@ class BatchOperations implements Operations {
                 MAX_KEYS);
         Map<String, Projection> projections = new LinkedHashMap<>();
         asked.forEach((name, given) -> projections.put(name, ItemOperations.projection(given.object())));
-        Map<String, List<Item>> keysByTable = itemsByTable(
-                asked, given -> given.object().get("Keys").elements().stream().map(key -> WireItems.item(key.json())));
+        Map<String, List<Item>> keysByTable = keysByTable(asked);
         ObjectNode answer = Replies.object();
         answer.putObject("UnprocessedKeys");
         List<Part<?>> parts = new ArrayList<>();
         List<Capacity> capacities = new ArrayList<>();
         AtomicLong bytes = new AtomicLong();
+        ReadWindow window = new ReadWindow();
         keysByTable.forEach((name, keys) -> {
             Input.Member given = Objects.requireNonNull(asked.get(name));
             Projection projection = Objects.requireNonNull(projections.get(name));
@@ -118,21 +182,24 @@ class BatchOperations implements Operations {
             Capacity capacity = new Capacity(stored.table(), wanted);
             capacities.add(capacity);
             ArrayNode found = answer.withObjectProperty("Responses").putArray(name);
-            Predicate<Optional<Item>> record = item -> {
-                int size = item.map(Item::itemBytes).orElse(0);
-                boolean fits = bytes.addAndGet(size) <= MAX_ANSWER_BYTES;
+            Predicate<Found> record = item -> {
+                boolean fits = bytes.addAndGet(item.bytes) <= MAX_ANSWER_BYTES;
                 if (fits) {
-                    capacity.read(null, size, isConsistent);
-                    item.map(projection::of).map(WireItems::json).ifPresent(found::add);
+                    capacity.read(null, item.bytes, isConsistent);
+                    Optional.ofNullable(item.json).ifPresent(found::add);
                 }
                 return fits;
             };
             keys.forEach(key -> parts.add(new Part<>(
-                    items.get(stored, stored.keyOf(key), isConsistent),
+                    0,
+                    Uni.createFrom()
+                            .deferred(() -> items.get(stored, stored.keyOf(key), isConsistent, window))
+                            .map(read -> read.map(item -> new Found(item.itemBytes(), call.shown(projection.of(item))))
+                                    .orElse(new Found(0, null))),
                     record,
                     () -> unprocessedKeys(answer, name, given).add(WireItems.json(key)))));
         });
-        return run(parts, capacities, answer);
+        return run(new Rounds(parts, () -> window.size(MAX_READS_AT_ONCE)), capacities, answer);
     }
 
     /** Returns the list for a table's unprocessed keys, which stands beside its other parameters. */
@@ -165,52 +232,78 @@ class BatchOperations implements Operations {
         List<Part<?>> parts = new ArrayList<>();
         List<Capacity> capacities = new ArrayList<>();
         Set<Key> keys = new HashSet<>();
-        itemsByTable(asked, given -> given.objects().stream().map(BatchOperations::itemOf))
-                .forEach((name, written) -> {
-                    StoredTable stored = tables.require(call, Call.nameIn(name));
-                    Capacity capacity = new Capacity(stored.table(), wanted);
-                    capacities.add(capacity);
-                    for (int i = 0; i < written.size(); i++) {
-                        JsonNode request =
-                                Objects.requireNonNull(asked.get(name)).json().get(i);
-                        parts.add(write(
-                                call,
-                                stored,
-                                written.get(i),
-                                request.hasNonNull("DeleteRequest"),
-                                capacity,
-                                () -> unprocessed.withArrayProperty(name).add(request)));
-                    }
-                    written.forEach(item -> checkNew(keys.add(stored.keyOf(item))));
-                    written.forEach(item -> call.require(Right.WRITE, stored.table(), item));
-                    if (wantsMetrics) {
-                        written.stream()
-                                .flatMap(item -> ItemOperations.collectionMetrics(stored.table(), item).stream())
-                                .distinct()
-                                .forEach(metrics -> answer.withObjectProperty("ItemCollectionMetrics")
-                                        .withArrayProperty(name)
-                                        .add(metrics));
-                    }
-                });
-        return run(parts, capacities, answer);
+        writtenByTable(asked).forEach((name, written) -> {
+            StoredTable stored = tables.require(call, Call.nameIn(name));
+            Capacity capacity = new Capacity(stored.table(), wanted);
+            capacities.add(capacity);
+            List<Item> ofTable = new ArrayList<>();
+            for (int i = 0; i < written.size(); i++) {
+                JsonNode request =
+                        Objects.requireNonNull(asked.get(name)).json().get(i);
+                boolean isDelete = request.hasNonNull("DeleteRequest");
+                Item item = written.get(i).get();
+                Item key = item.only(stored.table().key().names());
+                stored.table().checkKey(isDelete ? item : key);
+                if (!isDelete) {
+                    stored.table().checkItem(item);
+                }
+                ofTable.add(key);
+                parts.add(new Part<>(
+                        item.itemBytes(),
+                        write(call, stored, written.get(i), isDelete, capacity.isWanted()),
+                        result -> {
+                            capacity.wrote(result);
+                            return true;
+                        },
+                        () -> unprocessed.withArrayProperty(name).add(request)));
+            }
+            ofTable.forEach(key -> checkNew(keys.add(stored.keyOf(key))));
+            ofTable.forEach(key -> call.require(Right.WRITE, stored.table(), key));
+            if (wantsMetrics) {
+                ofTable.stream()
+                        .flatMap(key -> ItemOperations.collectionMetrics(stored.table(), key).stream())
+                        .distinct()
+                        .forEach(metrics -> answer.withObjectProperty("ItemCollectionMetrics")
+                                .withArrayProperty(name)
+                                .add(metrics));
+            }
+        });
+        return run(new Rounds(parts, () -> MAX_WRITES), capacities, answer);
     }
 
-    private Part<?> write(
-            Call call, StoredTable stored, Item item, boolean isDelete, Capacity capacity, Runnable postpone) {
-        stored.table().checkKey(isDelete ? item : item.only(stored.table().key().names()));
-        if (!isDelete) {
-            stored.table().checkItem(item);
+    private Uni<ItemWrite.Result> write(
+            Call call, StoredTable stored, Supplier<Item> item, boolean isDelete, boolean showsBefore) {
+        ItemWrite.Shown shown = new ItemWrite.Shown(showsBefore, false, false);
+        return Uni.createFrom()
+                .deferred(() -> items.write(
+                        new ItemWrite(
+                                stored,
+                                item.get(),
+                                isDelete,
+                                null,
+                                null,
+                                shown,
+                                call.idempotencyKey(),
+                                call.mayBeRetry()),
+                        call));
+    }
+
+    /** Checks all items before any table is looked for. Of a large batch it keeps only the first ones decoded. */
+    private static Map<String, List<Supplier<Item>>> writtenByTable(Map<String, Input.Member> asked) {
+        Map<String, List<Supplier<Item>>> all = new LinkedHashMap<>();
+        Set<Map.Entry<String, Item>> seen = new HashSet<>();
+        long bytes = 0;
+        for (Map.Entry<String, Input.Member> table : asked.entrySet()) {
+            for (Input request : table.getValue().objects()) {
+                Item item = itemOf(request);
+                bytes += item.itemBytes();
+                boolean isKept = bytes <= Item.MAX_BYTES;
+                checkNew(!isKept || seen.add(Map.entry(Call.nameIn(table.getKey()), item)));
+                all.computeIfAbsent(table.getKey(), first -> new ArrayList<>())
+                        .add(isKept ? () -> item : () -> itemOf(request));
+            }
         }
-        ItemWrite.Shown shown = new ItemWrite.Shown(capacity.isWanted(), false, false);
-        ItemWrite write =
-                new ItemWrite(stored, item, isDelete, null, null, shown, call.idempotencyKey(), call.mayBeRetry());
-        return new Part<>(
-                Uni.createFrom().deferred(() -> items.write(write)),
-                result -> {
-                    capacity.wrote(result);
-                    return true;
-                },
-                postpone);
+        return all;
     }
 
     /** Returns the item of a put, or the key of a delete. */
@@ -239,11 +332,14 @@ class BatchOperations implements Operations {
         }
     }
 
-    /** Reads all keys or items before any table is looked for. A table may occur twice: by its name and by its ARN. */
-    private static Map<String, List<Item>> itemsByTable(
-            Map<String, Input.Member> asked, Function<Input.Member, Stream<Item>> reading) {
+    /** Reads all keys before any table is looked for. A table may occur twice: by its name and by its ARN. */
+    private static Map<String, List<Item>> keysByTable(Map<String, Input.Member> asked) {
         Map<String, List<Item>> all = new LinkedHashMap<>();
-        asked.forEach((name, given) -> all.put(name, reading.apply(given).toList()));
+        asked.forEach((name, given) -> all.put(
+                name,
+                given.object().get("Keys").elements().stream()
+                        .map(key -> WireItems.item(key.json()))
+                        .toList()));
         Set<Map.Entry<String, Item>> seen = new HashSet<>();
         all.forEach((name, some) -> some.forEach(item -> checkNew(seen.add(Map.entry(Call.nameIn(name), item)))));
         return all;
@@ -255,23 +351,10 @@ class BatchOperations implements Operations {
         }
     }
 
-    /** Fails if all parts have failed, or if one would fail again. */
-    private static Uni<ObjectNode> run(List<Part<?>> parts, List<Capacity> capacities, ObjectNode answer) {
-        return Uni.join()
-                .all(parts.stream().map(Part::run).toList())
-                .andFailFast()
-                .map(results -> {
-                    List<Refusal> refusals = results.stream()
-                            .flatMap(result -> result.get().stream())
-                            .map(Replies::refusalOf)
-                            .toList();
-                    for (Refusal refusal : refusals) {
-                        if (refusals.size() == parts.size() || refusal.kind() == Refusal.Kind.VALIDATION) {
-                            throw refusal;
-                        }
-                    }
-                    capacities.forEach(capacity -> capacity.addToList(answer));
-                    return answer;
-                });
+    private static Uni<ObjectNode> run(Rounds rounds, List<Capacity> capacities, ObjectNode answer) {
+        return rounds.run().map(done -> {
+            capacities.forEach(capacity -> capacity.addToList(answer));
+            return answer;
+        });
     }
 }

@@ -1,13 +1,20 @@
 package dev.gramme.http.dynamodb;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.http.BodyMemory;
 import dev.gramme.http.Client;
+import dev.gramme.http.ProblemException;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.table.Item;
+import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
+import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.table.Value;
+import dev.gramme.model.table.WireItems;
 import dev.gramme.model.version.Bytes;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -92,14 +99,50 @@ record Call(
     /** Access keys name tables as they name buckets. A prefix of keys concerns partition keys that are texts. */
     void require(Right right, String table, @Nullable Value partitionKey) {
         if (client != null) {
-            client.require(right, table, partitionKey instanceof Value.Text text ? text.ordered() : Bytes.EMPTY);
+            client.require(right, forAccess(table), beginning(partitionKey));
         }
+    }
+
+    /** @param partitionKey null for all */
+    boolean mayRead(String table, @Nullable Value partitionKey) {
+        return client == null || client.may(Right.READ, forAccess(table), beginning(partitionKey));
+    }
+
+    boolean mayRead(Table table, Item item) {
+        return mayRead(table.name(), item.get(table.key().hash().name()));
+    }
+
+    private static Bytes beginning(@Nullable Value partitionKey) {
+        return partitionKey instanceof Value.Text text ? text.ordered() : Bytes.EMPTY;
+    }
+
+    /** A table that is named like the bucket of another one must not be taken for that. */
+    private static String forAccess(String table) {
+        return TableBuckets.tableOf(table, Stream::empty).equals(table) ? table : TableBuckets.prefix(table);
+    }
+
+    BodyMemory.Share memory() {
+        return BodyMemory.of(http);
+    }
+
+    /** Returns an item for the answer; null if the memory has no room for it. */
+    @Nullable
+    JsonNode shownIfRoom(Item item) {
+        Bytes json = WireItems.bytes(item);
+        // Twice, because it is copied into the whole answer.
+        return memory().takePart(2L * json.size()) ? StoredItems.raw(json) : null;
+    }
+
+    /** @throws ProblemException if the memory has no room for the item */
+    JsonNode shown(Item item) {
+        return Optional.ofNullable(shownIfRoom(item)).orElseThrow(BodyMemory::exhausted);
     }
 
     /** Whether the client may do anything with the table, and so know of it. */
     boolean maySee(String table) {
         return client == null
-                || Stream.of(Right.READ, Right.WRITE, Right.ADMIN).anyMatch(right -> client.mayForSome(right, table));
+                || Stream.of(Right.READ, Right.WRITE, Right.ADMIN)
+                        .anyMatch(right -> client.mayForSome(right, forAccess(table)));
     }
 
     void requireToSee(String table) {

@@ -3,6 +3,7 @@ package dev.gramme.http.dynamodb;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.http.AuditLog;
+import dev.gramme.http.BodyMemory;
 import dev.gramme.http.Client;
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.MeasuredOperation;
@@ -13,8 +14,8 @@ import dev.gramme.http.RequestRunner;
 import dev.gramme.http.RestLimits;
 import dev.gramme.http.access.AccessFilter;
 import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.RequestJson;
 import dev.gramme.model.table.RequestTypes;
-import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.settings.NodeConfig;
@@ -40,7 +41,9 @@ import org.jspecify.annotations.Nullable;
 public class Endpoint {
     private static final String TARGET = "DynamoDB_20120810.";
     private static final String DEFAULT_REGION = "us-east-1";
-    private static final int MAX_BODY_BYTES = 16 << 20;
+
+    /** An event loop reads and checks a body of this size by itself. Larger ones would hold up other requests. */
+    private static final int QUICK_BYTES = 256 << 10;
 
     private final Map<String, Function<Call, Uni<ObjectNode>>> operations = new HashMap<>();
     private final boolean isOn;
@@ -89,8 +92,8 @@ public class Endpoint {
                         http,
                         () -> Uni.createFrom()
                                 .deferred(() -> RequestBody.read(
-                                        http.request(),
-                                        isOn ? MAX_BODY_BYTES : 1 << 20,
+                                        http,
+                                        isOn ? RequestJson.MAX_BYTES : 1 << 20,
                                         limits.bodyMillis(),
                                         ProblemKind.BODY_TOO_LARGE))
                                 .chain(body -> answer(http, body))
@@ -109,12 +112,12 @@ public class Endpoint {
         Signature signature = Signature.parse(http.request().getHeader(HttpHeaders.AUTHORIZATION));
         Client client = keys.table().isOpen() ? null : signer(http.request(), signature, body);
         if (client == null) {
-            return carryOut(http, body, null, signature);
+            return begin(http, body, null, signature);
         }
         client.sent(http);
         client.begin(System.nanoTime());
         return Uni.createFrom()
-                .deferred(() -> carryOut(http, body, client, signature))
+                .deferred(() -> begin(http, body, client, signature))
                 .onTermination()
                 .invoke((reply, failure, isCancelled) ->
                         client.end((long) body.size() + (reply == null ? 0 : reply.size()), System.nanoTime()));
@@ -138,6 +141,18 @@ public class Endpoint {
         return signer.client();
     }
 
+    private Uni<Reply> begin(RoutingContext http, Bytes body, @Nullable Client client, @Nullable Signature signature) {
+        if (body.size() <= QUICK_BYTES) {
+            return carryOut(http, body, client, signature);
+        }
+        return Uni.createFrom()
+                .completionStage(() -> http.vertx()
+                        .executeBlocking(() -> carryOut(http, body, client, signature), false)
+                        .toCompletionStage())
+                .chain(reply -> reply);
+    }
+
+    /** Checks the request. Its reads and writes begin with the subscription. */
     private Uni<Reply> carryOut(
             RoutingContext http, Bytes body, @Nullable Client client, @Nullable Signature signature) {
         HttpServerRequest request = http.request();
@@ -147,10 +162,7 @@ public class Endpoint {
         if (operation == null) {
             throw new Refusal(Refusal.Kind.UNKNOWN_OPERATION, "Gramme does not have the operation '" + target + "'.");
         }
-        JsonNode json = StoredItems.parse(body);
-        if (!json.isObject()) {
-            throw new Refusal(Refusal.Kind.SERIALIZATION, "The body is not a JSON object.");
-        }
+        JsonNode json = RequestJson.parse(name, body, BodyMemory.of(http)::require);
         RequestTypes.check(name, json);
         String invocation = Call.invocationOf(request);
         // With the body's checksum, so that a client that reuses its id loses no other write.

@@ -7,6 +7,7 @@ import dev.gramme.model.expression.Projection;
 import dev.gramme.model.expression.Update;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.Value;
 import dev.gramme.model.table.WireItems;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,8 +32,12 @@ final class Expressions {
     private static final Pattern PLACEHOLDER = Pattern.compile("[#:][A-Za-z0-9_]+");
     private static final int MAX_PLACEHOLDER_BYTES = 255;
 
+    /** All names and values together, with their placeholders. */
+    private static final int MAX_BYTES = 2 << 20;
+
     private final Input input;
     private final Placeholders placeholders;
+    private long bytes;
 
     /**
      * @param older the older parameters of the operation
@@ -82,7 +87,12 @@ final class Expressions {
                         + placeholder.length());
             }
             try {
-                read.put(placeholder, reading.apply(given));
+                T meant = reading.apply(given);
+                bytes += placeholder.length()
+                        + (meant instanceof Value value
+                                ? value.sizeBytes()
+                                : given.text().length());
+                read.put(placeholder, meant);
             } catch (Refusal wrong) {
                 throw wrong.kind() == Refusal.Kind.VALIDATION
                         ? Refusal.invalid(parameter + " contains invalid value: " + wrong.getMessage() + " for key "
@@ -90,6 +100,9 @@ final class Expressions {
                         : wrong;
             }
         });
+        if (bytes > MAX_BYTES) {
+            throw Refusal.invalid(parameter + " exceeds max size");
+        }
         if (input.has(parameter) && read.isEmpty()) {
             throw Refusal.invalid(parameter + " must not be empty");
         }

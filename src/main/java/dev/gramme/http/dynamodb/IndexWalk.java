@@ -2,6 +2,7 @@ package dev.gramme.http.dynamodb;
 
 import dev.gramme.http.listing.ListPosition;
 import dev.gramme.model.expression.Condition;
+import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.TableIndex;
@@ -14,6 +15,7 @@ import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Goes through the entries of an index, and returns the items that still have them. */
 final class IndexWalk implements Walk {
@@ -23,6 +25,7 @@ final class IndexWalk implements Walk {
     private final StoredTable stored;
     private final TableIndex index;
     private final Condition asked;
+    private final ReadWindow window = new ReadWindow();
 
     /** In the order of listings. */
     private final NavigableSet<Key> unread;
@@ -45,21 +48,18 @@ final class IndexWalk implements Walk {
     }
 
     @Override
-    public Uni<List<Item>> next(int wanted) {
+    public Uni<Stream<Item>> next(int wanted) {
         if (unread.isEmpty()) {
-            return list(wanted).replaceWith(List.of());
+            return list(wanted).replaceWith(Stream::<Item>empty);
         }
         List<Uni<Optional<Item>>> reads = new ArrayList<>();
-        while (!unread.isEmpty() && reads.size() < Math.min(wanted, READS_AT_ONCE)) {
+        while (!unread.isEmpty() && reads.size() < window.size(Math.min(wanted, READS_AT_ONCE))) {
             Key entry = unread.removeFirst();
-            reads.add(items.get(stored, Entries.valueOf(entry, stored.partitions()), false)
+            reads.add(items.get(stored, Entries.valueOf(entry, stored.partitions()), false, window)
                     .map(found -> found.filter(
                             item -> asked.holdsFor(item) && Objects.equals(entry, stored.entryOf(item, index)))));
         }
-        return Uni.join()
-                .all(reads)
-                .andFailFast()
-                .map(found -> found.stream().flatMap(Optional::stream).toList());
+        return Uni.join().all(reads).andFailFast().map(found -> found.stream().flatMap(Optional::stream));
     }
 
     private Uni<?> list(int wanted) {

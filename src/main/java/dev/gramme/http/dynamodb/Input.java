@@ -17,6 +17,11 @@ import java.util.stream.IntStream;
  * not hold at once, as AWS does. JSON of the wrong type is refused at once.
  */
 final class Input {
+    private static final int MAX_VIOLATIONS = 100;
+
+    /** Of a key in a path. The paths of all members within its value repeat it. */
+    private static final int MAX_KEY_CHARACTERS = 320;
+
     private final JsonNode json;
     private final String path;
     private final List<String> violations;
@@ -82,6 +87,9 @@ final class Input {
         }
 
         Member violates(String constraint) {
+            if (violations.size() == MAX_VIOLATIONS) {
+                return this;
+            }
             String shown = isTerse ? "" : isGiven() ? "'" + shown(value) + "' " : "null ";
             violations.add("Value " + shown + "at '" + at + "' failed to satisfy constraint: " + constraint);
             return this;
@@ -187,7 +195,10 @@ final class Input {
             Map<String, Member> entries = new LinkedHashMap<>();
             value.properties()
                     .forEach(entry -> entries.put(
-                            entry.getKey(), new Member(entry.getValue(), at + '.' + entry.getKey() + ".member")));
+                            entry.getKey(),
+                            new Member(
+                                    entry.getValue(),
+                                    at + '.' + Replies.cut(entry.getKey(), MAX_KEY_CHARACTERS) + ".member")));
             return entries;
         }
     }

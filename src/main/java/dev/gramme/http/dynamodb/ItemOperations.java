@@ -57,7 +57,7 @@ class ItemOperations implements Operations {
             Capacity capacity = new Capacity(stored.table(), wanted);
             capacity.read(null, capacity.isWanted() ? found.map(Item::itemBytes).orElse(0) : 0, isConsistent);
             ObjectNode answer = Replies.object();
-            found.ifPresent(item -> answer.set("Item", WireItems.json(projection.of(item))));
+            found.ifPresent(item -> answer.set("Item", call.shown(projection.of(item))));
             return capacity.addTo(answer);
         });
     }
@@ -72,7 +72,7 @@ class ItemOperations implements Operations {
         if (asked.tellsWhatIsStored()) {
             call.require(Right.READ, table, asked.item());
         }
-        return items.write(asked.toWrite(stored, call)).map(result -> {
+        return items.write(asked.toWrite(stored, call), call).map(result -> {
             ObjectNode answer = Replies.object();
             Item shown = asked.returned(result);
             if (!shown.attributes().isEmpty()) {

@@ -90,7 +90,7 @@ final class MergedItemWrite {
         ObjectNode operations = Replies.object();
         Update update = write.update();
         if (update == null) {
-            operations.putObject("set").set("", StoredItems.json(after));
+            operations.putObject("set").set("", StoredItems.plain(after));
             return operations;
         }
         // The key too: a concurrent delete removes all that this change does not write.

@@ -1,5 +1,6 @@
 package dev.gramme.http.dynamodb;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the answer to a query or a scan. It ends after the client's limit, or 1 MiB, both counted before the filter.
+ * It ends earlier if the filter is very costly, or if the memory has no room for more.
  */
 final class Page {
     /** The most items that one step of a walk is asked for. */
@@ -24,21 +26,31 @@ final class Page {
 
     private static final int MAX_BYTES = 1 << 20;
 
+    /** See {@link Condition#work}. */
+    private static final long MAX_WORK = 4 << 20;
+
+    private final Call call;
     private final PageParameters asked;
-    private final Table table;
+    private final long limit;
+    private final Set<String> keyNames;
     private final @Nullable TableIndex index;
     private final Walk walk;
     private final Capacity capacity;
     private final boolean fetchesItems;
     private final ArrayNode items = JsonNodeFactory.instance.arrayNode();
+    private boolean isOutOfMemory;
     private int count;
     private int scanned;
     private long bytes;
     private Item last = Item.EMPTY;
 
-    Page(PageParameters asked, Table table, @Nullable TableIndex index, Walk walk) {
+    Page(Call call, PageParameters asked, Table table, @Nullable TableIndex index, Walk walk) {
+        this.call = call;
         this.asked = asked;
-        this.table = table;
+        Condition filter = asked.filter();
+        this.limit =
+                filter == null ? asked.limit() : Math.min(asked.limit(), MAX_WORK / Math.max(1, filter.work(MAX_WORK)));
+        this.keyNames = keyNames(table, index);
         this.index = index;
         this.walk = walk;
         this.capacity = new Capacity(table, asked.capacity());
@@ -54,8 +66,8 @@ final class Page {
 
     Uni<ObjectNode> read() {
         return Uni.createFrom()
-                .deferred(() -> walk.next((int) Math.min(MAX_STEP, asked.limit() - scanned)))
-                .invoke(some -> some.forEach(this::take))
+                .deferred(() -> walk.next((int) Math.min(MAX_STEP, limit - scanned)))
+                .invoke(some -> some.takeWhile(item -> !isFull()).forEach(this::take))
                 .repeat()
                 .whilst(some -> !isFull() && !walk.isOver())
                 .collect()
@@ -64,30 +76,35 @@ final class Page {
     }
 
     private boolean isFull() {
-        return scanned >= asked.limit() || bytes >= MAX_BYTES;
+        return isOutOfMemory || scanned >= limit || bytes >= MAX_BYTES;
     }
 
     private void take(Item item) {
-        if (isFull() || (index != null && !index.contains(item))) {
+        if (index != null && !index.contains(item)) {
             return;
         }
         Item inIndex = index == null ? item : index.project(item);
         // A local index fetches other attributes from the table. A global one has only its own.
         Item known = index != null && index.isGlobal() ? inIndex : item;
-        scanned++;
-        bytes += inIndex.itemBytes();
-        last = item;
-        if (fetchesItems) {
-            capacity.read(null, item.itemBytes(), asked.isConsistent());
-        }
         Condition filter = asked.filter();
         Projection projection = asked.projection();
-        if (filter == null || filter.holdsFor(known)) {
-            count++;
-            if (!asked.onlyCounts()) {
-                items.add(WireItems.json(
-                        projection != null ? projection.of(known) : asked.wantsAllAttributes() ? known : inIndex));
+        boolean isWanted = filter == null || filter.holdsFor(known);
+        if (isWanted && !asked.onlyCounts()) {
+            Item shown = projection != null ? projection.of(known) : asked.wantsAllAttributes() ? known : inIndex;
+            // A page needs one item to say where the next one begins.
+            JsonNode json = scanned == 0 ? call.shown(shown) : call.shownIfRoom(shown);
+            if (json == null) {
+                isOutOfMemory = true;
+                return;
             }
+            items.add(json);
+        }
+        count += isWanted ? 1 : 0;
+        scanned++;
+        bytes += inIndex.itemBytes();
+        last = item.only(keyNames);
+        if (fetchesItems) {
+            capacity.read(null, item.itemBytes(), asked.isConsistent());
         }
     }
 
@@ -97,7 +114,7 @@ final class Page {
             answer.set("Items", items);
         }
         if (isFull()) {
-            answer.set("LastEvaluatedKey", WireItems.json(last.only(keyNames(table, index))));
+            answer.set("LastEvaluatedKey", WireItems.json(last));
         }
         capacity.read(index, bytes, asked.isConsistent());
         return capacity.addTo(answer);

@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Query and Scan. */
@@ -104,8 +105,9 @@ class PageOperations implements Operations {
         call.require(Right.READ, name, index != null && index.isGlobal() ? null : condition.hash());
         if (index == null) {
             return key.range() == null
-                    ? only(stored, condition, asked)
+                    ? only(call, stored, condition, asked)
                     : new Page(
+                                    call,
                                     asked,
                                     stored.table(),
                                     null,
@@ -129,7 +131,7 @@ class PageOperations implements Operations {
                         item -> stored.entryOf(item, index),
                         entries)
                 : new IndexWalk(items, stored, index, first(entries, stored), condition.whole());
-        return whenBuilt(stored, index, new Page(asked, stored.table(), index, walk));
+        return whenBuilt(stored, index, new Page(call, asked, stored.table(), index, walk));
     }
 
     private static void checkFilter(PageParameters asked, KeySchema key, String parameter) {
@@ -145,16 +147,15 @@ class PageOperations implements Operations {
     }
 
     /** A table without sort keys has one item for a partition key, so no page follows. */
-    private Uni<ObjectNode> only(StoredTable stored, KeyCondition condition, PageParameters asked) {
+    private Uni<ObjectNode> only(Call call, StoredTable stored, KeyCondition condition, PageParameters asked) {
         if (asked.start() != null) {
             throw Refusal.invalid("The query can return at most one row and cannot be restarted");
         }
         Key key = new Key(stored.bucket().bucket(), Table.nameOf(condition.hash()));
         Walk walk = new Walk() {
             @Override
-            public Uni<List<Item>> next(int wanted) {
-                return items.get(stored, key, asked.isConsistent())
-                        .map(found -> found.stream().toList());
+            public Uni<Stream<Item>> next(int wanted) {
+                return items.get(stored, key, asked.isConsistent()).map(Optional::stream);
             }
 
             @Override
@@ -162,7 +163,7 @@ class PageOperations implements Operations {
                 return true;
             }
         };
-        return new Page(asked, stored.table(), null, walk).read().invoke(page -> page.remove("LastEvaluatedKey"));
+        return new Page(call, asked, stored.table(), null, walk).read().invoke(page -> page.remove("LastEvaluatedKey"));
     }
 
     private Walk collection(
@@ -225,7 +226,7 @@ class PageOperations implements Operations {
         Walk walk = listed == null
                 ? new TableWalk(items, stored, position, asked.isConsistent())
                 : new IndexWalk(items, stored, listed, position, new Condition.All(List.of()));
-        Page page = new Page(asked, stored.table(), index, walk);
+        Page page = new Page(call, asked, stored.table(), index, walk);
         return index == null ? page.read() : whenBuilt(stored, index, page);
     }
 

@@ -22,10 +22,17 @@ final class Replies {
     private static final Logger LOG = Logger.getLogger(Replies.class);
     private static final String TYPE = "application/x-amz-json-1.0";
 
+    /** Some messages quote the request. */
+    private static final int MAX_MESSAGE_CHARACTERS = 1 << 16;
+
     private Replies() {}
 
     static ObjectNode object() {
         return JsonNodeFactory.instance.objectNode();
+    }
+
+    static String cut(String text, int mostCharacters) {
+        return text.length() <= mostCharacters ? text : text.substring(0, mostCharacters) + "...";
     }
 
     static Reply of(ObjectNode answer) {
@@ -34,7 +41,8 @@ final class Replies {
 
     static Reply of(Refusal refusal) {
         Refusal.Kind kind = refusal.kind();
-        ObjectNode error = object().put("__type", kind.type).put("message", refusal.getMessage());
+        ObjectNode error = object().put("__type", kind.type)
+                .put("message", cut(String.valueOf(refusal.getMessage()), MAX_MESSAGE_CHARACTERS));
         Item item = refusal.item();
         if (item != null) {
             error.set("Item", WireItems.json(item));

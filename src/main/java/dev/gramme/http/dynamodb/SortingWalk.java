@@ -4,12 +4,14 @@ import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
+import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.version.Bytes;
 import io.smallrye.mutiny.Uni;
-import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,12 +19,14 @@ import org.jspecify.annotations.Nullable;
  * partition key, and keeps the first of them.
  */
 final class SortingWalk implements Walk {
+    /** As JSON, and one item in any case. */
     private static final int MAX_KEPT_BYTES = 2 << 20;
 
     private final Supplier<Walk> collection;
     private final Function<Item, @Nullable Key> entryOf;
     private KeyRange left;
     private boolean isOver;
+    private long keptBytes;
 
     /**
      * @param collection begins a walk through all items of the partition key
@@ -35,36 +39,36 @@ final class SortingWalk implements Walk {
     }
 
     @Override
-    public Uni<List<Item>> next(int wanted) {
-        NavigableMap<FullName, Item> first = new TreeMap<>(left.order());
+    public Uni<Stream<Item>> next(int wanted) {
+        NavigableMap<FullName, Bytes> first = new TreeMap<>(left.order());
         Walk all = collection.get();
         isOver = true;
+        keptBytes = 0;
         return Uni.createFrom()
                 .deferred(() -> all.next(Page.MAX_STEP))
-                .invoke(some -> keepFirst(some, wanted, first))
+                .invoke(some -> some.forEach(item -> keepFirst(item, wanted, first)))
                 .repeat()
                 .whilst(some -> !all.isOver())
                 .collect()
                 .last()
                 .map(last -> {
                     left = first.isEmpty() ? left : left.behind(first.lastKey());
-                    return List.copyOf(first.values());
+                    return first.values().stream().map(StoredItems::decode);
                 });
     }
 
-    private void keepFirst(List<Item> some, int wanted, NavigableMap<FullName, Item> first) {
-        for (Item item : some) {
-            Key entry = entryOf.apply(item);
-            // Nothing may follow one that was dropped.
-            if (entry != null
-                    && left.contains(entry)
-                    && (isOver || left.order().compare(entry.fullName(), first.lastKey()) < 0)) {
-                first.put(entry.fullName(), item);
-            }
+    private void keepFirst(Item item, int wanted, NavigableMap<FullName, Bytes> first) {
+        Key entry = entryOf.apply(item);
+        // Nothing may follow one that was dropped.
+        if (entry != null
+                && left.contains(entry)
+                && (isOver || left.order().compare(entry.fullName(), first.lastKey()) < 0)) {
+            Bytes json = StoredItems.encode(item);
+            first.put(entry.fullName(), json);
+            keptBytes += json.size();
         }
-        long bytes = first.values().stream().mapToLong(Item::itemBytes).sum();
-        while (first.size() > wanted || bytes > MAX_KEPT_BYTES) {
-            bytes -= first.pollLastEntry().getValue().itemBytes();
+        while (first.size() > wanted || (keptBytes > MAX_KEPT_BYTES && first.size() > 1)) {
+            keptBytes -= first.pollLastEntry().getValue().size();
             isOver = false;
         }
     }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out a write in a strong table: reads the item, and writes the result unless another write came between. */
@@ -35,9 +36,12 @@ final class StrongItemWrite {
     private final RequestCoordinator coordinator;
     private final ItemWrite write;
     private final Key key;
+    private final Consumer<GetOutcome.Read> found;
     private final long deadlineNanos = System.nanoTime() + PATIENCE_NANOS;
 
-    StrongItemWrite(RequestCoordinator coordinator, ItemWrite write, Key key) {
+    /** @param found is given each read before its item is decoded, and may throw */
+    StrongItemWrite(RequestCoordinator coordinator, ItemWrite write, Key key, Consumer<GetOutcome.Read> found) {
+        this.found = found;
         this.coordinator = coordinator;
         this.write = write;
         this.key = key;
@@ -54,6 +58,7 @@ final class StrongItemWrite {
         return coordinator
                 .get(new GetCommand(key, RequestOptions.DEFAULT))
                 .map(ItemStore::readOf)
+                .invoke(found)
                 .chain(this::decide);
     }
 

@@ -140,12 +140,14 @@ class TableOperations implements Operations {
     private Uni<ObjectNode> describe(Call call) {
         String name = nameOf(call);
         call.requireToSee(name);
-        return withBuilds(tables.requireByName(name), "ACTIVE")
+        return withBuilds(call, tables.requireByName(name), "ACTIVE")
                 .map(shown -> Replies.object().set(Table.DESCRIPTION, shown));
     }
 
-    private Uni<ObjectNode> withBuilds(StoredTable stored, String status) {
-        BucketPage.BucketSize size = sizes.of(stored.bucket().bucket());
+    private Uni<ObjectNode> withBuilds(Call call, StoredTable stored, String status) {
+        String bucket = stored.bucket().bucket();
+        BucketPage.BucketSize size =
+                call.mayRead(stored.table().name(), null) ? sizes.of(bucket) : new BucketPage.BucketSize(bucket, 0, 0);
         ObjectNode shown =
                 shown(stored.table(), status).put("ItemCount", size.keys()).put("TableSizeBytes", size.bytes());
         showThroughput(shown);
@@ -199,8 +201,8 @@ class TableOperations implements Operations {
         return tables.change(call, name, () -> {
             StoredTable before = tables.requireByName(name);
             return tables.update(call, before, definition -> update.applyTo(definition, before.table()))
-                    .chain(() ->
-                            withBuilds(tables.requireByName(name), update.changesCapacity() ? "UPDATING" : "ACTIVE"))
+                    .chain(() -> withBuilds(
+                            call, tables.requireByName(name), update.changesCapacity() ? "UPDATING" : "ACTIVE"))
                     .map(shown -> Replies.object().set(CHANGED, shown));
         });
     }

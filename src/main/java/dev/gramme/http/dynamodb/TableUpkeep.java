@@ -10,6 +10,7 @@ import dev.gramme.model.expression.Path;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Value;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.protocol.deletion.DeleteAnswer;
@@ -188,9 +189,16 @@ class TableUpkeep {
                 true);
         return Uni.createFrom()
                 .deferred(() -> walk.next(Page.MAX_STEP))
-                .invoke(some -> reads.addAndGet(1L + some.size()))
+                .invoke(reads::incrementAndGet)
                 .call(some -> forEach(
-                        some.stream().filter(expired::holdsFor).toList(),
+                        some.<Item>mapMulti((item, toDelete) -> {
+                                    reads.incrementAndGet();
+                                    if (expired.holdsFor(item)) {
+                                        toDelete.accept(
+                                                item.only(stored.table().key().names()));
+                                    }
+                                })
+                                .toList(),
                         item -> items.write(new ItemWrite(
                                 stored,
                                 item,

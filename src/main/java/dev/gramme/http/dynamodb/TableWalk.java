@@ -3,7 +3,6 @@ package dev.gramme.http.dynamodb;
 import dev.gramme.http.listing.ListPosition;
 import dev.gramme.model.table.Item;
 import io.smallrye.mutiny.Uni;
-import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -22,13 +21,13 @@ final class TableWalk implements Walk {
     }
 
     @Override
-    public Uni<List<Item>> next(int wanted) {
+    public Uni<Stream<Item>> next(int wanted) {
         return items.list(stored, position.withPages(wanted, true), isConsistent)
                 .map(listing -> {
                     position = listing.position();
                     return listing.entries().stream()
-                            .flatMap(entry -> Stream.ofNullable(stored.itemOf(Objects.requireNonNull(entry.value()))))
-                            .toList();
+                            .map(entry -> stored.itemOf(Objects.requireNonNull(entry.value())))
+                            .filter(Objects::nonNull);
                 });
     }
 

@@ -48,7 +48,7 @@ public final class JsonBody {
      *
      * @param isLine whether it was given a single line, whose number the message has already
      */
-    public static String place(IOException failure, boolean isLine) {
+    public static String place(Exception failure, boolean isLine) {
         JsonLocation place = failure instanceof JsonProcessingException json ? json.getLocation() : null;
         if (place == null) {
             return "";

@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Carries out changes of a document. All of them see the document as it was before. */
 final class DocumentEditor {
@@ -33,6 +34,9 @@ final class DocumentEditor {
     private final CausalContext forgotten;
     /** Paths that these changes have made objects. */
     private final Set<String> objects = new HashSet<>();
+    /** Paths that have passed {@link #checkParents}, with all that lie on the way to them. */
+    private final Set<String> checkedParents = new HashSet<>();
+
     /** Paths that these changes have made sets. */
     private final Set<String> sets = new HashSet<>();
 
@@ -62,6 +66,10 @@ final class DocumentEditor {
                 && tally.isTaken()
                 && forgotten.covers(tally.takings().getLast().by()));
         change.change().operations().forEach(this::apply);
+        order(change.change().operations().stream()
+                .flatMap(operation ->
+                        operation instanceof Operation.Write write ? write.leaves().stream() : Stream.empty())
+                .toList());
         repeats.forEach((path, left) -> {
             if (!left.isEmpty()) {
                 throw refused(path, "it has repeated elements, which add would drop. Use append");
@@ -120,7 +128,6 @@ final class DocumentEditor {
                 parts.add(new Part(leaf, stamp));
             }
         }
-        order(write.leaves());
         if (write.leaves().isEmpty()) {
             keepParent(write.path());
         }
@@ -345,7 +352,8 @@ final class DocumentEditor {
     }
 
     private void removeValues(String path) {
-        parts.replaceAll(part -> part.leaf().path().equals(path) && part.leaf().isValue() ? part.removedBy(stamp) : part);
+        parts.replaceAll(
+                part -> part.leaf().path().equals(path) && part.leaf().isValue() ? part.removedBy(stamp) : part);
     }
 
     /** Turns an array that was written as one value into a set. Its elements keep the dot of the array. */
@@ -383,9 +391,15 @@ final class DocumentEditor {
     private void checkParents(String path) {
         for (int end = path.lastIndexOf(Leaf.SEPARATOR); end >= 0; end = path.lastIndexOf(Leaf.SEPARATOR, end - 1)) {
             String parent = path.substring(0, end);
+            if (checkedParents.contains(parent)) {
+                break;
+            }
             if (before.at(parent) != null && !before.isObject(parent) && !objects.contains(parent)) {
                 throw refused(parent, "it has no fields");
             }
+        }
+        if (!path.isEmpty()) {
+            checkedParents.add(path.substring(0, path.lastIndexOf(Leaf.SEPARATOR)));
         }
     }
 

@@ -11,6 +11,7 @@ import dev.gramme.model.json.JsonValues;
 import dev.gramme.model.version.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -216,25 +217,49 @@ final class JsonReader {
 
     /** Reads the value at which the parser stands as compact JSON. See {@link JsonValues}. */
     String compact() throws IOException {
-        return switch (parser.currentToken()) {
-            case START_OBJECT -> {
-                Map<String, String> fields = new TreeMap<>();
-                forEachField(name -> fields.put(name, compact()));
-                StringBuilder json = new StringBuilder("{");
-                fields.forEach((name, value) -> {
-                    json.append(json.length() == 1 ? "" : ",");
-                    DocumentView.writeText(name, json);
-                    json.append(':').append(value);
-                });
-                yield json.append('}').toString();
+        Object pieces = pieces();
+        return pieces instanceof String whole
+                ? whole
+                : joined(pieces, new StringBuilder()).toString();
+    }
+
+    /**
+     * Returns compact JSON as a text, or as a list of such pieces. Joining them at each level would copy a value once
+     * for each array or object around it.
+     */
+    private Object pieces() throws IOException {
+        if (token().isScalarValue()) {
+            return token() == JsonToken.VALUE_STRING ? quoted(parser.getText()) : parser.getText();
+        }
+        boolean isObject = token() == JsonToken.START_OBJECT;
+        List<Object> pieces = new ArrayList<>(List.of(isObject ? "{" : "["));
+        if (isObject) {
+            Map<String, Object> fields = new TreeMap<>();
+            forEachField(name -> fields.put(name, pieces()));
+            fields.forEach((name, value) ->
+                    Collections.addAll(pieces, pieces.size() == 1 ? "" : ",", quoted(name), ":", value));
+        } else {
+            while (parser.nextToken() != JsonToken.END_ARRAY) {
+                Collections.addAll(pieces, pieces.size() == 1 ? "" : ",", pieces());
             }
-            case START_ARRAY -> '[' + String.join(",", elements()) + ']';
-            case VALUE_STRING -> {
-                StringBuilder json = new StringBuilder();
-                DocumentView.writeText(parser.getText(), json);
-                yield json.toString();
-            }
-            default -> parser.getText();
-        };
+        }
+        pieces.add(isObject ? "}" : "]");
+        return pieces;
+    }
+
+    private static String quoted(String text) {
+        StringBuilder json = new StringBuilder();
+        DocumentView.writeText(text, json);
+        return json.toString();
+    }
+
+    private static StringBuilder joined(Object pieces, StringBuilder json) {
+        if (!(pieces instanceof List<?> list)) {
+            return json.append(pieces);
+        }
+        for (Object piece : list) {
+            joined(piece, json);
+        }
+        return json;
     }
 }

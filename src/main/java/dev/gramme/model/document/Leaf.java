@@ -3,6 +3,7 @@ package dev.gramme.model.document;
 import dev.gramme.model.json.JsonPointers;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ReplacedWrite;
+import java.util.Comparator;
 
 /**
  * A piece of JSON at its place in a document, without its history.
@@ -11,7 +12,7 @@ import dev.gramme.model.version.ReplacedWrite;
  * @param text the piece as compact JSON
  * @param index of an appended element among those of its change, which tells equal ones apart; else 0
  */
-record Leaf(String path, Kind kind, String text, int index) {
+record Leaf(String path, Kind kind, String text, int index) implements Comparable<Leaf> {
     /** Precedes each name in a path. No name contains it, so a field sorts directly before the fields within it. */
     static final char SEPARATOR = '\0';
 
@@ -23,6 +24,11 @@ record Leaf(String path, Kind kind, String text, int index) {
 
     /** Marks a document as an object, so that it stays one without fields. */
     static final Leaf ROOT = value("", EMPTY_OBJECT);
+
+    private static final Comparator<Leaf> ORDER = Comparator.comparing((Leaf leaf) -> leaf.path)
+            .thenComparing(Leaf::kind)
+            .thenComparing(Leaf::text)
+            .thenComparingInt(Leaf::index);
 
     enum Kind {
         /** The whole value of its field. Of several, the latest is shown. */
@@ -55,6 +61,12 @@ record Leaf(String path, Kind kind, String text, int index) {
     /** Whether this is a trace with a hash in place of the text. */
     boolean isHashed() {
         return text.startsWith("#");
+    }
+
+    /** Hash sets need an order, or they take quadratic time for leaves with one hash code. */
+    @Override
+    public int compareTo(Leaf other) {
+        return ORDER.compare(this, other);
     }
 
     boolean isElement() {

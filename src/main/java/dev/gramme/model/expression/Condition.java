@@ -24,6 +24,15 @@ public sealed interface Condition {
         return tests().flatMap(test -> test.operands().stream()).flatMap(Operand::paths);
     }
 
+    /** Estimates the work for one item, up to {@code most}: a unit for each operand, and for 16 bytes of a literal. */
+    default long work(long most) {
+        long work = 0;
+        for (Operand operand : tests().flatMap(test -> test.operands().stream()).toList()) {
+            work += 1 + (work < most && operand instanceof Operand.Literal(Value value) ? value.sizeBytes() / 16 : 0);
+        }
+        return Math.min(work, most);
+    }
+
     /** The operators and functions that are true or false, as expressions write them. */
     enum Operator {
         EQUAL("="),
@@ -111,6 +120,8 @@ public sealed interface Condition {
 
     /** @param operands as many as the operator takes */
     record Test(Operator operator, List<Operand> operands) implements Condition {
+        private static final int SHORT_PIECE = 16;
+
         @Override
         public boolean holdsFor(Item item) {
             Value first = operands.getFirst().in(item);
@@ -149,16 +160,42 @@ public sealed interface Condition {
 
         private static boolean contains(Value whole, Value part) {
             return switch (whole) {
-                case Value.Text(String text) -> part instanceof Value.Text(String piece) && text.contains(piece);
+                case Value.Text(String text) -> part instanceof Value.Text(String piece) && contains(text, piece);
                 case Value.Binary(Bytes bytes) ->
                     part instanceof Value.Binary(Bytes piece)
-                            && new String(bytes.array(), StandardCharsets.ISO_8859_1)
-                                    .contains(new String(piece.array(), StandardCharsets.ISO_8859_1));
+                            && contains(
+                                    new String(bytes.array(), StandardCharsets.ISO_8859_1),
+                                    new String(piece.array(), StandardCharsets.ISO_8859_1));
                 case Value.SetOf set ->
                     part instanceof Value.Scalar element && set.elements().contains(element);
                 case Value.ListOf list -> list.elements().contains(part);
                 default -> false;
             };
+        }
+
+        /** Searches as Knuth, Morris and Pratt do. {@link String#contains} may take the product of both lengths. */
+        private static boolean contains(String text, String piece) {
+            if (piece.length() <= SHORT_PIECE || piece.length() > text.length()) {
+                return text.contains(piece);
+            }
+            int[] borders = new int[piece.length()];
+            for (int i = 1; i < borders.length; i++) {
+                borders[i] = matched(piece, borders, borders[i - 1], piece.charAt(i));
+            }
+            int matched = 0;
+            for (int i = 0; i < text.length() && matched < borders.length; i++) {
+                matched = matched(piece, borders, matched, text.charAt(i));
+            }
+            return matched == borders.length;
+        }
+
+        /** Returns how many characters of the piece match after one more. */
+        private static int matched(String piece, int[] borders, int before, char next) {
+            int matched = before;
+            while (matched > 0 && piece.charAt(matched) != next) {
+                matched = borders[matched - 1];
+            }
+            return piece.charAt(matched) == next ? matched + 1 : 0;
         }
 
         /** Returns the attributes that the test looks at. */

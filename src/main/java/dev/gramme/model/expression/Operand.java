@@ -4,6 +4,7 @@ import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Value;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -77,8 +78,14 @@ public sealed interface Operand
         public Value in(Item item) {
             if (first.required(item) instanceof Value.ListOf(List<Value> one)
                     && second.required(item) instanceof Value.ListOf(List<Value> other)) {
-                return new Value.ListOf(
-                        Stream.concat(one.stream(), other.stream()).toList());
+                // Each element takes at least a byte. Calls can still lie within each other through if_not_exists.
+                if (one.size() + other.size() > Item.MAX_BYTES) {
+                    throw Item.tooLargeAfterUpdate();
+                }
+                List<Value> both = new ArrayList<>(one.size() + other.size());
+                both.addAll(one);
+                both.addAll(other);
+                return new Value.ListOf(both);
             }
             throw wrongType();
         }

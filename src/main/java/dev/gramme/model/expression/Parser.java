@@ -2,7 +2,6 @@ package dev.gramme.model.expression;
 
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Value;
-import dev.gramme.model.version.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -29,8 +28,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A syntax error counts before all others. So the parser only notes these in its {@link Rules}, and reads on.
  */
 final class Parser {
-    private static final int MAX_BYTES = 4_096;
-
     /** Keeps the recursion within the stack of an event loop. */
     private static final int MAX_NESTING = 200;
 
@@ -43,13 +40,6 @@ final class Parser {
     Parser(String parameter, String text, Placeholders placeholders) {
         this.tokens = new Tokens(parameter, text);
         this.placeholders = placeholders;
-        int bytes = Bytes.utf8(text).size();
-        if (bytes == 0 || bytes > MAX_BYTES) {
-            throw tokens.invalid(
-                    bytes == 0
-                            ? "The expression can not be empty;"
-                            : "Expression size has exceeded the maximum allowed size; expression size: " + bytes);
-        }
     }
 
     /** Reads all of the text by one of the rules {@link #condition}, {@link #update} and {@link #projection}. */
@@ -84,25 +74,12 @@ final class Parser {
 
     private <T> T inParentheses(Supplier<T> rule) {
         tokens.expect("(");
-        if (tokens.peek(0).equals("(") && tokens.peek(behindParentheses()).equals(")")) {
+        if (tokens.peek(0).equals("(") && tokens.behindParentheses().equals(")")) {
             rules.broken("The expression has redundant parentheses;");
         }
         T read = nested(rule);
         tokens.expect(")");
         return read;
-    }
-
-    /** Returns how many tokens lie ahead up to the end of the first parentheses. */
-    private int behindParentheses() {
-        int open = 0;
-        for (int ahead = 0; ahead < MAX_BYTES; ahead++) {
-            String token = tokens.peek(ahead);
-            open += token.equals("(") ? 1 : 0;
-            if (token.equals(")") && --open == 0) {
-                return ahead + 1;
-            }
-        }
-        return MAX_BYTES;
     }
 
     Condition condition() {
@@ -120,7 +97,7 @@ final class Parser {
             return new Condition.Not(nested(this::negation));
         }
         boolean isInParentheses = tokens.peek(0).equals("(");
-        if ((!isInParentheses && !tokens.isAtCall()) || infix(tokens.peek(behindParentheses())) != null) {
+        if ((!isInParentheses && !tokens.isAtCall()) || infix(tokens.behindParentheses()) != null) {
             return test();
         }
         return isInParentheses

@@ -7,6 +7,7 @@ import dev.gramme.model.table.Value;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,7 @@ public record Path(List<Step> steps) implements Operand {
     static final Comparator<Path> ORDER = (one, other) ->
             Arrays.compare(one.steps.toArray(Step[]::new), other.steps.toArray(Step[]::new), Path::compare);
 
-    private static int compare(Step one, Step other) {
+    static int compare(Step one, Step other) {
         if (one instanceof Position a && other instanceof Position b) {
             return Integer.compare(a.index, b.index);
         }
@@ -93,6 +94,11 @@ public record Path(List<Step> steps) implements Operand {
 
     /** Returns why one expression can't have all these paths; null if it can. */
     static @Nullable String clash(List<Path> paths) {
+        // If any two clash, then so do two neighbours in this order.
+        List<Path> sorted = paths.stream().sorted(ORDER).toList();
+        if (IntStream.range(1, sorted.size()).allMatch(i -> sorted.get(i - 1).clashWith(sorted.get(i)) == null)) {
+            return null;
+        }
         for (int second = 1; second < paths.size(); second++) {
             for (Path first : paths.subList(0, second)) {
                 String how = first.clashWith(paths.get(second));

@@ -2,37 +2,62 @@ package dev.gramme.model.expression;
 
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Value;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The parts of an item that a client wants. No path lies within another one. */
-public record Projection(List<Path> paths) {
+public final class Projection {
     /** The whole item. */
     public static final Projection ALL = new Projection(List.of(new Path(List.of())));
 
-    /** Lists keep only the wanted elements, in their order. A map or list without a wanted part is left out. */
-    public Item of(Item item) {
-        return select(item, paths, 0) instanceof Item selected ? selected : Item.EMPTY;
+    /** The wanted parts of a value. */
+    private static final class Wanted {
+        final SortedMap<Path.Step, Wanted> within = new TreeMap<>(Path::compare);
+        boolean isWhole;
     }
 
-    /** @param wanted the paths whose first {@code depth} steps lead to the value */
-    private static @Nullable Value select(Value value, List<Path> wanted, int depth) {
-        Map<Path.Step, List<Path>> bySteps = new LinkedHashMap<>();
-        for (Path path : wanted.stream().sorted(Path.ORDER).toList()) {
-            if (path.steps().size() == depth) {
-                return value;
+    private final List<Path> paths;
+    private final Wanted root = new Wanted();
+
+    public Projection(List<Path> paths) {
+        this.paths = paths;
+        for (Path path : paths) {
+            Wanted wanted = root;
+            for (Path.Step step : path.steps()) {
+                wanted = wanted.within.computeIfAbsent(step, first -> new Wanted());
             }
-            bySteps.computeIfAbsent(path.steps().get(depth), first -> new ArrayList<>())
-                    .add(path);
+            wanted.isWhole = true;
         }
+    }
+
+    public List<Path> paths() {
+        return paths;
+    }
+
+    /** Lists keep only the wanted elements, in their order. A map or list without a wanted part is left out. */
+    public Item of(Item item) {
+        return select(item, root) instanceof Item selected ? selected : Item.EMPTY;
+    }
+
+    private static @Nullable Value select(@Nullable Value value, @Nullable Wanted wanted) {
+        if (value == null || wanted == null || wanted.isWhole) {
+            return wanted == null ? null : value;
+        }
+        // AttributesToGet may name far more attributes than each item of a page has.
+        Stream<Path.Step> steps = value instanceof Item map && map.attributes().size() < wanted.within.size()
+                ? map.attributes().keySet().stream().sorted().map(Path.Name::new)
+                : wanted.within.keySet().stream();
         Map<String, Value> selected = new LinkedHashMap<>();
-        bySteps.forEach((step, deeper) -> {
-            Value within = Path.within(value, step);
-            selected.computeIfAbsent(
-                    step.toString(), name -> within == null ? null : select(within, deeper, depth + 1));
+        steps.forEach(step -> {
+            Value part = select(Path.within(value, step), wanted.within.get(step));
+            if (part != null) {
+                selected.put(step.toString(), part);
+            }
         });
         if (selected.isEmpty()) {
             return null;

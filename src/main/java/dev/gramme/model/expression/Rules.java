@@ -59,6 +59,9 @@ final class Rules {
         }
         if (function.equals("list_append")) {
             requireTypes(function, operands, Set.of(Value.Type.L));
+            if (operands.stream().anyMatch(Operand.ListAppend.class::isInstance)) {
+                broken("The function is not allowed to be used this way in an expression; function: " + function);
+            }
             return new Operand.ListAppend(first, operands.getLast());
         }
         requirePath(function, first);

@@ -1,6 +1,9 @@
 package dev.gramme.model.expression;
 
 import dev.gramme.model.table.Refusal;
+import dev.gramme.model.version.Bytes;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
@@ -12,17 +15,46 @@ final class Tokens {
     private static final List<String> KEYWORDS =
             List.of("AND", "OR", "NOT", "BETWEEN", "IN", "SET", "ADD", "DELETE", "REMOVE");
     private static final String END = "<EOF>";
+    private static final int MAX_BYTES = 4_096;
 
     private final String parameter;
     private final String text;
     private final List<MatchResult> all;
+
+    /** For each opening parenthesis the position of the token behind its closing one; 0 if it is never closed. */
+    private final int[] behind;
+
     private int next;
 
     /** @param parameter whose value the text is, such as UpdateExpression */
     Tokens(String parameter, String text) {
         this.parameter = parameter;
         this.text = text;
+        int bytes = Bytes.utf8(text).size();
+        if (bytes == 0 || bytes > MAX_BYTES) {
+            throw invalid(
+                    parameter,
+                    bytes == 0
+                            ? "The expression can not be empty;"
+                            : "Expression size has exceeded the maximum allowed size; expression size: " + bytes);
+        }
         this.all = TOKEN.matcher(text).results().toList();
+        this.behind = new int[all.size()];
+        Deque<Integer> open = new ArrayDeque<>();
+        for (int i = 0; i < behind.length; i++) {
+            char first = text.charAt(all.get(i).start());
+            if (first == '(') {
+                open.push(i);
+            } else if (first == ')' && !open.isEmpty()) {
+                behind[open.pop()] = i + 1;
+            }
+        }
+    }
+
+    /** Returns the token behind the parentheses, or the call of a function, that comes next. */
+    String behindParentheses() {
+        int position = behind[peek(0).equals("(") ? next : next + 1];
+        return position == 0 ? END : peek(position - next);
     }
 
     boolean isAtEnd() {
@@ -78,6 +110,10 @@ final class Tokens {
     }
 
     Refusal invalid(String why) {
+        return invalid(parameter, why);
+    }
+
+    private static Refusal invalid(String parameter, String why) {
         return Refusal.invalid("Invalid " + parameter + ": " + why);
     }
 }

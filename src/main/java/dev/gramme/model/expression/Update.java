@@ -4,6 +4,9 @@ import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Value;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -87,6 +90,7 @@ public record Update(List<Action> actions, boolean isExpression) {
     public Item appliedTo(Item item) {
         SortedMap<Path, Value> written = new TreeMap<>(Path.ORDER);
         SortedSet<Path> removed = new TreeSet<>(Path.ORDER.reversed());
+        long writtenBytes = 0;
         for (Action action : actions) {
             if (!isExpression) {
                 checkSameType(action, item);
@@ -95,17 +99,23 @@ public record Update(List<Action> actions, boolean isExpression) {
             checkParent(action.path, item);
             if (result != null) {
                 written.put(action.path, result);
+                // Hundreds of actions may each copy the largest attribute.
+                writtenBytes += result.sizeBytes();
+                if (writtenBytes > Item.MAX_BYTES) {
+                    throw Item.tooLargeAfterUpdate();
+                }
             } else if (action.path.in(item) != null) {
                 removed.add(action.path);
             }
         }
+        Set<Value> copies = Collections.newSetFromMap(new IdentityHashMap<>());
         Value changed = item;
         for (Map.Entry<Path, Value> write : written.entrySet()) {
-            changed = with(changed, write.getKey().steps(), write.getValue());
+            changed = with(changed, write.getKey().steps(), write.getValue(), copies);
         }
         // From the end of each list, so that the other positions stay.
         for (Path path : removed) {
-            changed = with(changed, path.steps(), null);
+            changed = with(changed, path.steps(), null, copies);
         }
         return (Item) changed;
     }
@@ -126,16 +136,30 @@ public record Update(List<Action> actions, boolean isExpression) {
         }
     }
 
-    /** @param value null to remove what is there */
-    private static Value with(Value container, List<Path.Step> steps, @Nullable Value value) {
+    /**
+     * @param value null to remove what is there
+     * @param copies the maps and lists that this update has made, and changes in place. So each is copied only once
+     */
+    private static Value with(Value container, List<Path.Step> steps, @Nullable Value value, Set<Value> copies) {
         Path.Step step = steps.getFirst();
         Value element = steps.size() == 1
                 ? value
-                : with(Objects.requireNonNull(Path.within(container, step)), steps.subList(1, steps.size()), value);
+                : with(
+                        Objects.requireNonNull(Path.within(container, step)),
+                        steps.subList(1, steps.size()),
+                        value,
+                        copies);
+        Value copy = copies.contains(container)
+                ? container
+                : container instanceof Item map
+                        ? new Item(new LinkedHashMap<>(map.attributes()))
+                        : new Value.ListOf(new ArrayList<>(((Value.ListOf) container).elements()));
+        copies.add(copy);
         if (!(step instanceof Path.Position(int index))) {
-            return ((Item) container).with(step.toString(), element);
+            ((Item) copy).attributes().compute(step.toString(), (name, before) -> element);
+            return copy;
         }
-        List<Value> elements = new ArrayList<>(((Value.ListOf) container).elements());
+        List<Value> elements = ((Value.ListOf) copy).elements();
         if (element == null) {
             elements.remove(index);
         } else if (index < elements.size()) {
@@ -143,6 +167,6 @@ public record Update(List<Action> actions, boolean isExpression) {
         } else {
             elements.add(element);
         }
-        return new Value.ListOf(elements);
+        return copy;
     }
 }

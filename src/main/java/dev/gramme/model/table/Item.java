@@ -68,9 +68,17 @@ public record Item(Map<String, Value> attributes) implements Value {
     /** @throws Refusal if lists and maps lie too deep within each other */
     public void checkDepth() {
         if (depth(this) > MAX_DEPTH) {
-            throw Refusal.invalid(
-                    "Nesting Levels have exceeded supported limits: Attributes in the item have nested levels beyond supported limit");
+            throw tooDeep();
         }
+    }
+
+    public static Refusal tooLargeAfterUpdate() {
+        return Refusal.invalid("Item size to update has exceeded the maximum allowed size");
+    }
+
+    static Refusal tooDeep() {
+        return Refusal.invalid(
+                "Nesting Levels have exceeded supported limits: Attributes in the item have nested levels beyond supported limit");
     }
 
     private static int depth(Value value) {

@@ -1,27 +1,28 @@
 package dev.gramme.model.table;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.BooleanNode;
-import com.fasterxml.jackson.databind.node.DecimalNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import dev.gramme.model.version.Bytes;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.math.BigDecimal;
-import java.math.MathContext;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,7 @@ public final class StoredItems {
     public static final String CONTENT_TYPE = "application/json";
 
     private static final int MAX_JSON_BYTES = 4 << 20;
+    private static final int VALUE_WEIGHT = 40;
     private static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
                     // With room to spare, so that Item.checkName can say what is wrong with a longer name.
                     .streamReadConstraints(StreamReadConstraints.builder()
@@ -56,6 +58,19 @@ public final class StoredItems {
         }
     }
 
+    static JsonParser parser(Bytes text, int from) throws IOException {
+        return JSON.createParser(text.array(), from, text.size() - from);
+    }
+
+    static JsonGenerator generator(OutputStream out) throws IOException {
+        return JSON.createGenerator(out);
+    }
+
+    /** Returns a node that stands for finished JSON, and can only be written. */
+    public static JsonNode raw(Bytes json) {
+        return JSON.getNodeFactory().rawValueNode(new RawValue(json.text()));
+    }
+
     public static Bytes bytes(JsonNode json) {
         try {
             return Bytes.of(JSON.writeValueAsBytes(json));
@@ -66,7 +81,7 @@ public final class StoredItems {
 
     /** @throws Refusal if the JSON is too long, as with 30,000 numbers of the form 1E125 */
     public static Bytes encode(Item item) {
-        Bytes json = bytes(json(item));
+        Bytes json = ItemWriter.STORED.write(item, false);
         if (json.size() > MAX_JSON_BYTES) {
             throw Refusal.invalid(
                     "Item size has exceeded the maximum allowed size: with all digits of its numbers, it takes more than 4 MiB");
@@ -74,34 +89,14 @@ public final class StoredItems {
         return json;
     }
 
-    public static ObjectNode json(Item item) {
-        ObjectNode json = JSON.createObjectNode();
-        item.attributes().forEach((name, value) -> json.set(name, typed(value)));
-        return json;
+    /** Returns the value as an object with its type. See {@link #raw}. */
+    public static JsonNode typed(Value value) {
+        return raw(ItemWriter.STORED.write(value, true));
     }
 
-    /** Returns the value as an object with its type. */
-    public static ObjectNode typed(Value value) {
-        return JSON.createObjectNode().set(value.type().name(), plain(value));
-    }
-
-    /** Returns the value without its type. */
+    /** Returns the value without its type. See {@link #raw}. */
     public static JsonNode plain(Value value) {
-        return switch (value) {
-            case Value.Decimal decimal -> DecimalNode.valueOf(decimal.number());
-            case Value.Scalar scalar -> TextNode.valueOf(text(scalar));
-            case Value.Bool bool -> BooleanNode.valueOf(bool.isTrue());
-            case Value.Null none -> BooleanNode.TRUE;
-            case Item map -> json(map);
-            case Value.ListOf list ->
-                JSON.createArrayNode()
-                        .addAll(list.elements().stream().map(StoredItems::typed).toList());
-            case Value.SetOf set ->
-                JSON.createArrayNode()
-                        .addAll(set.elements().stream()
-                                .map(element -> TextNode.valueOf(text(element)))
-                                .toList());
-        };
+        return raw(ItemWriter.STORED.write(value, false));
     }
 
     /** Returns the text by which an index knows the value. */
@@ -116,52 +111,98 @@ public final class StoredItems {
         return '/' + name.replace("~", "~0").replace("/", "~1");
     }
 
-    public static Item decode(Bytes text) {
-        return map(parse(text));
+    /** Estimates the memory of a write that decodes an item, and encodes it again. */
+    public static long weight(Bytes text) {
+        long weight = 3L * text.size();
+        for (byte each : text.array()) {
+            weight += each == '{' || each == ',' ? VALUE_WEIGHT : 0;
+        }
+        return weight;
     }
 
-    private static Item map(JsonNode json) {
-        Map<String, Value> attributes = new LinkedHashMap<>();
-        json.properties().forEach(field -> attributes.computeIfAbsent(field.getKey(), name -> value(field.getValue())));
+    /** Returns an empty item if the text is no JSON. */
+    public static Item decode(Bytes text) {
+        try (JsonParser json = parser(text, 0)) {
+            json.nextToken();
+            return map(json);
+        } catch (IOException e) {
+            return Item.EMPTY;
+        }
+    }
+
+    /** Returns whether the value at which the parser stands begins so, and skips it otherwise. */
+    private static boolean enter(JsonParser json, JsonToken start) throws IOException {
+        if (!json.hasToken(start)) {
+            json.skipChildren();
+            return false;
+        }
+        return true;
+    }
+
+    private static Item map(JsonParser json) throws IOException {
+        Map<String, Value> attributes = new LinkedHashMap<>(2);
+        boolean isObject = enter(json, JsonToken.START_OBJECT);
+        while (isObject && json.nextToken() == JsonToken.FIELD_NAME) {
+            String name = json.currentName();
+            json.nextToken();
+            Value value = value(json);
+            if (value != null) {
+                attributes.put(name, value);
+            }
+        }
         return new Item(attributes);
     }
 
-    private static @Nullable Value value(JsonNode typed) {
-        for (Map.Entry<String, JsonNode> field : typed.properties()) {
-            Value.Type type = Value.Type.named(field.getKey());
-            Value value = type == null ? null : value(type, field.getValue());
-            if (value != null) {
-                return value;
+    private static @Nullable Value value(JsonParser json) throws IOException {
+        Value value = null;
+        boolean isObject = enter(json, JsonToken.START_OBJECT);
+        while (isObject && json.nextToken() == JsonToken.FIELD_NAME) {
+            Value.Type type = Value.Type.named(json.currentName());
+            json.nextToken();
+            if (value == null && type != null) {
+                value = value(type, json);
             }
+            json.skipChildren();
         }
-        return null;
+        return value;
     }
 
-    private static @Nullable Value value(Value.Type type, JsonNode json) {
+    private static @Nullable Value value(Value.Type type, JsonParser json) throws IOException {
         return switch (type) {
             case S, N, B -> scalar(type, json);
-            case BOOL -> new Value.Bool(json.asBoolean());
+            case BOOL -> new Value.Bool(json.getValueAsBoolean());
             case NULL -> new Value.Null();
             case M -> map(json);
-            case L ->
-                new Value.ListOf(json.valueStream()
-                        .flatMap(element -> Stream.ofNullable(value(element)))
-                        .toList());
+            case L -> {
+                List<Value> elements = new ArrayList<>(0);
+                boolean isArray = enter(json, JsonToken.START_ARRAY);
+                while (isArray && json.nextToken() != JsonToken.END_ARRAY) {
+                    Optional.ofNullable(value(json)).ifPresent(elements::add);
+                }
+                yield new Value.ListOf(elements);
+            }
             case SS, NS, BS -> {
-                Set<Value.Scalar> elements = new LinkedHashSet<>();
-                json.forEach(element ->
-                        Optional.ofNullable(scalar(type.ofElements(), element)).ifPresent(elements::add));
+                Set<Value.Scalar> elements = new LinkedHashSet<>(2);
+                boolean isArray = enter(json, JsonToken.START_ARRAY);
+                while (isArray && json.nextToken() != JsonToken.END_ARRAY) {
+                    Optional.ofNullable(scalar(type.ofElements(), json)).ifPresent(elements::add);
+                }
                 yield elements.isEmpty() ? null : new Value.SetOf(type, elements);
             }
         };
     }
 
-    private static Value.@Nullable Scalar scalar(Value.Type type, JsonNode json) {
+    private static Value.@Nullable Scalar scalar(Value.Type type, JsonParser json) throws IOException {
+        String text = json.currentToken().isScalarValue() ? json.getText() : "";
+        json.skipChildren();
         try {
             return switch (type) {
-                case N -> new Value.Decimal(new BigDecimal(json.asText()).round(new MathContext(38)));
-                case B -> new Value.Binary(Bytes.of(HexFormat.of().parseHex(json.asText())));
-                default -> new Value.Text(json.asText());
+                case N ->
+                    text.length() > Value.Decimal.MAX_CHARACTERS
+                            ? null
+                            : new Value.Decimal(new BigDecimal(text, Value.Decimal.DIGITS));
+                case B -> new Value.Binary(Bytes.of(HexFormat.of().parseHex(text)));
+                default -> new Value.Text(text);
             };
         } catch (IllegalArgumentException | ArithmeticException | Refusal writtenOverRest) {
             return null;

@@ -98,7 +98,7 @@ public record Table(String name, KeySchema key, List<TableIndex> indexes, Object
         indexes.forEach(index -> index.check(news, true));
         item.checkDepth();
         if (item.itemBytes() > Item.MAX_BYTES) {
-            throw Refusal.invalid("Item size to update has exceeded the maximum allowed size");
+            throw Item.tooLargeAfterUpdate();
         }
     }
 

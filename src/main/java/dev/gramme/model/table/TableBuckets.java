@@ -6,6 +6,9 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Names the buckets of tables: {@code dynamodb.NAME.HASH.NUMBER}, and a letter for the kind of table. The name is cut
@@ -16,6 +19,7 @@ public final class TableBuckets {
 
     private static final int NAME_CHARACTERS = 28;
     private static final int HASH_BYTES = 8;
+    private static final Pattern HASH = Pattern.compile("\\.[0-9a-f]{16}\\.");
     private static final int RADIX = 36;
     private static final int DIGITS = 6;
 
@@ -50,6 +54,35 @@ public final class TableBuckets {
         }
         String digits = Long.toString(number, RADIX);
         return prefix + "0".repeat(Math.max(0, DIGITS - digits.length())) + digits + (isAlwaysWritable ? 'w' : 's');
+    }
+
+    /**
+     * Returns the name of the table to which a bucket belongs, or else the bucket's own name.
+     *
+     * @param candidates a long name is cut in that of its bucket, so it can only be recognized. If it is none of these,
+     *     the result is its beginning and a character that no name has
+     */
+    public static String tableOf(String bucket, Supplier<Stream<String>> candidates) {
+        if (!bucket.startsWith(PREFIX)) {
+            return bucket;
+        }
+        int last = PREFIX.length() + NAME_CHARACTERS;
+        for (int end = bucket.indexOf('.', PREFIX.length());
+                end >= 0 && end <= last;
+                end = bucket.indexOf('.', end + 1)) {
+            String name = bucket.substring(PREFIX.length(), end);
+            if (bucket.startsWith(prefix(name))) {
+                return name;
+            }
+            if (end == last && HASH.matcher(bucket).region(end, bucket.length()).lookingAt()) {
+                return candidates
+                        .get()
+                        .filter(candidate -> candidate.startsWith(name) && bucket.startsWith(prefix(candidate)))
+                        .findFirst()
+                        .orElse(name + '…');
+            }
+        }
+        return bucket;
     }
 
     static String hash(String name) {

@@ -3,6 +3,7 @@ package dev.gramme.model.table;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.OrderedNumbers;
 import java.math.BigDecimal;
+import java.math.MathContext;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -57,7 +58,10 @@ public sealed interface Value permits Value.Scalar, Value.Bool, Value.Null, Valu
     /** The size by which DynamoDB limits items and counts capacity. */
     int sizeBytes();
 
-    /** A value that can be a key. Those of one type have an order. */
+    /**
+     * A value that can be a key. Those of one type have an order. They are {@link Comparable} too, because hash sets
+     * would otherwise take quadratic time for elements with one hash code.
+     */
     sealed interface Scalar extends Value {
         /** Returns bytes in the order of the values. */
         Bytes ordered();
@@ -71,7 +75,12 @@ public sealed interface Value permits Value.Scalar, Value.Bool, Value.Null, Valu
         }
     }
 
-    record Text(String text) implements Scalar {
+    record Text(String text) implements Scalar, Comparable<Text> {
+        @Override
+        public int compareTo(Text other) {
+            return text.compareTo(other.text);
+        }
+
         @Override
         public Type type() {
             return Type.S;
@@ -89,7 +98,7 @@ public sealed interface Value permits Value.Scalar, Value.Bool, Value.Null, Valu
     }
 
     /** Has up to 38 digits. */
-    record Decimal(BigDecimal number) implements Scalar {
+    record Decimal(BigDecimal number) implements Scalar, Comparable<Decimal> {
         private static final int MAX_DIGITS = 38;
         private static final int MAX_EXPONENT = 125;
         private static final int MIN_EXPONENT = -130;
@@ -97,7 +106,9 @@ public sealed interface Value permits Value.Scalar, Value.Bool, Value.Null, Valu
                 Pattern.compile("[+-]?([0-9]++\\.?[0-9]*+|\\.[0-9]++)([eE][+-]?[0-9]{1,9})?");
 
         /** Parsing takes quadratic time. */
-        private static final int MAX_CHARACTERS = 1_000;
+        static final int MAX_CHARACTERS = 1_000;
+
+        static final MathContext DIGITS = new MathContext(MAX_DIGITS);
 
         /** @throws Refusal if DynamoDB has no such number */
         public Decimal {
@@ -134,7 +145,15 @@ public sealed interface Value permits Value.Scalar, Value.Bool, Value.Null, Valu
                 throw Refusal.invalid(
                         "The parameter cannot be converted to a numeric value" + (text.isEmpty() ? "" : ": " + text));
             }
-            return new Decimal(new BigDecimal(text));
+            BigDecimal number = new BigDecimal(text);
+            // This drops a long run of zeros with one division, where the constructor would need one for each.
+            BigDecimal rounded = number.round(DIGITS);
+            return new Decimal(rounded.compareTo(number) == 0 ? rounded : number);
+        }
+
+        @Override
+        public int compareTo(Decimal other) {
+            return number.compareTo(other.number);
         }
 
         @Override
@@ -160,7 +179,12 @@ public sealed interface Value permits Value.Scalar, Value.Bool, Value.Null, Valu
         }
     }
 
-    record Binary(Bytes bytes) implements Scalar {
+    record Binary(Bytes bytes) implements Scalar, Comparable<Binary> {
+        @Override
+        public int compareTo(Binary other) {
+            return bytes.compareTo(other.bytes);
+        }
+
         @Override
         public Type type() {
             return Type.B;

@@ -1,9 +1,6 @@
 package dev.gramme.model.table;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.model.version.Bytes;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -146,27 +143,12 @@ public final class WireItems {
                         collection + (type == Value.Type.BS ? "of type BS" : "") + " contains duplicates.");
     }
 
-    public static ObjectNode json(Item item) {
-        ObjectNode json = JsonNodeFactory.instance.objectNode();
-        item.attributes().forEach((name, value) -> write(value, json.putObject(name)));
-        return json;
+    /** Returns a node that can only be written. */
+    public static JsonNode json(Item item) {
+        return StoredItems.raw(bytes(item));
     }
 
-    private static void write(Value value, ObjectNode into) {
-        String type = value.type().name();
-        switch (value) {
-            case Value.Scalar scalar -> into.put(type, scalar.text());
-            case Value.Bool bool -> into.put(type, bool.isTrue());
-            case Value.Null none -> into.put(type, true);
-            case Item map -> into.set(type, json(map));
-            case Value.ListOf list -> {
-                ArrayNode elements = into.putArray(type);
-                list.elements().forEach(element -> write(element, elements.addObject()));
-            }
-            case Value.SetOf set -> {
-                ArrayNode elements = into.putArray(type);
-                set.elements().forEach(element -> elements.add(element.text()));
-            }
-        }
+    public static Bytes bytes(Item item) {
+        return ItemWriter.WIRE.write(item, false);
     }
 }

@@ -37,6 +37,9 @@ public record BackupPage(boolean states, List<Message.KeyState> records, boolean
     private static final int FORMAT_WITHOUT_LISTS = 3;
 
     private static final int CHECKSUM_BYTES = 4;
+
+    /** Far more than a node puts on a page. Decoded, a tiny record takes some hundred bytes. */
+    private static final int MAX_RECORDS = 65_536;
     /** An empty bucket and name, and an empty state. */
     private static final int MIN_RECORD_BYTES = 5;
 
@@ -108,6 +111,9 @@ public record BackupPage(boolean states, List<Message.KeyState> records, boolean
         }
         boolean states = in.flag("states");
         int size = in.items("records", MIN_RECORD_BYTES);
+        if (size > MAX_RECORDS) {
+            throw new MalformedException("a page of " + size + " records; at most " + MAX_RECORDS + " are allowed");
+        }
         List<Message.KeyState> records = new ArrayList<>(size);
         for (int i = 0; i < size; i++) {
             try {

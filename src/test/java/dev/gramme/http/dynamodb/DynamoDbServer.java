@@ -3,6 +3,7 @@ package dev.gramme.http.dynamodb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.http.AuditLog;
+import dev.gramme.http.BodyMemory;
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.RequestRunner;
 import dev.gramme.http.RestLimits;
@@ -79,6 +80,7 @@ final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, Afte
             Map.of("node-id", "n1", "replicas", "1", "partitions", "8", "loops", "2", "dynamodb", "true"));
     private final Deque<Executable> toClose = new ArrayDeque<>();
     private final AuditLog auditLog = new AuditLog();
+    private BodyMemory memory = new BodyMemory(64 << 20);
     private boolean asksForKeys;
     private Vertx vertx;
     private InProcessNode node;
@@ -90,6 +92,12 @@ final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, Afte
     /** Sets a flag of {@code gramme server}, named without its dashes. */
     DynamoDbServer with(String flag, String value) {
         settings.put(flag, value);
+        return this;
+    }
+
+    /** Sets the memory of all requests. The default is that of a heap of 512 MiB. */
+    DynamoDbServer withMemory(long bytes) {
+        memory = new BodyMemory(bytes);
         return this;
     }
 
@@ -150,7 +158,7 @@ final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, Afte
                         new ClientCertificates(new NodeCertificates(config)),
                         auditLog),
                 auditLog,
-                new RequestRunner(meters, auditLog),
+                new RequestRunner(meters, auditLog, memory),
                 new RestLimits(config, node.ring()),
                 idempotencyKeys,
                 instance(List.of(

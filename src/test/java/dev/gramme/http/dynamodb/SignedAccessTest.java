@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Signatures and permissions in a cluster that asks for access keys. */
 class SignedAccessTest {
@@ -192,6 +193,61 @@ class SignedAccessTest {
         writer.send("PutItem", put, "ReturnValues:'ALL_OLD'").isRefused(DENIED, "lacks the right read");
         writer.send("PutItem", put, "ConditionExpression:'attribute_exists(a)'")
                 .isRefused(DENIED, "lacks the right read");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_key_that_only_writes_gets_one_refusal_whatever_is_stored(TableKind kind) {
+        dynamo.create(table("pay", "id:S").kind(kind));
+        dynamo.put("pay", "{id:{S:'ann'}, salary:{N:'5e125'}, nick:{S:'Ann'}}");
+        RawClient writer = dynamo.addKey("clerk-" + kind, "pay", Right.WRITE);
+        String update =
+                "{TableName:'pay', Key:{id:{S:'ann'}}, UpdateExpression:'%s', ExpressionAttributeValues:{':v':{N:'%s'}}}";
+
+        Stream<Answer> refusals = Stream.of(
+                writer.send("UpdateItem", update, "SET z = salary + :v, zz = missing_one", "4e125"),
+                writer.send("UpdateItem", update, "SET z = salary + :v, zz = missing_one", "6e125"),
+                writer.send("UpdateItem", update, "ADD nick :v", "1"),
+                writer.send("UpdateItem", update, "SET nick.x = :v", "1"));
+
+        assertThat(refusals.map(answer ->
+                                answer.isInvalid("right read").response().body())
+                        .distinct())
+                .hasSize(1);
+        owner.send("UpdateItem", update, "ADD nick :v", "1").isInvalid("incorrect data type");
+    }
+
+    @Test
+    void a_key_that_only_writes_sees_no_size_of_an_item() {
+        dynamo.create(table("shop", "id:S"));
+        RawClient writer = dynamo.addKey("blind", "shop", Right.WRITE);
+        String large = "{id:{S:'ann'}, note:{S:'" + "x".repeat(5_000) + "'}}";
+        String key = "{id:{S:'ann'}}";
+        Map<String, String> requests = Map.of(
+                "PutItem", "TableName:'shop', Item:" + key,
+                "UpdateItem", "TableName:'shop', Key:" + key,
+                "DeleteItem", "TableName:'shop', Key:" + key,
+                "BatchWriteItem", "RequestItems:{shop:[{DeleteRequest:{Key:" + key + "}}]}");
+
+        requests.forEach((operation, request) -> {
+            dynamo.put("shop", large);
+            Answer answer = writer.send(operation, "{%s, ReturnConsumedCapacity:'TOTAL'}", request);
+            assertThat(answer.at("").findValue("CapacityUnits").asInt())
+                    .as(operation)
+                    .isEqualTo(1);
+        });
+        writer.send("PutItem", "{TableName:'shop', Item:%s, ReturnConsumedCapacity:'TOTAL'}", large)
+                .has("/ConsumedCapacity/CapacityUnits", "5.0");
+    }
+
+    @Test
+    void a_table_that_is_named_like_the_bucket_of_another_has_its_own_permissions() {
+        dynamo.create(table("shop", "id:S"));
+        String twin = dynamo.stored("shop").bucket().bucket();
+        dynamo.create(table(twin, "id:S"));
+
+        listTables(dynamo.addKey("of-shop", "shop", Right.READ)).is("{TableNames:['shop']}");
+        listTables(dynamo.addKey("of-twin", twin, Right.READ)).is("{TableNames:['" + twin + "']}");
     }
 
     @Test

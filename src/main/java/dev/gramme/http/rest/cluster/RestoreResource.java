@@ -2,6 +2,7 @@ package dev.gramme.http.rest.cluster;
 
 import dev.gramme.api.backup.RestoredPage;
 import dev.gramme.http.AdminBody;
+import dev.gramme.http.BodyMemory;
 import dev.gramme.http.KeyPath;
 import dev.gramme.http.MeasuredOperation;
 import dev.gramme.http.Problem;
@@ -43,6 +44,9 @@ public class RestoreResource {
     static final int MAX_PAGE_BYTES = 16 << 20;
     /** With N = 1, values may be larger. Then this is for the rest of a page. */
     private static final int REST_BYTES = 4 << 20;
+    /** The memory of a decoded record, without its key and values. */
+    private static final long RECORD_BYTES = 500;
+
     /** 18 digits fit into a long, and no fence gets that high. */
     private static final Pattern FENCE = Pattern.compile("[0-9]{1,18}");
     /**
@@ -71,7 +75,10 @@ public class RestoreResource {
         return requestRunner.run(MeasuredOperation.RESTORE, http, () -> {
             long fence = fence(http);
             return AdminBody.read(http, maxBytes(), limits.bodyMillis(), ProblemKind.BODY_TOO_LARGE)
+                    .invoke(body -> BodyMemory.of(http).require(body.size()))
                     .map(this::checked)
+                    .invoke(page -> BodyMemory.of(http)
+                            .require(RECORD_BYTES * page.records().size()))
                     .chain(page -> backups.restore(fence, page.records()).map(outcome -> reply(outcome, page)));
         });
     }

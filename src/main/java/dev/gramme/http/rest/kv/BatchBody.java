@@ -1,6 +1,8 @@
 package dev.gramme.http.rest.kv;
 
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import dev.gramme.api.Json;
 import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemException;
@@ -8,25 +10,36 @@ import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.rest.JsonBody;
 import dev.gramme.model.version.Bytes;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The operations of a batch: a JSON array, or one object a line. The answers come in the same form.
  *
+ * @param operations the field {@code json} of each is a text with compact JSON. A tree could be 30 times as large
  * @param isLines whether each operation had a line
  */
 record BatchBody(List<JsonObject> operations, boolean isLines) {
     /** Windows begins UTF-8 with a mark. The parser skips it. */
     private static final int BYTE_ORDER_MARK_BYTES = 3;
 
-    /** @throws ProblemException if any of it is not JSON: then nothing is carried out */
-    static BatchBody parse(Bytes body) {
+    /** The fields of all operations together, with those of their metadata. */
+    private static final int MAX_FIELDS = 200_000;
+
+    /** The memory of a field, without its text. */
+    private static final int FIELD_BYTES = 150;
+
+    /**
+     * @param memory is told of all further bytes that the operations need; it may throw
+     * @throws ProblemException if any of it is not JSON: then nothing is carried out
+     */
+    static BatchBody parse(Bytes body, LongConsumer memory) {
         byte[] json = body.array();
         int start = json.length > 2 && (json[0] & 0xFF) == 0xEF ? BYTE_ORDER_MARK_BYTES : 0;
         while (start < json.length && Character.isWhitespace(json[start])) {
@@ -36,86 +49,133 @@ record BatchBody(List<JsonObject> operations, boolean isLines) {
             throw invalid("the body has no operations");
         }
         boolean isLines = json[start] != '[';
-        List<JsonObject> operations = isLines ? lines(json) : array(json);
-        if (operations.size() > BatchResource.MAX_OPERATIONS) {
-            String detail = "the batch has " + operations.size() + " operations; at most "
-                    + BatchResource.MAX_OPERATIONS + " are allowed";
-            throw Problem.of(ProblemKind.BATCH_TOO_LARGE, detail)
-                    .withOutcome(Problem.FAILED)
-                    .toException();
-        }
-        return new BatchBody(operations, isLines);
-    }
-
-    private static List<JsonObject> array(byte[] json) {
-        List<?> array;
-        try {
-            array = Json.read(json, 0, json.length, List.class);
-        } catch (IOException e) {
-            throw invalid("the body is not a single JSON array" + JsonBody.place(e, false));
-        }
-        List<JsonObject> operations = new ArrayList<>(array.size());
-        for (Object element : array) {
-            if (!(element instanceof Map<?, ?> operation)) {
-                throw invalid("operation " + (operations.size() + 1) + " is not a JSON object");
-            }
-            operations.add(operation(operation));
-        }
-        return operations;
-    }
-
-    @SuppressWarnings("unchecked") // The names in a JSON object are texts.
-    private static JsonObject operation(Map<?, ?> json) {
-        return new JsonObject((Map<String, Object>) json);
-    }
-
-    private static List<JsonObject> lines(byte[] json) {
-        List<JsonObject> operations = new ArrayList<>();
-        int line = 1;
-        for (int from = 0; from < json.length; line++) {
-            int to = from;
-            boolean isBlank = true;
-            while (to < json.length && json[to] != '\n') {
-                isBlank &= Character.isWhitespace(json[to++]);
-            }
-            if (!isBlank) {
-                Map<?, ?> operation;
-                try {
-                    operation = Json.read(json, from, to - from, Map.class);
-                } catch (IOException e) {
-                    throw notOneObject(line, e);
-                }
-                if (operation == null) {
-                    throw invalid("line " + line + " is not a JSON object, but null");
-                }
-                operations.add(operation(operation));
-            }
-            from = to + 1;
-        }
-        return operations;
-    }
-
-    private static ProblemException notOneObject(int line, IOException e) {
-        boolean isJson = e instanceof MismatchedInputException;
-        return invalid(
-                isJson
-                        ? "line " + line
-                                + " is not a single JSON object. Did curl join the lines of a file? Its -d does:"
-                                + " use --data-binary @FILE"
-                        : "line " + line + " is not a JSON object" + JsonBody.place(e, true));
-    }
-
-    /** @param answers in the order of the operations */
-    Reply answer(List<JsonObject> answers) {
-        Buffer body = Buffer.buffer();
+        // The texts of the fields, and the bytes of the values.
+        memory.accept(2L * json.length);
+        Reader reader = new Reader(memory);
         if (isLines) {
-            answers.forEach(answer -> body.appendBuffer(answer.toBuffer()).appendString("\n"));
+            reader.lines(json);
         } else {
-            body.appendBuffer(new JsonArray(answers).toBuffer());
+            reader.array(json);
+        }
+        if (reader.count > BatchResource.MAX_OPERATIONS) {
+            throw tooLarge(reader.count + " operations; at most " + BatchResource.MAX_OPERATIONS + " are allowed");
+        }
+        return new BatchBody(reader.operations, isLines);
+    }
+
+    /** Reads operations up to the limit, and only counts further ones. */
+    private static final class Reader {
+        private final LongConsumer memory;
+        private final List<JsonObject> operations = new ArrayList<>();
+        private int count;
+        private int fields;
+
+        Reader(LongConsumer memory) {
+            this.memory = memory;
+        }
+
+        void array(byte[] json) {
+            try (JsonParser parser = Json.parser(json, 0, json.length)) {
+                parser.nextToken();
+                while (parser.nextToken() != JsonToken.END_ARRAY) {
+                    if (++count > BatchResource.MAX_OPERATIONS) {
+                        parser.skipChildren();
+                    } else if (parser.currentToken() == JsonToken.START_OBJECT) {
+                        operations.add(object(parser, true));
+                    } else {
+                        throw invalid("operation " + count + " is not a JSON object");
+                    }
+                }
+                if (parser.nextToken() != null) {
+                    throw new JsonParseException(parser, "more text follows", parser.currentTokenLocation());
+                }
+            } catch (IOException | NumberFormatException e) {
+                throw invalid("the body is not a single JSON array" + JsonBody.place(e, false));
+            }
+        }
+
+        void lines(byte[] json) {
+            int line = 1;
+            for (int from = 0; from < json.length; line++) {
+                int to = from;
+                boolean isBlank = true;
+                while (to < json.length && json[to] != '\n') {
+                    isBlank &= Character.isWhitespace(json[to++]);
+                }
+                if (!isBlank && ++count <= BatchResource.MAX_OPERATIONS) {
+                    operations.add(line(json, from, to, line));
+                }
+                from = to + 1;
+            }
+        }
+
+        private JsonObject line(byte[] json, int from, int to, int number) {
+            try (JsonParser parser = Json.parser(json, from, to - from)) {
+                if (parser.nextToken() == JsonToken.VALUE_NULL) {
+                    throw invalid("line " + number + " is not a JSON object, but null");
+                }
+                JsonObject operation = parser.isExpectedStartObjectToken() ? object(parser, true) : null;
+                if (operation == null || parser.nextToken() != null) {
+                    throw invalid("line " + number
+                            + " is not a single JSON object. Did curl join the lines of a file? Its -d does:"
+                            + " use --data-binary @FILE");
+                }
+                return operation;
+            } catch (IOException | NumberFormatException e) {
+                throw invalid("line " + number + " is not a JSON object" + JsonBody.place(e, true));
+            }
+        }
+
+        private JsonObject object(JsonParser parser, boolean isOperation) throws IOException {
+            JsonObject object = new JsonObject();
+            while (parser.nextToken() == JsonToken.FIELD_NAME) {
+                if (++fields > MAX_FIELDS) {
+                    throw tooLarge("more than " + MAX_FIELDS + " fields in its operations and their metadata");
+                }
+                memory.accept(FIELD_BYTES);
+                String name = parser.currentName();
+                parser.nextToken();
+                object.put(
+                        name, isOperation && name.equals("json") ? Json.compact(parser) : field(parser, isOperation));
+            }
+            return object;
+        }
+
+        /** Returns null for all that no field can be. */
+        private @Nullable Object field(JsonParser parser, boolean mayBeObject) throws IOException {
+            if (mayBeObject && parser.isExpectedStartObjectToken()) {
+                return object(parser, false);
+            }
+            JsonToken token = parser.currentToken();
+            parser.skipChildren();
+            return token == JsonToken.VALUE_STRING
+                    ? parser.getText()
+                    : token.isNumeric() ? parser.getNumberValueExact() : null;
+        }
+    }
+
+    /** @param answers as JSON, in the order of the operations. This takes them out of the array */
+    Reply answer(byte[][] answers) {
+        int separators = isLines ? answers.length : 2 + Math.max(0, answers.length - 1);
+        ByteBuffer body = ByteBuffer.allocate(separators
+                + Arrays.stream(answers).mapToInt(each -> each.length).sum());
+        body.position(isLines ? 0 : 1);
+        for (int i = 0; i < answers.length; i++) {
+            body.put(answers[i]).put((byte) (isLines ? '\n' : ','));
+            answers[i] = Bytes.EMPTY.array();
+        }
+        if (!isLines) {
+            body.put(0, (byte) '[').put(body.limit() - 1, (byte) ']');
         }
         return Reply.of(200, Reply.Ending.OK)
-                .body(isLines ? "application/x-ndjson" : "application/json", body.getBytes())
+                .body(isLines ? "application/x-ndjson" : "application/json", body.array())
                 .header("Cache-Control", "no-store");
+    }
+
+    private static ProblemException tooLarge(String what) {
+        return Problem.of(ProblemKind.BATCH_TOO_LARGE, "the batch has " + what)
+                .withOutcome(Problem.FAILED)
+                .toException();
     }
 
     private static ProblemException invalid(String detail) {

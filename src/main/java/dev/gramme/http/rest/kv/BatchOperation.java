@@ -13,7 +13,6 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.runtime.beans.Buckets;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
-import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -210,8 +209,7 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
 
     private static Bytes value(String field, @Nullable Object content) {
         return switch (field) {
-            case "json" -> Bytes.utf8(Json.encode(content));
-            case "text" -> Bytes.utf8(text(field, content));
+            case "json", "text" -> Bytes.utf8(text(field, content));
             default -> bytes(field, text(field, content));
         };
     }

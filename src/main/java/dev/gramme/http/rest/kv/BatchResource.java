@@ -1,6 +1,7 @@
 package dev.gramme.http.rest.kv;
 
 import dev.gramme.http.AuditLog;
+import dev.gramme.http.BodyMemory;
 import dev.gramme.http.Client;
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.KeyPathFilter;
@@ -15,6 +16,7 @@ import dev.gramme.http.RequestRunner;
 import dev.gramme.http.RestLimits;
 import dev.gramme.http.rest.RequestOptionsParser;
 import dev.gramme.model.access.Right;
+import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
@@ -23,7 +25,6 @@ import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
 import io.smallrye.mutiny.subscription.UniEmitter;
-import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
@@ -62,6 +63,9 @@ public class BatchResource {
 
     /** The values in an answer, before they become JSON. */
     private static final int MAX_ANSWER_BYTES = 32 << 20;
+
+    /** The same as JSON. That leaves room for Base64, but not for escapes of six bytes each. */
+    private static final int MAX_ANSWER_JSON_BYTES = 48 << 20;
     /**
      * Keys of one batch with operations under way. With several batches at busy nodes, more of them would take longer
      * than a put waits for a replica, and each such put costs a hint.
@@ -104,9 +108,11 @@ public class BatchResource {
             RequestOptionsParser.parse(http.request().query(), buckets.replicas(), null);
             String idempotencyKey = http.request().getHeader(IdempotencyKeys.HEADER);
             idempotencyKeys.of(idempotencyKey);
-            return RequestBody.read(http.request(), maxBytes(), limits.bodyMillis(), ProblemKind.BATCH_TOO_LARGE)
-                    .chain(body ->
-                            convert(() -> new Batch(BatchBody.parse(body), idempotencyKey, http), body.size(), http))
+            return RequestBody.read(http, maxBytes(), limits.bodyMillis(), ProblemKind.BATCH_TOO_LARGE)
+                    .chain(body -> convert(
+                            () -> new Batch(BatchBody.parse(body, BodyMemory.of(http)::require), idempotencyKey, http),
+                            body.size(),
+                            http))
                     .chain(Batch::run)
                     .chain(batch -> convert(batch::answer, batch.answerBytes.get(), http));
         });
@@ -139,10 +145,13 @@ public class BatchResource {
         private final BatchBody body;
         private final String uri;
         private final @Nullable Client client;
-        private final JsonObject[] answers;
+        private final BodyMemory.Share memory;
+        private final byte[][] answers;
         private final Map<Key, List<Step>> steps = new LinkedHashMap<>();
         private final AtomicLong answerBytes = new AtomicLong();
-        private int atOnce = AT_ONCE;
+        private final AtomicLong jsonBytes = new AtomicLong();
+        private final ReadWindow window = new ReadWindow();
+        private boolean hasGets;
         private int underWay;
         private boolean isBeginning;
 
@@ -151,7 +160,8 @@ public class BatchResource {
             this.body = body;
             this.uri = KeyPathFilter.uri(http);
             this.client = Client.of(http);
-            this.answers = new JsonObject[body.operations().size()];
+            this.memory = BodyMemory.of(http);
+            this.answers = new byte[body.operations().size()][];
             if (idempotencyKey != null) {
                 // Refuses the whole batch if the longest of its keys would be too long.
                 idempotencyKeys.of(idempotencyKey + '/' + Math.max(0, answers.length - 1));
@@ -165,11 +175,13 @@ public class BatchResource {
                     if (idempotencyKey != null) {
                         operation.setIdempotencyKey(idempotencyKey + '/' + i);
                     }
-                    atOnce = operation.kind() == BatchOperation.Kind.GET ? getsAtOnce() : atOnce;
+                    hasGets |= operation.kind() == BatchOperation.Kind.GET;
                     steps.computeIfAbsent(operation.request().key(), key -> new ArrayList<>(1))
                             .add(new Step(i, operation));
                 } catch (ProblemException e) {
-                    answers[i] = BatchAnswer.of(ProblemReply.of(e.problem(), uri));
+                    answers[i] = BatchAnswer.of(ProblemReply.of(e.problem(), uri))
+                            .toBuffer()
+                            .getBytes();
                     if (e.problem().kind() == ProblemKind.RIGHT_MISSING) {
                         missingRights.add(e.problem().detail());
                     }
@@ -244,7 +256,7 @@ public class BatchResource {
         }
 
         Reply answer() {
-            return body.answer(List.of(answers));
+            return body.answer(answers);
         }
 
         /** Begins operations until enough are under way. Each that ends calls this again. */
@@ -253,7 +265,7 @@ public class BatchResource {
                 return; // An operation that ended at once. The loop below goes on.
             }
             isBeginning = true;
-            while (underWay < atOnce && groups.hasNext()) {
+            while (underWay < (hasGets ? window.size(getsAtOnce()) : AT_ONCE) && groups.hasNext()) {
                 List<List<Step>> group = groups.next();
                 underWay += group.size();
                 runTogether(group).subscribe().with(ended -> {
@@ -300,11 +312,35 @@ public class BatchResource {
             BatchOperation operation = step.operation();
             return Uni.createFrom()
                     .deferred(() -> start(operation, writes))
+                    .onItemOrFailure()
+                    .invoke((reply, failure) -> noteSize(reply))
+                    .map(reply -> operation.kind() == BatchOperation.Kind.GET
+                            ? counted(operation, reply)
+                            : json(operation, reply))
                     .onFailure()
-                    .recoverWithItem(failure -> ProblemReply.of(failure, uri))
-                    .invoke(reply -> answers[step.index()] =
-                            BatchAnswer.of(operation.request().key(), reply))
+                    .recoverWithItem(failure -> json(operation, ProblemReply.of(failure, uri)))
+                    .invoke(answer -> answers[step.index()] = answer)
                     .replaceWithVoid();
+        }
+
+        private byte[] json(BatchOperation operation, Reply reply) {
+            return BatchAnswer.of(operation.request().key(), reply).toBuffer().getBytes();
+        }
+
+        private synchronized void noteSize(@Nullable Reply reply) {
+            window.ended(reply == null ? 0 : reply.size());
+        }
+
+        /** Returns the answer to a get, if there is room for it. */
+        private byte[] counted(BatchOperation get, Reply reply) {
+            checkRoom();
+            // Twice, because it is copied into the whole answer.
+            memory.require(2L * reply.size());
+            byte[] json = json(get, reply);
+            memory.require(2L * Math.max(0, json.length - reply.size()));
+            answerBytes.addAndGet(reply.size());
+            jsonBytes.addAndGet(json.length);
+            return json;
         }
 
         private Uni<Reply> start(BatchOperation operation, KvWrites writes) {
@@ -317,14 +353,15 @@ public class BatchResource {
         }
 
         private Uni<Reply> get(KvRequest request) {
-            if (answerBytes.get() > MAX_ANSWER_BYTES) {
+            checkRoom();
+            return reads.get(request);
+        }
+
+        private void checkRoom() {
+            if (answerBytes.get() > MAX_ANSWER_BYTES || jsonBytes.get() > MAX_ANSWER_JSON_BYTES) {
                 String detail = "the values before this one have " + answerBytes + " bytes, too many for one answer";
                 throw Problem.of(ProblemKind.BATCH_TOO_LARGE, detail).toException();
             }
-            return reads.get(request).invoke(reply -> {
-                byte[] value = reply.body();
-                answerBytes.addAndGet(value == null ? 0 : value.length);
-            });
         }
 
         private Uni<Reply> put(BatchOperation operation, KvWrites writes) {

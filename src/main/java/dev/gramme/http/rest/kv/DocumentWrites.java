@@ -111,6 +111,10 @@ public class DocumentWrites {
 
     /** Changes parts of a document, and creates it if there is none. */
     Uni<Reply> patch(KvRequest request, Supplier<Uni<Bytes>> body) {
+        return KvReplies.withoutReason(patchDocument(request, body), request, true);
+    }
+
+    private Uni<Reply> patchDocument(KvRequest request, Supplier<Uni<Bytes>> body) {
         Key key = request.key();
         MultiMap headers = request.headers();
         Conditions conditions = Conditions.of(headers);

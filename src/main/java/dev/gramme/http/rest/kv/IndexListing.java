@@ -7,6 +7,7 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
@@ -36,6 +37,7 @@ final class IndexListing {
     private final int limit;
     private final boolean withValues;
     private final RequestOptions options;
+    private final ReadWindow window = new ReadWindow();
     private final long beganNanos = System.nanoTime();
     private final List<ListOutcome.Entry> found = new ArrayList<>();
 
@@ -115,7 +117,7 @@ final class IndexListing {
 
     private Uni<?> lookAtListed(RequestOptions left) {
         List<Uni<Optional<ListOutcome.Entry>>> reads = new ArrayList<>();
-        while (!listed.isEmpty() && reads.size() < READS_AT_ONCE) {
+        while (!listed.isEmpty() && reads.size() < window.size(READS_AT_ONCE)) {
             FullName entry = listed.remove();
             advanceTo(entry);
             FullName name = query.valueOf(entry);
@@ -140,6 +142,7 @@ final class IndexListing {
     }
 
     private Optional<ListOutcome.Entry> checked(FullName entry, Key key, GetOutcome outcome) {
+        window.ended(outcome instanceof GetOutcome.Read read ? StateCodec.sizeHint(read.versions()) : 0);
         return switch (outcome) {
             case GetOutcome.Failed failed ->
                 throw ProblemReply.of(failed.failure(), failed.detail()).toException();

@@ -17,6 +17,7 @@ import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.runtime.beans.CausalContexts;
+import io.smallrye.mutiny.Uni;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -217,6 +218,25 @@ final class KvReplies {
                         1,
                         w.expiresMillis())
                 : outcome;
+    }
+
+    /**
+     * Gives a client that may not read one and the same answer whenever the stored value stands in the way of its
+     * write. The detail would tell of types, sizes and counts, and which of several operations was refused first.
+     */
+    static Uni<Reply> withoutReason(Uni<Reply> reply, KvRequest request, boolean isDocument) {
+        if (request.mayRead()) {
+            return reply;
+        }
+        ProblemKind kind = isDocument ? ProblemKind.CHANGE_REFUSED : ProblemKind.TOO_MANY_SIBLINGS;
+        return reply.map(answer -> answer.status() != kind.status()
+                ? answer
+                : ProblemReply.of(
+                        Problem.of(
+                                        kind,
+                                        "what is stored does not allow this write; only a key with the right read learns why")
+                                .withOutcome(Problem.FAILED),
+                        request.uri()));
     }
 
     private static Reply written(PutOutcome.Written written, Key key, CausalContexts contexts, Reply done) {

@@ -166,6 +166,6 @@ public class KvResource {
 
     /** Reads the value to write. */
     private Uni<Bytes> value(RoutingContext http) {
-        return RequestBody.read(http.request(), limits.valueBytes(), limits.bodyMillis(), ProblemKind.VALUE_TOO_LARGE);
+        return RequestBody.read(http, limits.valueBytes(), limits.bodyMillis(), ProblemKind.VALUE_TOO_LARGE);
     }
 }

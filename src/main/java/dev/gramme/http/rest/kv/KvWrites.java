@@ -1,5 +1,6 @@
 package dev.gramme.http.rest.kv;
 
+import dev.gramme.http.Client;
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.KeyPathFilter;
 import dev.gramme.http.Problem;
@@ -8,6 +9,7 @@ import dev.gramme.http.Reply;
 import dev.gramme.http.RequestBody;
 import dev.gramme.http.RestLimits;
 import dev.gramme.http.rest.RequestOptionsParser;
+import dev.gramme.model.access.Right;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -72,6 +74,11 @@ public class KvWrites {
      * @param done the answer for a successful write, to which the outcome adds its headers
      */
     Uni<Reply> put(KvRequest request, Bytes idempotencyKey, Supplier<Uni<Bytes>> body, Reply done) {
+        return KvReplies.withoutReason(
+                putValue(request, idempotencyKey, body, done), request, documents.canPatch(request.key()));
+    }
+
+    private Uni<Reply> putValue(KvRequest request, Bytes idempotencyKey, Supplier<Uni<Bytes>> body, Reply done) {
         Key key = request.key();
         MultiMap headers = request.headers();
         Conditions conditions = Conditions.of(headers);
@@ -119,7 +126,7 @@ public class KvWrites {
      * finds, as Riak does. A tombstone without a context would only become a sibling of the value.
      */
     Uni<Reply> delete(KvRequest request) {
-        Uni<Reply> reply = deleteFound(request);
+        Uni<Reply> reply = KvReplies.withoutReason(deleteFound(request), request, documents.canPatch(request.key()));
         // The headers would tell a client that may not read whether there was a value.
         return request.mayRead()
                 ? reply
@@ -162,7 +169,7 @@ public class KvWrites {
         MultiMap headers = request.headers();
         // A client that sends a body wants to change the value, which a renewal does not do.
         Uni<Bytes> nothing = RequestBody.readEmpty(
-                request,
+                http,
                 limits.bodyMillis(),
                 () -> Problem.of(
                                 ProblemKind.RENEWAL_WITH_BODY,
@@ -177,7 +184,9 @@ public class KvWrites {
         RequestOptions options = RequestOptionsParser.parse(request.query(), buckets.replicas(), null)
                 .withTtlSeconds(ContentHeaders.renewedTtl(headers, bucketTtl));
         long beganNanos = coordinator.nanoTime();
-        return nothing.chain(none -> coordinator.get(new GetCommand(key, options)))
+        // The filter can't tell a renewal whose empty body comes in chunks from a change.
+        return nothing.invoke(() -> Client.check(http, key.bucket(), key.name(), Right.READ))
+                .chain(none -> coordinator.get(new GetCommand(key, options)))
                 .chain(outcome -> {
                     Reply found = KvReplies.renewable(outcome, key, KeyPathFilter.uri(http), contexts);
                     if (!(outcome instanceof GetOutcome.Read read) || found.ending() != Reply.Ending.OK) {

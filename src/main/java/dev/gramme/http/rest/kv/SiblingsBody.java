@@ -14,7 +14,9 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,12 +104,15 @@ final class SiblingsBody {
         return out.toByteArray();
     }
 
-    /** A boundary that no value contains: the siblings' ETag, with as many more characters as that takes. */
+    /** A boundary that no value contains: the siblings' ETag, and a hash of all values if one of them has that. */
     private static String boundary(List<Version> siblings) {
         StringBuilder boundary = new StringBuilder("gramme")
                 .append(EntityTag.of(siblings, EntityTag.Form.JSON).replace("\"", "-"));
-        while (siblings.stream().anyMatch(v -> latin(v.content().value()).contains("--" + boundary))) {
-            boundary.append('x');
+        if (siblings.stream().anyMatch(v -> latin(v.content().value()).contains("--" + boundary))) {
+            String hashes = siblings.stream()
+                    .map(v -> base64(v.content().value().sha256()))
+                    .collect(Collectors.joining());
+            boundary.append(HexFormat.of().formatHex(Bytes.utf8(hashes).sha256().array(), 0, 12));
         }
         return boundary.toString();
     }

@@ -3,6 +3,7 @@ package dev.gramme.protocol.coordinator.list;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.ReadWindow;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.GetRequest;
 import dev.gramme.protocol.core.EventContext;
@@ -31,6 +32,7 @@ final class ListedKeyReads {
     private final long untilNanos;
 
     private final Getter getter;
+    private final ReadWindow window = new ReadWindow();
     /** By position in the page: keys of which a get has found no value. */
     private final BitSet gone = new BitSet();
     /** By position in the page, what the gets have found, if the client wants that. */
@@ -62,7 +64,7 @@ final class ListedKeyReads {
             return;
         }
         isBeginning = true;
-        while (underWay < MAX_UNDER_WAY && isMoreWanted(event)) {
+        while (underWay < (withValues ? window.size(MAX_UNDER_WAY) : MAX_UNDER_WAY) && isMoreWanted(event)) {
             int position = next++;
             KeyPage.ListedKey key = page.keys().get(position);
             if (needsGet(key)) {
@@ -105,7 +107,9 @@ final class ListedKeyReads {
                 gone.set(position, read.visible().values().isEmpty());
                 if (withValues) {
                     found[position] = read;
-                    valueBytes += StateCodec.sizeHint(read.versions());
+                    long bytes = StateCodec.sizeHint(read.versions());
+                    valueBytes += bytes;
+                    window.ended(bytes);
                 }
             }
             case GetOutcome.Failed failed -> failure = failed;

@@ -184,6 +184,25 @@ class StrongBucketTest {
     }
 
     @Test
+    void a_client_that_may_not_read_gets_one_refusal_whatever_is_stored() {
+        put(first, "{\"salary\":5000,\"name\":\"Ann\"}");
+        List<String> changes = List.of(
+                "{\"increment\":{\"/salary\":99999999999999994000,\"/name\":1}}",
+                "{\"increment\":{\"/salary\":99999999999999996000,\"/name\":1}}",
+                "{\"add\":{\"/salary\":1}}",
+                "{\"set\":{\"/name/first\":1}}");
+
+        List<Reply> refusals = changes.stream()
+                .map(change -> await(documents(first).patch(request(false), body(change))))
+                .toList();
+
+        assertThat(refusals).allMatch(reply -> reply.status() == 409);
+        assertThat(refusals.stream().map(StrongBucketTest::text).distinct()).hasSize(1);
+        assertThat(changes.stream().map(change -> text(patch(first, change))).distinct())
+                .hasSize(4);
+    }
+
+    @Test
     void a_bucket_that_merges_documents_refuses_conditions_on_fields() {
         properties.set(new BucketProperties("seats", ConflictPolicy.MERGE, 2, 2, 2));
 
