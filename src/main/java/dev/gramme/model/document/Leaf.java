@@ -1,6 +1,7 @@
 package dev.gramme.model.document;
 
 import dev.gramme.model.json.JsonPointers;
+import dev.gramme.model.json.JsonValues;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ReplacedWrite;
 import java.util.Comparator;
@@ -58,9 +59,10 @@ record Leaf(String path, Kind kind, String text, int index) implements Comparabl
                 : new Leaf(path, kind, "#" + Long.toHexString(ReplacedWrite.hash(Bytes.utf8(text))), index);
     }
 
-    /** Whether this is a trace with a hash in place of the text. */
-    boolean isHashed() {
-        return text.startsWith("#");
+    /** Returns the same for leaves with equal JSON, as far as their traces can tell: a hash needs the same spelling. */
+    Leaf identity() {
+        String traced = trace().text;
+        return new Leaf(path, kind, traced.startsWith("#") ? traced : JsonValues.identity(traced), index);
     }
 
     /** Hash sets need an order, or they take quadratic time for leaves with one hash code. */

@@ -1,6 +1,5 @@
 package dev.gramme.model.document;
 
-import dev.gramme.model.json.JsonValues;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import java.math.BigDecimal;
@@ -119,24 +118,16 @@ final class ReadDocument {
     }
 
     /**
-     * Returns the leaves that the client writes back. If others have replaced a value since, and the client has only
-     * spelled its numbers differently, it gets the spelling that was read, and so counts as unchanged.
+     * Returns the leaves that the client writes back. If others have removed a value or element since, and the client
+     * has only spelled its numbers differently, it gets the spelling that was read, and so counts as unchanged.
      */
     List<Leaf> spelledAsRead(List<Leaf> written) {
-        Map<String, Leaf> replaced = new HashMap<>();
-        for (Part part : parts) {
-            Leaf leaf = part.leaf();
-            if (!part.isLive() && leaf.isValue() && !leaf.isHashed() && contains(part)) {
-                replaced.put(leaf.path(), leaf);
-            }
-        }
+        Map<Leaf, Leaf> removed = new HashMap<>();
+        parts.stream()
+                .filter(part -> !part.isLive() && contains(part))
+                .forEach(part -> removed.put(part.leaf().identity(), part.leaf()));
         return written.stream()
-                .map(leaf -> {
-                    Leaf read = leaf.isElement() ? null : replaced.get(leaf.path());
-                    return read != null && JsonValues.identity(read.text()).equals(JsonValues.identity(leaf.text()))
-                            ? read
-                            : leaf;
-                })
+                .map(leaf -> leaf.trace().equals(leaf) ? removed.getOrDefault(leaf.identity(), leaf) : leaf)
                 .toList();
     }
 

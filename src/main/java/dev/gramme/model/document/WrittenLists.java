@@ -64,11 +64,12 @@ final class WrittenLists {
                 : JsonReader.elements(first.text()).stream()
                         .map(text -> Leaf.element(first.path(), text))
                         .toList();
-        List<String> texts = elements.stream().map(ReadDocument::comparable).toList();
+        List<String> texts =
+                elements.stream().map(leaf -> leaf.identity().text()).toList();
         List<Part> found = new ArrayList<>();
         int end = elements.size();
         for (Part part : appended.reversed()) {
-            if (end > 0 && texts.get(end - 1).equals(ReadDocument.comparable(part.leaf()))) {
+            if (end > 0 && texts.get(end - 1).equals(part.leaf().identity().text())) {
                 found.add(part);
                 end--;
             }
@@ -76,7 +77,7 @@ final class WrittenLists {
         Set<String> set = field.stream()
                 .map(Part::leaf)
                 .filter(Leaf::isElement)
-                .map(ReadDocument::comparable)
+                .map(leaf -> leaf.identity().text())
                 .collect(Collectors.toSet());
         List<Leaf> start = elements.subList(0, end);
         Leaf array =

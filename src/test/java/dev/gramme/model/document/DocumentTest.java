@@ -433,6 +433,15 @@ class DocumentTest {
     }
 
     @Test
+    void a_discarded_element_stays_away_if_a_client_writes_it_back_with_other_digits() {
+        one.patch("{\"add\":{\"/open\":[10.0,{\"a\":1.0},5]}}");
+        CausalContext seen = one.context();
+        one.patch("{\"discard\":{\"/open\":[10,{\"a\":1}]}}");
+        one.put("{\"open\":[10,{\"a\":1},5]}", seen);
+        assertThat(one.read()).isEqualTo("{\"open\":[5]}");
+    }
+
+    @Test
     void all_values_that_an_object_hides_are_conflicts() {
         one.patch("{\"set\":{\"/a/x\":1,\"/b/x\":1}}");
         two.patch("{\"set\":{\"/a\":42,\"/b\":[\"tea\"]}}");
