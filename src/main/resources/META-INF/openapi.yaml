@@ -289,10 +289,10 @@ paths:
         - {name: prefix, in: query, schema: {type: string}, description: "Lists only keys that begin with these bytes, percent-encoded."}
         - {name: from, in: query, schema: {type: string}, description: "Lists only this key, percent-encoded, and those that follow it in the order of their bytes."}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}, description: "The most keys on a page."}
-        - {name: values, in: query, schema: {type: boolean, default: false}, description: "Whether to return the values too. A page then ends after about 1 MiB."}
+        - {name: values, in: query, schema: {oneOf: [{type: boolean}, {type: string, enum: [json]}], default: false}, description: "Whether to return the values too. A page then ends after about 1 MiB. With `json`, a single JSON value is in the field `json`, and only other values are in `siblings`."}
         - {name: parts, in: query, schema: {type: integer, minimum: 1, maximum: 1024}, description: "Returns so many links, or fewer in a small cluster, instead of keys. The listings behind them cover the bucket once, for parallel readers."}
         - {name: index, in: query, schema: {type: string}, description: "The name of an index of the bucket."}
-        - {name: equals, in: query, schema: {type: string}, description: "The text or number that the first field of the index has."}
+        - {name: equals, in: query, schema: {type: string}, description: "The text or number that the first field of the index has. In an index over an array, one of the elements."}
         - {name: to, in: query, schema: {type: string}, description: "With an index: the listing ends before this second field."}
         - {name: reverse, in: query, schema: {type: boolean, default: false}, description: "With an index: from the last value to the first."}
         - {name: after, in: query, schema: {type: string}, description: "With an index: a position, from the link of an earlier answer."}
@@ -528,7 +528,7 @@ paths:
         - {name: prefix, in: query, schema: {type: string}, description: "Lists only sort keys that begin with these bytes, percent-encoded."}
         - {name: reverse, in: query, schema: {type: boolean, default: false}, description: "Whether to list from the highest sort key to the lowest."}
         - {name: limit, in: query, schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}, description: "The most records on a page."}
-        - {name: values, in: query, schema: {type: boolean, default: false}, description: "Whether to return the values too. A page then ends after about 1 MiB."}
+        - {name: values, in: query, schema: {oneOf: [{type: boolean}, {type: string, enum: [json]}], default: false}, description: "Whether to return the values too. A page then ends after about 1 MiB. With `json`, a single JSON value is in the field `json`, and only other values are in `siblings`."}
         - {name: cursor, in: query, schema: {type: string}, description: "A position, from the link of an earlier answer. It stands for all other parameters."}
       responses:
         "200":
@@ -625,6 +625,7 @@ paths:
         - {$ref: "#/components/parameters/timeout"}
         - {$ref: "#/components/parameters/quorum"}
         - {$ref: "#/components/parameters/idempotencyKey"}
+        - {name: values, in: query, schema: {type: string, enum: [json]}, description: "With `json`, a get answers a single JSON value in the field `json` instead of `text`."}
       requestBody:
         required: true
         content:
@@ -727,7 +728,7 @@ paths:
       tags: [buckets]
       operationId: putBucket
       summary: Set a bucket's properties
-      description: Properties that the body leaves out stay as they are. The other nodes learn of the change soon after. A bucket can become strong only while it is empty and all members are up. `records` can be turned on at any time once all members understand it, and never off (409).
+      description: Properties that the body leaves out stay as they are. The other nodes learn of the change soon after. A bucket can become strong only while it is empty and all members are up. `records` can be turned on at any time once all members understand it, and never off (409). `indexes` replaces all indexes of the bucket, and `droppedIndexes` in the answer names those that it left out.
       requestBody:
         required: true
         content:
@@ -1401,6 +1402,7 @@ components:
         contentType: {type: string}
         contentEncoding: {type: string}
         metadata: {type: object, additionalProperties: {type: string}}
+        json: {description: "With values=json: the value itself, if it is JSON. Then there is no text."}
         text: {type: string, description: "The value, if it is UTF-8."}
         base64: {type: string, description: "The value, if it is not."}
         idempotencyKey: {type: string, description: "Present if the outcome of a write is unknown: repeat it with this key."}

@@ -53,7 +53,7 @@ public record Bucket(
 
         @Schema(
                 description =
-                        "The secondary indexes by name, each with the JSON Pointers of one field or two. Absent if there are none.")
+                        "The secondary indexes by name, each with the JSON Pointers of one field or two. In the first, the step ~* stands for each element of an array. Absent if there are none.")
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
         Map<String, List<String>> indexes,
 
@@ -62,7 +62,11 @@ public record Bucket(
                         "The definition of a table of DynamoDB's API that lies in this bucket, for backups. Absent in other buckets.")
         @JsonInclude(JsonInclude.Include.NON_NULL)
         @Nullable
-        String table) {
+        String table,
+
+        @Schema(description = "Only in the answer to a change: the indexes that it has dropped, if there are any.")
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<String> droppedIndexes) {
     public static final String EVENTUAL = "eventual";
     public static final String STRONG = "strong";
 
@@ -71,5 +75,6 @@ public record Bucket(
         resolve = resolve == null ? "siblings" : resolve;
         consistency = consistency == null ? EVENTUAL : consistency;
         indexes = indexes == null ? Map.of() : indexes;
+        droppedIndexes = droppedIndexes == null ? List.of() : droppedIndexes;
     }
 }

@@ -34,7 +34,9 @@ public record BucketChange(
 
         @Nullable Boolean records,
 
-        @Schema(description = "All indexes of the bucket: those that you leave out of this object are dropped.")
+        @Schema(
+                description =
+                        "All indexes of the bucket: those that you leave out of this object are dropped, and the answer names them in droppedIndexes.")
         @Nullable
         Map<String, List<String>> indexes,
 

@@ -1,8 +1,10 @@
 package dev.gramme.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonRawValue;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
+import java.util.Map;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
 
@@ -46,8 +48,46 @@ public record KeyList(
             @Nullable
             String context,
 
-            @Schema(description = "The value, or all siblings. With values only.")
+            @Schema(description = "The value, or all siblings. With values only, and absent if there is json.")
             @JsonInclude(JsonInclude.Include.NON_EMPTY)
             @Nullable
-            List<Siblings.Sibling> siblings) {}
+            List<Siblings.Sibling> siblings,
+
+            @Schema(description = "The content type of json.") @Nullable
+            String contentType,
+
+            @Schema(description = "The Gramme-Meta-* headers of json, if it has any.")
+            @JsonInclude(JsonInclude.Include.NON_EMPTY)
+            @Nullable
+            Map<String, String> metadata,
+
+            @Schema(format = "date-time", description = "The time at which json expires. Absent if it never does.")
+            @Nullable
+            String expires,
+
+            @Schema(description = "With values=json: the value itself, if it is JSON and has no siblings.")
+            @JsonRawValue
+            @Nullable
+            Object json) {
+
+        /** A key without {@code json}. */
+        public ListedKey(
+                @Nullable String key,
+                @Nullable String keyBase64,
+                @Nullable String sort,
+                @Nullable String sortBase64,
+                @Nullable String context,
+                @Nullable List<Siblings.Sibling> siblings) {
+            this(key, keyBase64, sort, sortBase64, context, siblings, null, null, null, null);
+        }
+
+        public ListedKey withSiblings(List<Siblings.Sibling> all) {
+            return new ListedKey(key, keyBase64, sort, sortBase64, context, all);
+        }
+
+        /** @param text valid JSON, which is written as it is */
+        public ListedKey withJson(String type, Map<String, String> meta, @Nullable String expiry, String text) {
+            return new ListedKey(key, keyBase64, sort, sortBase64, context, null, type, meta, expiry, text);
+        }
+    }
 }

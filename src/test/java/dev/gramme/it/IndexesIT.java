@@ -26,6 +26,7 @@ class IndexesIT {
     private static final String JSON = "application/json";
     private static final int ORDERS = 600;
     private static final String ROME = "/v1/kv/orders?index=due&equals=Rome&limit=70";
+    private static final String VIA_ROME = "/v1/kv/orders?index=stop&equals=Rome&limit=70";
 
     @TempDir
     private Path directory;
@@ -40,10 +41,13 @@ class IndexesIT {
                             .statusCode())
                     .isEqualTo(200);
             write(first, number -> number % 2 == 0 ? "Rome" : "Oslo");
-            assertThat(setBucket(first, "{\"indexes\":{\"due\":[\"/city\",\"/due\"]}}")
+            assertThat(setBucket(
+                                    first,
+                                    "{\"indexes\":{\"due\":[\"/city\",\"/due\"],\"stop\":[\"/route/~*\",\"/due\"]}}")
                             .statusCode())
                     .isEqualTo(200);
             awaitKeys(cluster.node(2), ROME, keys(number -> number % 2 == 0));
+            awaitKeys(cluster.node(2), VIA_ROME, keys(number -> number % 2 == 0));
             answersQueries(cluster);
             refusesBadRequests(first);
 
@@ -55,6 +59,7 @@ class IndexesIT {
             cluster.nodes().forEach(TestNode::start);
             cluster.awaitReady();
             awaitKeys(cluster.node(3), ROME, keys(number -> number % 3 == 0));
+            awaitKeys(cluster.node(3), VIA_ROME, keys(number -> number % 3 == 0));
             awaitKeys(cluster.node(2), "/v1/kv/orders?index=due&equals=Oslo", List.of());
             Awaitility.await()
                     .atMost(Duration.ofMinutes(1))
@@ -62,9 +67,12 @@ class IndexesIT {
 
             try (TestNode copy = RecordsIT.restoreIntoAnotherRing(cluster, directory)) {
                 awaitKeys(copy, ROME + "&values=true", keys(number -> number % 3 == 0));
+                awaitKeys(copy, VIA_ROME + "&values=json", keys(number -> number % 3 == 0));
                 assertThat(copy.get("/v1/buckets").body()).contains("orders").doesNotContain("#");
             }
-            assertThat(setBucket(first, "{\"indexes\":{}}").body()).doesNotContain("indexes");
+            assertThat(setBucket(first, "{\"indexes\":{}}").body())
+                    .doesNotContain("indexes")
+                    .contains("\"droppedIndexes\":[\"due\",\"stop\"]");
             assertThat(cluster.node(2).get(ROME).body()).contains("has no index due");
         }
     }
@@ -102,6 +110,9 @@ class IndexesIT {
     private static void write(TestNode node, IntFunction<String> city) {
         JsonArray batch = new JsonArray();
         for (int number = 0; number < ORDERS; number++) {
+            // A few routes have more stops than a value has entries.
+            JsonArray route = JsonArray.of(city.apply(number), city.apply(number));
+            IntStream.range(0, number % 25 == 0 ? 150 : 0).forEach(route::add);
             batch.add(JsonObject.of(
                     "op",
                     "put",
@@ -110,7 +121,8 @@ class IndexesIT {
                     "key",
                     "o" + number,
                     "text",
-                    JsonObject.of("city", city.apply(number), "due", number).encode()));
+                    JsonObject.of("city", city.apply(number), "due", number, "route", route)
+                            .encode()));
         }
         Awaitility.await()
                 .atMost(Duration.ofMinutes(1))

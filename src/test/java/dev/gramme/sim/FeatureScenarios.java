@@ -133,6 +133,10 @@ final class FeatureScenarios {
                     .with(Workload.INDEXED),
             changing("indexes while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.CRASH)
                     .with(Workload.INDEXED),
+            of("indexes over arrays during network partitions", Fault.SPLIT, Fault.CRASH, Fault.DUPLICATE)
+                    .with(Workload.INDEXED_ARRAYS),
+            of("indexes over arrays with wiped disks", Fault.WIPE_ONCE, Fault.FLAPPING, Fault.RESTORE_BACKUP)
+                    .with(Workload.INDEXED_ARRAYS),
             of("records beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE).with(Workload.RECORDS),
             of("records beside wiped disks", Fault.WIPE_REPEATEDLY, Fault.DUPLICATE)
                     .with(Workload.RECORDS)

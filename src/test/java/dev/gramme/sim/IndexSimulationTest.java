@@ -17,7 +17,9 @@ class IndexSimulationTest {
                 "indexes while all nodes crash",
                 "indexes beside isolated nodes",
                 "indexes beside wiped disks",
-                "indexes while nodes join and leave"
+                "indexes while nodes join and leave",
+                "indexes over arrays during network partitions",
+                "indexes over arrays with wiped disks"
             })
     void each_index_equals_its_values_once_the_faults_have_ended(String scenario) {
         for (long seed = 1; seed <= SEEDS; seed++) {

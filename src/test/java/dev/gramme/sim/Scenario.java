@@ -210,7 +210,9 @@ public record Scenario(
     }
 
     public boolean hasIndexes() {
-        return name.endsWith(WITH_INDEXES) || workloads.contains(Workload.INDEXED);
+        return name.endsWith(WITH_INDEXES)
+                || workloads.contains(Workload.INDEXED)
+                || workloads.contains(Workload.INDEXED_ARRAYS);
     }
 
     boolean hasBackgroundDeletes() {

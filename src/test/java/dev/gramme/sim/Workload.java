@@ -77,5 +77,8 @@ public record Workload(
     /** Mostly values with indexes, in buckets of all kinds ({@link IndexedBucket}). */
     public static final Workload INDEXED = new Workload(1, 1, 3, 400, 0.6, 0, 0.6, 0, 1);
 
+    /** Like {@link #INDEXED}, but the indexes are over arrays. */
+    public static final Workload INDEXED_ARRAYS = new Workload(1, 1, 2, 400, 0.6, 0, 0.6, 0, 1);
+
     static final List<Workload> ALL = List.of(MIXED, FEW_KEYS, WEAK_QUORUMS, BLIND_WRITES);
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,6 +26,9 @@ import picocli.CommandLine.Parameters;
         },
         exitCodeList = {"0:changed", "4:failed: nothing was changed"})
 public final class SetBucketCommand extends ClientCommand {
+    /** The ways in which other stores name all elements of an array. */
+    private static final Pattern OTHER_WILDCARD = Pattern.compile("(/\\*|\\[\\*?])([/,]|$)");
+
     @Parameters(index = "0", paramLabel = "BUCKET", description = "Name of the bucket.")
     private String bucket = "";
 
@@ -71,7 +75,8 @@ public final class SetBucketCommand extends ClientCommand {
             names = "--index",
             paramLabel = "NAME=FIELD[,FIELD]",
             description =
-                    "Add an index of a JSON field, such as city=/address/city. A second field orders the values. The other indexes stay.")
+                    "Add an index of a JSON field, such as city=/address/city. With tag=/tags/~* it has each element"
+                            + " of an array. A second field orders the values. The other indexes stay.")
     private Map<String, String> addedIndexes = new LinkedHashMap<>();
 
     @Option(names = "--drop-index", paramLabel = "NAME", description = "Drop an index.")
@@ -115,6 +120,12 @@ public final class SetBucketCommand extends ClientCommand {
             }
         }
         addedIndexes.forEach((name, fields) -> indexes.put(name, List.of(fields.split(", *(?=/)", -1))));
+        addedIndexes.forEach((name, fields) -> {
+            if (OTHER_WILDCARD.matcher(fields).find()) {
+                System.err.println("warning: in the index " + name + ", * and [] are part of a field's name. For each"
+                        + " element of an array write ~*, as in /tags/~*");
+            }
+        });
         return indexes;
     }
 }

@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 /**
  * A secondary index of a bucket. See the package {@code index}.
  *
- * @param fields JSON Pointers: that of the field by which values are found, and maybe that of one which orders them
+ * @param fields JSON Pointers: that of the field by which values are found, and maybe that of one which orders them.
+ *     The first may have steps {@link #EACH}
  * @param createdTime the time of the bucket's properties that began the index; 0 until they are set. An index that is
  *     dropped and added again has another one, and so other entries
  * @param isBuilt whether a node has seen that all values from before the index have their entries. It stays true
@@ -16,7 +17,14 @@ import java.util.regex.Pattern;
 public record Index(String name, List<String> fields, long createdTime, boolean isBuilt) {
     public static final int MAX_POINTER_BYTES = 1_024;
 
+    /**
+     * A step that leads to each element of an array. It is invalid in a JSON Pointer, so it names no field, and a
+     * version that does not know it refuses the index.
+     */
+    public static final String EACH = "/~*";
+
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+    private static final Pattern WHOLE_EACH = Pattern.compile(Pattern.quote(EACH) + "(?=/|\\z)");
 
     public Index {
         fields = List.copyOf(fields);
@@ -29,6 +37,11 @@ public record Index(String name, List<String> fields, long createdTime, boolean 
 
     public boolean isOrdered() {
         return fields.size() == 2;
+    }
+
+    /** Whether values are found by each element of an array. */
+    public boolean isOverArray() {
+        return !fields.isEmpty() && fields.getFirst().contains(EACH);
     }
 
     public Index built() {
@@ -52,10 +65,15 @@ public record Index(String name, List<String> fields, long createdTime, boolean 
             if (Bytes.utf8(field).size() > MAX_POINTER_BYTES) {
                 return "a field of the index " + name + " has more than " + MAX_POINTER_BYTES + " bytes";
             }
-            if (field.isEmpty() || !JsonPointers.objection(field).isEmpty()) {
+            String pointer = WHOLE_EACH.matcher(field).replaceAll("/0");
+            if (field.isEmpty() || !JsonPointers.objection(pointer).isEmpty()) {
                 return "the field '" + field + "' of the index " + name + " is no JSON Pointer: write a slash before"
-                        + " each name, as in /address/city, and within a name ~0 for ~ and ~1 for /";
+                        + " each name, as in /address/city, and within a name ~0 for ~ and ~1 for /. The step ~*"
+                        + " stands for each element of an array, as in /tags/~*";
             }
+        }
+        if (isOrdered() && fields.getLast().contains(EACH)) {
+            return "the second field of the index " + name + " sorts the values, so it can't have the step ~*";
         }
         return "";
     }

@@ -34,6 +34,10 @@ public record Indexes(List<Index> all, boolean wereAny) {
         return all.isEmpty();
     }
 
+    public boolean isAnyOverArray() {
+        return all.stream().anyMatch(Index::isOverArray);
+    }
+
     public @Nullable Index named(String name) {
         return all.stream()
                 .filter(index -> index.name().equals(name))

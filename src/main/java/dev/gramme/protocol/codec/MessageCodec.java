@@ -92,6 +92,9 @@ public final class MessageCodec {
     /** The first format with changes that append to lists, and documents with appended elements. */
     public static final int FORMAT_OF_LISTS = 14;
 
+    /** The first format with indexes over the elements of arrays. */
+    static final int FORMAT_OF_ARRAY_INDEXES = 14;
+
     /**
      * The first release sends each message in the oldest format that can express it, as this program does. So formats
      * older than that release are still in use.
@@ -255,7 +258,8 @@ public final class MessageCodec {
             case SIBLINGS, LAST_WRITE_WINS -> 0;
         };
         int ofRecords = bucket.hasRecords() ? FORMAT_OF_RECORDS : 0;
-        return Math.max(ofPolicy, bucket.indexes().wereAny() || bucket.table() != null ? FORMAT_OF_INDEXES : ofRecords);
+        int ofIndexes = bucket.indexes().isAnyOverArray() ? FORMAT_OF_ARRAY_INDEXES : FORMAT_OF_INDEXES;
+        return Math.max(ofPolicy, bucket.indexes().wereAny() || bucket.table() != null ? ofIndexes : ofRecords);
     }
 
     private static void writeStrictRing(ByteWriter out, int format, long ring) {

@@ -30,11 +30,12 @@ public final class Entries {
     private static final int TIME_RADIX = 36;
 
     /** The parts of an entry's sort key. */
-    record Parts(FullName value, Bytes spelling) {
+    record Parts(Bytes second, FullName value, Bytes spelling) {
         static Parts of(Bytes sort) {
-            FullName key = FullName.split(FullName.split(sort.array(), 0).sort().array(), 0);
+            FullName second = FullName.split(sort.array(), 0);
+            FullName key = FullName.split(second.sort().array(), 0);
             FullName rest = FullName.split(key.sort().array(), 0);
-            return new Parts(new FullName(key.key(), rest.key()), rest.sort());
+            return new Parts(second.key(), new FullName(key.key(), rest.key()), rest.sort());
         }
     }
 
@@ -84,11 +85,13 @@ public final class Entries {
      */
     public static Map<Key, EntryState> of(Key key, VersionSet resolved, List<Index> indexes, int partitions) {
         Map<Key, EntryState> entries = new LinkedHashMap<>();
+        List<Index> plain =
+                indexes.stream().filter(index -> !index.isOverArray()).toList();
         for (Version sibling : resolved.siblings()) {
-            Map<String, Field> fields = JsonFields.of(sibling.content(), indexes);
+            Map<String, Field> fields = plain.isEmpty() ? Map.of() : JsonFields.of(sibling.content(), plain);
             EntryState present = new EntryState(
                     resolved.latestTime(), true, sibling.content().expiresMillis());
-            for (Index index : indexes) {
+            for (Index index : plain) {
                 Field first = fields.get(index.fields().getFirst());
                 Field last = fields.get(index.fields().getLast());
                 if (first != null && last != null) {
@@ -96,6 +99,13 @@ public final class Entries {
                     Key entry = Key.of(bucketOf(key.bucket(), index), new FullName(first.name(), sort), partitions);
                     entries.merge(entry, present, EntryState::orLonger);
                 }
+            }
+        }
+        for (Index index : indexes) {
+            if (index.isOverArray()) {
+                String hidden = bucketOf(key.bucket(), index);
+                ArrayEntries.of(key, resolved, index)
+                        .forEach((name, state) -> entries.put(Key.of(hidden, name, partitions), state));
             }
         }
         return entries;
@@ -120,7 +130,7 @@ public final class Entries {
         return FullName.of(new Field(second, isNumber).ordered()).joined();
     }
 
-    private static Bytes sortKey(Bytes second, Key key, Bytes spelling) {
+    static Bytes sortKey(Bytes second, Key key, Bytes spelling) {
         Bytes rest = new FullName(key.sort(), spelling).joined();
         return new FullName(second, new FullName(key.name(), rest).joined()).joined();
     }

@@ -4,6 +4,8 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.OrderedNumbers;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
+import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,9 @@ record Field(Bytes text, boolean isNumber) {
 
     private static final int MAX_NUMBER_BYTES = 200;
     private static final Pattern NUMBER = Pattern.compile("-?(0|[1-9][0-9]*)(\\.[0-9]+)?([eE][+-]?[0-9]{1,9})?");
+    private static final Pattern TYPED_NUMBER =
+            Pattern.compile("([+-]?(?:[0-9]++\\.?[0-9]*+|\\.[0-9]++))(?:[eE]([+ -]?)0*([0-9]++))?");
+    private static final int BEYOND_ALL_EXPONENTS = 1_100_000_000;
 
     /** Returns null if the text is no JSON number of a sensible size. */
     @Nullable
@@ -34,6 +39,23 @@ record Field(Bytes text, boolean isNumber) {
         byte first = text.isEmpty() ? 0 : text.array()[0];
         boolean mayBe = (first == '-' || (first >= '0' && first <= '9')) && text.size() <= MAX_NUMBER_BYTES;
         return mayBe && NUMBER.matcher(text.text()).matches() ? new BigDecimal(text.text()).stripTrailingZeros() : null;
+    }
+
+    /**
+     * Returns the number that a parameter of a query stands for, or null. Besides JSON's notation, people write .5, 5.,
+     * +5 and 05, and a plus sign that is not percent-encoded arrives as a space.
+     */
+    static @Nullable BigDecimal numberIn(Bytes parameter) {
+        Matcher number = TYPED_NUMBER.matcher(
+                parameter.size() <= MAX_NUMBER_BYTES ? parameter.text().strip() : "");
+        if (!number.matches()) {
+            return null;
+        }
+        String digits = Objects.requireNonNullElse(number.group(3), "0");
+        int exponent = digits.length() > 9 ? BEYOND_ALL_EXPONENTS : Integer.parseInt(digits);
+        return new BigDecimal(number.group(1))
+                .scaleByPowerOfTen("-".equals(number.group(2)) ? -exponent : exponent)
+                .stripTrailingZeros();
     }
 
     /**

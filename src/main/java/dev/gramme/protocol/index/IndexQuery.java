@@ -7,8 +7,15 @@ import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.OrderedNumbers;
+import dev.gramme.model.version.VersionSet;
+import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,62 +37,124 @@ public record IndexQuery(
         @Nullable Bytes prefix,
         boolean backwards) {
 
+    /** Such as 007 or a postal code. It does not equal the number 7. */
+    private static final Pattern PADDED_DIGITS = Pattern.compile("0[0-9]+");
+
+    /** Returns the keys beneath which the entries lie. The entries of each are in the order of the answer. */
+    List<Bytes> keys() {
+        Set<Bytes> keys = new LinkedHashSet<>(List.of(Entries.keyOf(equal)));
+        Bytes ofNumber = keyOfNumber();
+        if (ofNumber != null) {
+            keys.add(ofNumber);
+        }
+        if (index.isOverArray()) {
+            keys.add(ArrayEntries.OVERFLOW);
+        }
+        return List.copyOf(keys);
+    }
+
+    /** Returns the key of the number that {@link #equal} stands for; null if it is only a text. */
+    private @Nullable Bytes keyOfNumber() {
+        BigDecimal number = PADDED_DIGITS.matcher(equal.text()).matches() ? null : Field.numberIn(equal);
+        return number == null ? null : OrderedNumbers.of(number);
+    }
+
     /**
-     * Returns the ranges of entries that are left to list, in their order.
+     * Returns the ranges of entries that are left to list beneath one of the {@link #keys}, in their order.
      *
      * @param last the sort key of the last entry that was listed; null at the beginning
      */
-    public List<KeyRange> ranges(@Nullable Bytes last) {
+    List<KeyRange> ranges(Bytes key, @Nullable Bytes last) {
         List<KeyRange> ranges = new ArrayList<>(2);
         if (from == null && to == null && prefix == null) {
-            add(Bytes.EMPTY, null, last, ranges);
+            add(key, Bytes.EMPTY, null, last, ranges);
             return ranges;
         }
-        if (prefix == null && isNumberOrOpen(from) && isNumberOrOpen(to)) {
-            add(bound(from, true, OrderedNumbers.NEGATIVE), bound(to, true, Field.TEXT), last, ranges);
+        Bytes lowestNumber = numberBound(from, OrderedNumbers.NEGATIVE);
+        Bytes behindNumbers = numberBound(to, Field.TEXT);
+        if (prefix == null && lowestNumber != null && behindNumbers != null) {
+            add(key, lowestNumber, behindNumbers, last, ranges);
         }
-        Bytes low = bound(from, false, Field.TEXT);
-        Bytes high = bound(to, false, Field.TEXT + 1);
+        Bytes low = textBound(from, Field.TEXT);
+        Bytes high = textBound(to, Field.TEXT + 1);
         if (prefix != null) {
-            Bytes first = bound(prefix, false, Field.TEXT);
-            Bytes behind = bound(prefix.afterPrefix(), false, Field.TEXT + 1);
+            Bytes first = textBound(prefix, Field.TEXT);
+            Bytes behind = textBound(prefix.afterPrefix(), Field.TEXT + 1);
             low = first.compareTo(low) > 0 ? first : low;
             high = behind.compareTo(high) < 0 ? behind : high;
         }
-        add(low, high, last, ranges);
+        add(key, low, high, last, ranges);
         return backwards ? ranges.reversed() : ranges;
     }
 
-    private static boolean isNumberOrOpen(@Nullable Bytes bound) {
-        return bound == null || new Field(bound, true).number() != null;
+    /** Returns the lowest sort key with this number as its second field; null if the bound is no number. */
+    private static @Nullable Bytes numberBound(@Nullable Bytes second, int otherwise) {
+        if (second == null) {
+            return textBound(null, otherwise);
+        }
+        BigDecimal number = Field.numberIn(second);
+        return number == null ? null : FullName.of(OrderedNumbers.of(number)).joined();
     }
 
-    /** Returns the lowest sort key with this second field. */
-    private static Bytes bound(@Nullable Bytes second, boolean isNumber, int otherwise) {
-        return second == null ? Bytes.of(new byte[] {(byte) otherwise}) : Entries.beginningOfSortKeys(second, isNumber);
+    /** Returns the lowest sort key with this text as its second field. */
+    private static Bytes textBound(@Nullable Bytes second, int otherwise) {
+        return second == null ? Bytes.of(new byte[] {(byte) otherwise}) : Entries.beginningOfSortKeys(second, false);
     }
 
-    private void add(Bytes lowest, @Nullable Bytes behind, @Nullable Bytes last, List<KeyRange> ranges) {
+    private void add(Bytes key, Bytes lowest, @Nullable Bytes behind, @Nullable Bytes last, List<KeyRange> ranges) {
         Bytes low = last != null && !backwards && last.compareTo(lowest) >= 0 ? last.next() : lowest;
         Bytes high = last != null && backwards && (behind == null || last.compareTo(behind) < 0) ? last : behind;
         if (high == null || low.compareTo(high) < 0) {
-            ranges.add(KeyRange.ofRecords(Entries.bucketOf(bucket, index), Entries.keyOf(equal), low, high, backwards));
+            ranges.add(KeyRange.ofRecords(Entries.bucketOf(bucket, index), key, low, high, backwards));
         }
     }
 
     /** Returns the name of a listed entry's value; null if its field is a text that spells the number differently. */
     public @Nullable FullName valueOf(FullName entry) {
         Entries.Parts parts = Entries.Parts.of(entry.sort());
-        return parts.spelling().isEmpty() || parts.spelling().equals(equal) ? parts.value() : null;
+        Bytes spelling = parts.spelling();
+        return spelling.isEmpty() || spelling.equals(equal) || spelling.equals(ArrayEntries.UNSURE)
+                ? parts.value()
+                : null;
+    }
+
+    /** Whether only {@link #isStillTrue} can tell if the entry's value belongs into the answer. */
+    public boolean mustRead(FullName entry) {
+        return index.isOverArray() && Entries.Parts.of(entry.sort()).spelling().equals(ArrayEntries.UNSURE);
     }
 
     /**
-     * Whether a value that was read still has this entry.
+     * Whether a value that was read belongs into the answer at the place of this entry.
      *
      * @param partitions Q
      */
     public boolean isStillTrue(FullName entry, Key key, GetOutcome.Read read, int partitions) {
+        if (index.isOverArray()) {
+            return Entries.Parts.of(entry.sort()).second().equals(firstPlace(key, read.visible()));
+        }
         return Entries.of(key, read.visible(), List.of(index), partitions).keySet().stream()
                 .anyMatch(present -> present.fullName().equals(entry));
+    }
+
+    /** Returns the first of the second fields with which the siblings match; null if none does. */
+    private @Nullable Bytes firstPlace(Key key, VersionSet visible) {
+        Bytes ofNumber = keyOfNumber();
+        Predicate<Field> matches = field ->
+                field.text().equals(equal) || (field.isNumber() && field.name().equals(ofNumber));
+        List<KeyRange> ranges = ranges(ArrayEntries.OVERFLOW, null);
+        return visible.siblings().stream()
+                .flatMap(sibling -> ArrayEntries.elements(sibling.content(), index, matches).stream())
+                .map(ArrayEntries.Element::second)
+                .filter(second -> {
+                    FullName entry = new FullName(ArrayEntries.OVERFLOW, Entries.sortKey(second, key, Bytes.EMPTY));
+                    return ranges.stream().anyMatch(range -> range.contains(entry));
+                })
+                .min(order())
+                .orElse(null);
+    }
+
+    /** The order of sort keys, and of second fields, in the answer. */
+    Comparator<Bytes> order() {
+        return backwards ? Comparator.reverseOrder() : Comparator.naturalOrder();
     }
 }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -25,33 +26,65 @@ final class JsonFields {
                     .build())
             .build();
 
-    /** @param rest of the pointer, from where the parser stands */
-    private record Wanted(String pointer, JsonPointer rest) {}
+    /**
+     * @param rest of the pointer, from where the parser stands to its end or its next step {@link Index#EACH}
+     * @param inElements the part behind that step; null if there is none
+     */
+    private record Wanted(
+            String pointer, JsonPointer rest, @Nullable Wanted inElements) {
+        static Wanted of(String pointer, int from) {
+            int each = pointer.indexOf(Index.EACH, from);
+            return new Wanted(
+                    pointer,
+                    JsonPointer.compile(pointer.substring(from, each < 0 ? pointer.length() : each)),
+                    each < 0 ? null : of(pointer, each + Index.EACH.length()));
+        }
+
+        @Nullable
+        Wanted inElement(int position) {
+            return rest.matches() ? inElements : at(rest.matchElement(position));
+        }
+
+        @Nullable
+        Wanted at(@Nullable JsonPointer deeper) {
+            return deeper == null ? null : new Wanted(pointer, deeper, inElements);
+        }
+    }
 
     private final JsonParser parser;
-    private final Map<String, Field> found = new HashMap<>();
+    private final BiConsumer<String, Field> found;
 
-    private JsonFields(JsonParser parser) {
+    private JsonFields(JsonParser parser, BiConsumer<String, Field> found) {
         this.parser = parser;
+        this.found = found;
     }
 
     /** Returns the texts and numbers among the fields, by their pointers; none if the value is no JSON. */
     static Map<String, Field> of(Content content, List<Index> indexes) {
+        Map<String, Field> fields = new HashMap<>();
+        return find(content, indexes, fields::put) ? fields : Map.of();
+    }
+
+    /**
+     * Reports each text and number among the fields, with its pointer.
+     *
+     * @return false if the value turns out to be no JSON
+     */
+    static boolean find(Content content, List<Index> indexes, BiConsumer<String, Field> found) {
         if (content.tombstone() || !content.encoding().isEmpty()) {
-            return Map.of();
+            return false;
         }
         List<Wanted> wanted = new ArrayList<>();
         for (Index index : indexes) {
-            index.fields().forEach(pointer -> wanted.add(new Wanted(pointer, JsonPointer.compile(pointer))));
+            index.fields().forEach(pointer -> wanted.add(Wanted.of(pointer, 0)));
         }
         try (JsonParser parser = JSON.createParser(content.value().array())) {
-            JsonFields fields = new JsonFields(parser);
             if (parser.nextToken() != null) {
-                fields.read(wanted);
+                new JsonFields(parser, found).read(wanted);
             }
-            return parser.nextToken() == null ? fields.found : Map.of();
+            return parser.nextToken() == null;
         } catch (IOException noJson) {
-            return Map.of();
+            return false;
         }
     }
 
@@ -64,29 +97,29 @@ final class JsonFields {
             for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
                 String field = name;
                 parser.nextToken();
-                read(within(wanted, rest -> rest.matchProperty(field)));
+                read(within(wanted, one -> one.at(one.rest.matchProperty(field))));
             }
         } else if (token == JsonToken.START_ARRAY) {
             for (int i = 0; parser.nextToken() != JsonToken.END_ARRAY; i++) {
                 int position = i;
-                read(within(wanted, rest -> rest.matchElement(position)));
+                read(within(wanted, one -> one.inElement(position)));
             }
         } else if (token != JsonToken.VALUE_NULL) {
             for (Wanted one : wanted) {
-                if (one.rest.matches()) {
-                    found.put(one.pointer, new Field(Bytes.utf8(parser.getText()), token.isNumeric()));
+                if (one.rest.matches() && one.inElements == null) {
+                    found.accept(one.pointer, new Field(Bytes.utf8(parser.getText()), token.isNumeric()));
                 }
             }
         }
     }
 
     /** @param step returns null for a pointer that leads elsewhere */
-    private static List<Wanted> within(List<Wanted> wanted, Function<JsonPointer, @Nullable JsonPointer> step) {
+    private static List<Wanted> within(List<Wanted> wanted, Function<Wanted, @Nullable Wanted> step) {
         List<Wanted> deeper = new ArrayList<>(0);
         for (Wanted one : wanted) {
-            JsonPointer rest = step.apply(one.rest);
+            Wanted rest = step.apply(one);
             if (rest != null) {
-                deeper.add(new Wanted(one.pointer, rest));
+                deeper.add(rest);
             }
         }
         return deeper;

@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     private static final int MAX_PAGE = 128;
+
+    /** A page of values ends early when it has this many entries, because an array gives a value many. */
+    private static final int MAX_ENTRIES = 4 * MAX_PAGE;
+
     private static final int RETRY_MILLIS = 1_000;
 
     /** Each owner of an entry reads and writes it, outside its own budget. */
@@ -119,6 +123,10 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
                     bytes += BackgroundBudget.KEY_COST_BYTES + StateCodec.sizeHint(state);
                     Entries.ofStored(key, state, values.indexes, event.cluster())
                             .forEach((entry, present) -> addUpdate(entry, present, added));
+                    if (waiting >= MAX_ENTRIES) {
+                        last = key.fullName();
+                        break;
+                    }
                 }
             }
             case Doubts doubts -> page(doubts.range, size, event).forEach(entry -> doubt(entry, event));

@@ -6,7 +6,8 @@
  * <p>An index is a hidden bucket of records, its {@linkplain Entries entries}. An entry's key is the
  * indexed field. Its sort key is the second field, if there is one, and then the name of the value. So a query is a
  * listing of one key's records, and entries are stored, moved, repaired and purged like all other states. An entry is
- * present or absent, and of two {@linkplain EntryState states} the later one wins.
+ * present or absent, and of two {@linkplain EntryState states} the later one wins. In an index
+ * over an array, a value has {@linkplain ArrayEntries an entry for each element}, up to a bound.
  *
  * <h2>The outbox</h2>
  *

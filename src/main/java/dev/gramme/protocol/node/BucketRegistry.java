@@ -125,6 +125,9 @@ final class BucketRegistry {
     }
 
     private static String newestProperty(BucketProperties asked) {
+        if (asked.indexes().isAnyOverArray()) {
+            return "indexes over arrays";
+        }
         return switch (asked.policy()) {
             case MERGE -> "conflictPolicy merge";
             case STRONG -> "consistency strong";

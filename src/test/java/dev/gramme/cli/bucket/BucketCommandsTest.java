@@ -54,6 +54,17 @@ class BucketCommandsTest {
     }
 
     @Test
+    void set_adds_an_index_over_an_array_and_warns_of_other_wildcards() throws IOException {
+        try (FakeNode node = new FakeNode().answering(BUCKET)) {
+            Run run = Terminal.run("bucket", "set", "users", "--index", "tag=/tags/~*,/at", "--url", node.url());
+            assertThat(node.asked.getLast().body()).isEqualTo("{\"indexes\":{\"tag\":[\"/tags/~*\",\"/at\"]}}");
+            assertThat(run.err()).isEmpty();
+            run = Terminal.run("bucket", "set", "users", "--index", "tag=/tags/*,/at", "--url", node.url());
+            assertThat(run.err()).contains("/tags/~*");
+        }
+    }
+
+    @Test
     void set_without_a_property_is_refused() {
         assertThat(Terminal.run("bucket", "set", "users").status()).isEqualTo(ExitStatus.USAGE);
     }

@@ -127,7 +127,18 @@ public final class LargeCluster implements AutoCloseable {
                 String name = path.substring(path.lastIndexOf('/') + 1);
                 yield path.startsWith("/v1/buckets/")
                         ? new Bucket(
-                                name, "siblings", "siblings", REPLICAS, 2, 2, 0, Bucket.EVENTUAL, false, Map.of(), null)
+                                name,
+                                "siblings",
+                                "siblings",
+                                REPLICAS,
+                                2,
+                                2,
+                                0,
+                                Bucket.EVENTUAL,
+                                false,
+                                Map.of(),
+                                null,
+                                List.of())
                         : path.startsWith("/v1/deletes/")
                                 ? new DeleteList(name, List.of())
                                 : path.startsWith("/v1/kv/")

@@ -15,6 +15,7 @@ import static org.hamcrest.Matchers.startsWith;
 import dev.gramme.http.MemoryNode;
 import dev.gramme.model.ring.Liveness;
 import io.quarkus.test.junit.QuarkusTest;
+import io.restassured.response.ValidatableResponse;
 import jakarta.inject.Inject;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,6 +65,26 @@ class ClusterAndBucketsTest {
                 .then()
                 .body("conflictPolicy", equalTo("last-write-wins"))
                 .body("r", equalTo(1));
+    }
+
+    @Test
+    void the_answer_names_the_indexes_that_a_change_has_dropped() {
+        setBucket("{\"indexes\":{\"city\":[\"/city\"],\"due\":[\"/due\"]}}").body("droppedIndexes", equalTo(null));
+        setBucket("{\"r\":1}").body("droppedIndexes", equalTo(null));
+        String answer = setBucket("{\"indexes\":{\"city\":[\"/town\"]}}")
+                .body("droppedIndexes", equalTo(List.of("due")))
+                .extract()
+                .asString();
+        setBucket(answer).body("droppedIndexes", equalTo(null));
+        setBucket("{\"indexes\":null}").body("droppedIndexes", equalTo(List.of("city")));
+    }
+
+    private static ValidatableResponse setBucket(String json) {
+        return given().contentType("application/json")
+                .body(json)
+                .put("/v1/buckets/b")
+                .then()
+                .statusCode(200);
     }
 
     @Test

@@ -160,6 +160,19 @@ class OpenApiTest {
     }
 
     @Test
+    void json_values_of_any_type_match_the_document() throws IOException {
+        for (String value : List.of("{\"a\":1}", "[1]", "7", "null")) {
+            given().header("Gramme-Meta-a", "x")
+                    .header("Gramme-Ttl", 60)
+                    .body(value)
+                    .post("/v1/kv/b")
+                    .then()
+                    .statusCode(201);
+        }
+        new Schemas(document()).check("get", "/v1/kv/{bucket}", ask("GET", "/v1/kv/b?values=json"));
+    }
+
+    @Test
     void answers_about_records_match_the_document() throws IOException {
         Schemas schemas = new Schemas(document());
         given().contentType("application/json")

@@ -105,6 +105,9 @@ final class Schemas {
 
     private void check(JsonObject reference, @Nullable Object value, String where) {
         JsonObject schema = resolved(reference);
+        if (Set.of("description").containsAll(schema.fieldNames())) {
+            return; // Any JSON value.
+        }
         if (schema.containsKey("oneOf")) {
             schema = resolved(
                     value == null

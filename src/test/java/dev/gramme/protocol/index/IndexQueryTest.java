@@ -3,6 +3,7 @@ package dev.gramme.protocol.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.Index;
+import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
@@ -58,21 +59,17 @@ class IndexQueryTest {
         IndexQuery query =
                 new IndexQuery("orders", INDEX, Bytes.utf8(equal), bytes(from), bytes(to), bytes(prefix), backwards);
         StringJoiner found = new StringJoiner(" ");
-        for (Optional<FullName> next = first(query, null);
-                next.isPresent();
-                next = first(query, next.get().sort())) {
-            if (query.valueOf(next.get()) != null) {
-                found.add(entries.get(next.get()));
+        for (IndexCursor cursor = new IndexCursor(query, null); !cursor.isAtEnd(); ) {
+            KeyRange range = cursor.wanted();
+            if (range != null) {
+                Optional<FullName> first =
+                        entries.keySet().stream().filter(range::contains).min(range.order());
+                cursor.listed(first.stream().toList(), first.orElse(null));
+            } else if (cursor.next() instanceof FullName entry && query.valueOf(entry) != null) {
+                found.add(entries.get(entry));
             }
         }
         return found.toString().replace('"', '\'');
-    }
-
-    private Optional<FullName> first(IndexQuery query, @Nullable Bytes last) {
-        return query.ranges(last).stream()
-                .map(range -> entries.keySet().stream().filter(range::contains).min(range.order()))
-                .flatMap(Optional::stream)
-                .findFirst();
     }
 
     private String find(String equal) {
@@ -118,7 +115,37 @@ class IndexQueryTest {
         store("\"1.50\"", "3");
 
         assertThat(List.of(find("1.5"), find("1.50"), find("15e-1"), find("01.5")))
-                .containsExactly("1 2", "1 3", "1", "");
+                .containsExactly("1 2", "1 3", "1", "1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".5", "+0.5", " 0.5", "0.5 ", "00.5", "+.50", "5.e-1", "0.05e 1", "5E-0000000001"})
+    void a_parameter_is_a_number_in_the_notations_that_people_type(String half) {
+        store("1", "0.25", "0.5", "2");
+        store("0.5", "7");
+        store("\"0.5\"", "8");
+        store('"' + half + '"', "6");
+
+        assertThat(find("1", half, null, null, false)).isEqualTo("0.5 2");
+        assertThat(find("1", null, half, null, false)).isEqualTo("0.25");
+        assertThat(find(half)).isEqualTo("6 7");
+    }
+
+    @Test
+    void bounds_may_be_negative_padded_or_beyond_all_numbers() {
+        store("1", "-1", "-0.5", "0", "5", "1e999999999");
+
+        assertThat(find("1", "-.5", "5.", null, false)).isEqualTo("-0.5 0");
+        assertThat(find("1", "-0", "006", null, false)).isEqualTo("0 5");
+        assertThat(find("1", "1e-99999999999", "1e99999999999", null, false)).isEqualTo("5 1e999999999");
+    }
+
+    @Test
+    void digits_with_a_leading_zero_equal_only_that_text() {
+        store("7", "1");
+        store("\"007\"", "2");
+
+        assertThat(List.of(find("007"), find("7"), find("7."), find("+7"))).containsExactly("2", "1", "1", "1");
     }
 
     @Test

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Now;
@@ -168,6 +170,26 @@ class BucketConvergenceTest {
         assertEquals(5, first.snapshot().members().size());
         assertEquals(List.of(), refusals(first, exchange(member(MessageCodec.FORMAT))));
         assertEquals(6, first.snapshot().members().size());
+    }
+
+    @Test
+    void an_index_over_an_array_and_a_member_that_does_not_know_it_exclude_each_other() {
+        BucketRegistry registry = new BucketRegistry(3, new TreeMap<>());
+        BucketProperties plain = MERGING.with(Indexes.of(List.of(Index.of("tag", List.of("/tags/*")))));
+        BucketProperties tagged = MERGING.with(Indexes.of(List.of(Index.of("tag", List.of("/tags/~*")))));
+        List<Effect> effects = new ArrayList<>();
+        assertFalse(set(registry, tagged, List.of(member(13), member(14)), effects));
+        assertEquals(
+                "n13 runs a program (gramme 13) that does not know indexes over arrays yet: start the new program"
+                        + " there first, or remove it",
+                ((Effect.BucketSet) effects.getFirst()).error());
+
+        assertTrue(set(registry, tagged, List.of(member(14)), effects));
+        assertEquals(14, MessageCodec.encode(registry.table().asMessage()).array()[0]);
+        assertTrue(registry.objectionTo(member(13)).contains("indexes over arrays, which the bucket carts has"));
+
+        assertTrue(set(registry, plain, List.of(member(13)), effects));
+        assertEquals("", registry.objectionTo(member(13)));
     }
 
     private static Message.Exchange exchange(MemberRecord from) {

@@ -3,6 +3,8 @@ package dev.gramme.sim.checks;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
@@ -12,6 +14,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.index.Entries;
+import dev.gramme.protocol.index.IndexCursor;
 import dev.gramme.protocol.index.IndexQuery;
 import dev.gramme.protocol.index.PassMarks;
 import dev.gramme.protocol.node.Event;
@@ -20,6 +23,7 @@ import dev.gramme.sim.SimNode;
 import dev.gramme.sim.SimStore;
 import dev.gramme.sim.clients.IndexedBucket;
 import dev.gramme.sim.engine.Timeline;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,6 +33,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Checks that each index of a healed cluster is built, and lists exactly the values that have its fields, in their
@@ -100,6 +105,9 @@ public final class IndexesEqualTheirValues {
                 known.add(Entries.bucketOf(bucket.name, index));
                 checkBuilt(Entries.bucketOf(bucket.name, index), remaining);
                 IndexedBucket.CITIES.forEach(city -> compare(properties, index, city, remaining));
+                if (index.isOverArray()) {
+                    checkNoneIsLeftOver(properties, index, remaining);
+                }
             }
         }
         for (SimNode member : members) {
@@ -132,18 +140,53 @@ public final class IndexesEqualTheirValues {
     private void compare(BucketProperties bucket, Index index, String city, List<String> remaining) {
         List<FullName> expected = expected(bucket, index, city);
         IndexQuery query = new IndexQuery(bucket.bucket(), index, Bytes.utf8(city), null, null, null, false);
-        KeyRange range = query.ranges(null).getFirst();
-        int partition = range.firstPartition(cluster.partitions());
-        for (NodeId owner : cluster.rings().settled().owners(partition)) {
-            List<FullName> listed = new SimStore(cluster.node(owner))
-                    .list(partition, range, 1_000, false, wallMillis()).keys().stream()
-                            .map(entry -> query.valueOf(entry.name()))
-                            .toList();
+        for (int replica = 0; replica < cluster.rings().settled().owners(0).size(); replica++) {
+            List<FullName> listed = listed(bucket, query, replica);
             if (!listed.equals(expected)) {
-                remaining.add(
-                        range.bucket() + " lists " + listed + " for " + city + " at " + owner + ", not " + expected);
+                remaining.add(Entries.bucketOf(bucket.bucket(), index) + " lists " + listed + " for " + city
+                        + " at owner " + replica + ", not " + expected);
             }
         }
+    }
+
+    /** Answers a query from the entries that one owner of each partition has. */
+    private List<FullName> listed(BucketProperties bucket, IndexQuery query, int replica) {
+        List<FullName> listed = new ArrayList<>();
+        for (IndexCursor cursor = new IndexCursor(query, null); !cursor.isAtEnd(); ) {
+            KeyRange range = cursor.wanted();
+            if (range != null) {
+                int partition = range.firstPartition(cluster.partitions());
+                NodeId owner = cluster.rings().settled().owners(partition).get(replica);
+                KeyPage page = new SimStore(cluster.node(owner)).list(partition, range, 1_000, false, wallMillis());
+                cursor.listed(page.keys().stream().map(KeyPage.ListedKey::name).toList(), page.last());
+            } else if (cursor.next() instanceof FullName entry) {
+                Key key = Key.of(bucket.bucket(), query.valueOf(entry), cluster.partitions());
+                GetOutcome.Read read = new GetOutcome.Read(resolved(bucket, key), wallMillis(), null, 1);
+                if (!query.mustRead(entry) || query.isStillTrue(entry, key, read, cluster.partitions())) {
+                    listed.add(key.fullName());
+                }
+            }
+        }
+        return listed;
+    }
+
+    private VersionSet resolved(BucketProperties bucket, Key key) {
+        return DocumentState.resolve(states.getOrDefault(key, VersionSet.EMPTY), bucket.policy());
+    }
+
+    /** A query would hide some of these, because it reads their values. */
+    private void checkNoneIsLeftOver(BucketProperties bucket, Index index, List<String> remaining) {
+        String hidden = Entries.bucketOf(bucket.bucket(), index);
+        states.forEach((entry, state) -> {
+            if (entry.bucket().equals(hidden)
+                    && !state.unexpired(wallMillis()).values().isEmpty()) {
+                Key key = Entries.valueOf(entry, cluster.partitions());
+                if (!Entries.of(key, resolved(bucket, key), List.of(index), cluster.partitions())
+                        .containsKey(entry)) {
+                    remaining.add(entry + " is left of an earlier value");
+                }
+            }
+        });
     }
 
     private List<FullName> expected(BucketProperties bucket, Index index, String city) {
@@ -157,15 +200,18 @@ public final class IndexesEqualTheirValues {
                     String text = value.content().value().text();
                     JsonObject order = new JsonObject(text.startsWith("{") ? text : "{}");
                     Integer due = index.isOrdered() ? order.getInteger("due") : Integer.valueOf(0);
-                    if (due != null
-                            && city.equals(order.getJsonObject("address", new JsonObject())
-                                    .getString("city"))) {
+                    boolean hasCity = index.isOverArray()
+                            ? order.getJsonArray("route", new JsonArray()).contains(city)
+                            : city.equals(order.getJsonObject("address", new JsonObject())
+                                    .getString("city"));
+                    if (due != null && hasCity) {
                         found.add(new Found(due, key.fullName()));
                     }
                 }
             }
         });
-        return found.stream().map(Found::name).toList();
+        Stream<FullName> names = found.stream().map(Found::name);
+        return (index.isOverArray() ? names.distinct() : names).toList();
     }
 
     /** The cluster has converged, so the other owners have the same values. */

@@ -25,12 +25,15 @@ import dev.gramme.sim.Workload;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * A bucket of orders with its operator and its clients. The operator adds indexes while the clients write, and drops
- * one again. The clients move few orders between few cities, so that entries often come and go.
+ * one again. The clients move few orders between few cities, so that entries often come and go. With {@link
+ * Workload#INDEXED_ARRAYS} an order has a route of cities instead, and now and then one that is too long for an index.
  */
 public final class IndexedBucket {
     public static final List<String> CITIES = List.of("Rome", "Oslo", "Lima");
@@ -38,6 +41,8 @@ public final class IndexedBucket {
     private static final Index CITY = Index.of("city", List.of("/address/city"));
     private static final Index DUE = Index.of("due", List.of("/address/city", "/due"));
     private static final Index BRIEF = Index.of("brief", List.of("/due"));
+    private static final Index STOP = Index.of("stop", List.of("/route/~*"));
+    private static final Index STOP_DUE = Index.of("stop-due", List.of("/route/~*", "/due"));
     private static final int KEYS = 9;
 
     /** Most of these are written once, so only a pass brings them into a later index. */
@@ -48,7 +53,8 @@ public final class IndexedBucket {
     private final SimCluster cluster;
     private final ConflictPolicy policy;
     private final Randomness random;
-    private List<Index> wanted = List.of(CITY);
+    private final boolean hasRoutes;
+    private List<Index> wanted;
     private boolean isKnownToAll;
     private boolean finished;
     private int writes;
@@ -58,11 +64,13 @@ public final class IndexedBucket {
         this.policy = policy;
         this.name = Bucket.indexed(policy);
         this.random = cluster.random().fork(name);
+        this.hasRoutes = cluster.workload().equals(Workload.INDEXED_ARRAYS);
+        this.wanted = List.of(hasRoutes ? STOP : CITY);
     }
 
     public static List<IndexedBucket> of(SimCluster cluster) {
         List<ConflictPolicy> policies = List.of(ConflictPolicy.values());
-        if (!cluster.workload().equals(Workload.INDEXED)) {
+        if (!List.of(Workload.INDEXED, Workload.INDEXED_ARRAYS).contains(cluster.workload())) {
             policies = cluster.scenario().hasIndexes()
                     ? List.of(cluster.random().fork("indexed policy").pick(policies))
                     : List.of();
@@ -73,8 +81,11 @@ public final class IndexedBucket {
     }
 
     public void begin() {
-        cluster.timeline().after(random.between(500, 5_000) * Timeline.MILLI, () -> wanted = List.of(CITY, DUE, BRIEF));
-        cluster.timeline().after(random.between(5_000, 11_000) * Timeline.MILLI, () -> wanted = List.of(CITY, DUE));
+        Index first = wanted.getFirst();
+        Index due = hasRoutes ? STOP_DUE : DUE;
+        cluster.timeline()
+                .after(random.between(500, 5_000) * Timeline.MILLI, () -> wanted = List.of(first, due, BRIEF));
+        cluster.timeline().after(random.between(5_000, 11_000) * Timeline.MILLI, () -> wanted = List.of(first, due));
         setProperties();
         write();
     }
@@ -138,9 +149,22 @@ public final class IndexedBucket {
         }
     }
 
+    private JsonArray route() {
+        JsonArray route = new JsonArray();
+        if (random.chance(0.08)) {
+            IntStream.range(0, 101).forEach(route::add);
+        }
+        for (int left = random.below(4); left > 0; left--) {
+            route.add(random.pick(CITIES));
+        }
+        return route;
+    }
+
     private Action action() {
         JsonObject order = new JsonObject();
-        if (random.chance(0.85)) {
+        if (hasRoutes) {
+            order.put("route", route());
+        } else if (random.chance(0.85)) {
             order.put("address", new JsonObject().put("city", random.pick(CITIES)));
         }
         if (random.chance(0.85)) {

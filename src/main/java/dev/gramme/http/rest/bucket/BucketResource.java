@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 public class BucketResource {
     private static final int MAX_BODY_BYTES = 64 * 1024;
     /** Fields that an answer has and a request may repeat. Their values are ignored. */
-    private static final Set<String> IGNORED = Set.of("bucket", "n");
+    private static final Set<String> IGNORED = Set.of("bucket", "n", "droppedIndexes");
 
     private final Buckets buckets;
     private final StrongBuckets strongBuckets;
@@ -102,7 +102,7 @@ public class BucketResource {
                                     || !set.indexes().equals(current.indexes())
                             ? strongBuckets.uninformedMembers()
                             : Uni.createFrom().voidItem())
-                    .map(set -> Reply.json(200, json(set)))
+                    .map(set -> Reply.json(200, json(set, buckets.replicas(), droppedIndexes(current, set))))
                     .onFailure(IllegalArgumentException.class)
                     .transform(failure -> JsonBody.invalid(String.valueOf(failure.getMessage())));
         });
@@ -153,6 +153,13 @@ public class BucketResource {
             indexes.add(Index.of(name, pointers));
         });
         return Indexes.of(indexes);
+    }
+
+    private static List<String> droppedIndexes(BucketProperties before, BucketProperties after) {
+        return before.indexes().all().stream()
+                .map(Index::name)
+                .filter(name -> after.indexes().named(name) == null)
+                .toList();
     }
 
     private static int ttl(int seconds) {
@@ -208,6 +215,10 @@ public class BucketResource {
     }
 
     public static Bucket json(BucketProperties properties, int replicas) {
+        return json(properties, replicas, List.of());
+    }
+
+    private static Bucket json(BucketProperties properties, int replicas, List<String> droppedIndexes) {
         TableDefinition table = properties.table();
         Map<String, List<String>> fields = new TreeMap<>();
         properties.indexes().all().forEach(index -> fields.put(index.name(), index.fields()));
@@ -222,6 +233,7 @@ public class BucketResource {
                 properties.policy() == ConflictPolicy.STRONG ? Bucket.STRONG : Bucket.EVENTUAL,
                 properties.hasRecords(),
                 fields,
-                table == null || table.isDeleted() ? null : table.text());
+                table == null || table.isDeleted() ? null : table.text(),
+                droppedIndexes);
     }
 }

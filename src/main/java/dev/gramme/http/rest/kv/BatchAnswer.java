@@ -1,7 +1,9 @@
 package dev.gramme.http.rest.kv;
 
+import com.fasterxml.jackson.databind.util.RawValue;
 import dev.gramme.api.KeyName;
 import dev.gramme.http.Reply;
+import dev.gramme.http.rest.ValueForm;
 import dev.gramme.model.ring.Key;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -24,9 +26,10 @@ final class BatchAnswer {
 
     private BatchAnswer() {}
 
-    static JsonObject of(Key key, Reply reply) {
+    /** @param asJson whether a value has the form {@link ValueForm#JSON} */
+    static JsonObject of(Key key, Reply reply, boolean asJson) {
         KeyName name = SiblingsBody.named(key);
-        JsonObject json = of(reply).put("bucket", name.bucket());
+        JsonObject json = of(reply, asJson).put("bucket", name.bucket());
         if (name.key() != null) {
             json.put("key", name.key());
         }
@@ -38,6 +41,10 @@ final class BatchAnswer {
     }
 
     static JsonObject of(Reply reply) {
+        return of(reply, false);
+    }
+
+    private static JsonObject of(Reply reply, boolean asJson) {
         JsonObject json = new JsonObject().put("status", reply.status());
         JsonObject metadata = new JsonObject();
         reply.forEachHeader((name, value) -> {
@@ -55,7 +62,11 @@ final class BatchAnswer {
             json.put("metadata", metadata);
         }
         byte[] body = reply.body();
-        if (body != null && reply.status() == 200) {
+        boolean mayBeJson = asJson && reply.status() == 200 && !json.containsKey("contentEncoding");
+        String value = body != null && mayBeJson ? ValueForm.json(body) : null;
+        if (value != null) {
+            json.put("json", new RawValue(value));
+        } else if (body != null && reply.status() == 200) {
             String text = KeyName.textOf(body);
             if (text == null) {
                 json.put("base64", Base64.getEncoder().encodeToString(body));

@@ -105,12 +105,14 @@ public class BatchResource {
     @POST
     public Uni<Reply> run(@Context RoutingContext http) {
         return requestRunner.run(MeasuredOperation.BATCH, http, () -> {
-            RequestOptionsParser.parse(http.request().query(), buckets.replicas(), null);
+            Query query = Query.parse(http.request().query());
+            RequestOptionsParser.parse(query.options, buckets.replicas(), null);
             String idempotencyKey = http.request().getHeader(IdempotencyKeys.HEADER);
             idempotencyKeys.of(idempotencyKey);
             return RequestBody.read(http, maxBytes(), limits.bodyMillis(), ProblemKind.BATCH_TOO_LARGE)
                     .chain(body -> convert(
-                            () -> new Batch(BatchBody.parse(body, BodyMemory.of(http)::require), idempotencyKey, http),
+                            () -> new Batch(
+                                    BatchBody.parse(body, BodyMemory.of(http)::require), query, idempotencyKey, http),
                             body.size(),
                             http))
                     .chain(Batch::run)
@@ -138,11 +140,27 @@ public class BatchResource {
         return (int) Math.clamp(limits.valueBytes() / 3L * 4 + OVERHEAD_BYTES, MAX_BYTES, Integer.MAX_VALUE - 8);
     }
 
+    /**
+     * @param options the parameters that hold for each operation
+     * @param asJson whether the batch has {@code values=json}
+     */
+    private record Query(String options, boolean asJson) {
+        static Query parse(@Nullable String text) {
+            RangeParameters given = new RangeParameters(text, Set.of("values"), 0);
+            String values = given.text("values");
+            if (values != null && !values.equals("json")) {
+                throw RangeParameters.invalid("in a batch, values must be json or left out, not '" + values + "'");
+            }
+            return new Query(given.others(), values != null);
+        }
+    }
+
     /** @param index of the operation in the batch */
     private record Step(int index, BatchOperation operation) {}
 
     private final class Batch {
         private final BatchBody body;
+        private final boolean asJson;
         private final String uri;
         private final @Nullable Client client;
         private final BodyMemory.Share memory;
@@ -156,8 +174,9 @@ public class BatchResource {
         private boolean isBeginning;
 
         /** @param idempotencyKey of the batch; its operations get keys made from it, unless they have their own */
-        Batch(BatchBody body, @Nullable String idempotencyKey, RoutingContext http) {
+        Batch(BatchBody body, Query query, @Nullable String idempotencyKey, RoutingContext http) {
             this.body = body;
+            this.asJson = query.asJson;
             this.uri = KeyPathFilter.uri(http);
             this.client = Client.of(http);
             this.memory = BodyMemory.of(http);
@@ -170,7 +189,7 @@ public class BatchResource {
             for (int i = 0; i < answers.length; i++) {
                 try {
                     BatchOperation operation = BatchOperation.parse(
-                            body.operations().get(i), http.request().query(), uri, buckets, limits.keyBytes(), client);
+                            body.operations().get(i), query.options, uri, buckets, limits.keyBytes(), client);
                     checkRights(operation);
                     if (idempotencyKey != null) {
                         operation.setIdempotencyKey(idempotencyKey + '/' + i);
@@ -324,7 +343,9 @@ public class BatchResource {
         }
 
         private byte[] json(BatchOperation operation, Reply reply) {
-            return BatchAnswer.of(operation.request().key(), reply).toBuffer().getBytes();
+            return BatchAnswer.of(operation.request().key(), reply, asJson)
+                    .toBuffer()
+                    .getBytes();
         }
 
         private synchronized void noteSize(@Nullable Reply reply) {

@@ -13,14 +13,15 @@ import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.index.IndexCursor;
 import dev.gramme.protocol.index.IndexQuery;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -40,14 +41,8 @@ final class IndexListing {
     private final ReadWindow window = new ReadWindow();
     private final long beganNanos = System.nanoTime();
     private final List<ListOutcome.Entry> found = new ArrayList<>();
-
-    /** Entries that are listed, and have not been looked at. */
-    private final ArrayDeque<FullName> listed = new ArrayDeque<>();
-
-    /** The sort key of the last entry that was looked at; null at the beginning. */
-    private @Nullable Bytes last;
-
-    private List<KeyRange> unlisted;
+    private final Set<FullName> names = new HashSet<>();
+    private final IndexCursor cursor;
     private long valueBytes;
     private boolean hasAdvanced;
 
@@ -67,11 +62,10 @@ final class IndexListing {
         this.coordinator = coordinator;
         this.partitions = partitions;
         this.query = query;
-        this.last = after;
         this.limit = limit;
         this.withValues = withValues;
         this.options = options;
-        this.unlisted = query.ranges(after);
+        this.cursor = new IndexCursor(query, after);
     }
 
     List<ListOutcome.Entry> entries() {
@@ -81,24 +75,22 @@ final class IndexListing {
     /** Behind this the next page begins; null on the last page. */
     @Nullable
     Bytes position() {
-        return listed.isEmpty() && unlisted.isEmpty() ? null : last;
+        return cursor.position();
     }
 
     /** Reads until the page is full, or half of its time is over. Fails with a {@link ProblemException}. */
     Uni<IndexListing> read() {
         long nanos = System.nanoTime() - beganNanos;
         boolean isLate = hasAdvanced && nanos > TimeUnit.MILLISECONDS.toNanos(options.timeoutMillis()) / 2;
-        if (found.size() >= limit
-                || valueBytes >= MAX_VALUE_BYTES
-                || isLate
-                || (listed.isEmpty() && unlisted.isEmpty())) {
+        if (found.size() >= limit || valueBytes >= MAX_VALUE_BYTES || isLate || cursor.isAtEnd()) {
             return Uni.createFrom().item(this);
         }
-        return (listed.isEmpty() ? list(options.after(nanos)) : lookAtListed(options.after(nanos))).chain(this::read);
+        KeyRange range = cursor.wanted();
+        RequestOptions left = options.after(nanos);
+        return (range != null ? list(range, left) : lookAtListed(left)).chain(this::read);
     }
 
-    private Uni<?> list(RequestOptions left) {
-        KeyRange range = unlisted.getFirst();
+    private Uni<?> list(KeyRange range, RequestOptions left) {
         return coordinator
                 .list(new ListCommand.Keys(range.firstPartition(partitions), range, limit - found.size(), false, left))
                 .invoke(outcome -> {
@@ -106,26 +98,30 @@ final class IndexListing {
                         throw ProblemReply.of(failed.failure(), failed.detail()).toException();
                     }
                     ListOutcome.Keys page = (ListOutcome.Keys) outcome;
-                    page.entries().forEach(entry -> listed.add(entry.name()));
-                    FullName end = page.last();
-                    unlisted = end == null ? unlisted.subList(1, unlisted.size()) : query.ranges(end.sort());
-                    if (end != null && listed.isEmpty()) {
-                        advanceTo(end);
-                    }
+                    cursor.listed(
+                            page.entries().stream().map(ListOutcome.Entry::name).toList(), page.last());
                 });
     }
 
     private Uni<?> lookAtListed(RequestOptions left) {
         List<Uni<Optional<ListOutcome.Entry>>> reads = new ArrayList<>();
-        while (!listed.isEmpty() && reads.size() < window.size(READS_AT_ONCE)) {
-            FullName entry = listed.remove();
-            advanceTo(entry);
-            FullName name = query.valueOf(entry);
-            if (name != null && withValues) {
+        while (!cursor.isAtEnd()
+                && cursor.wanted() == null
+                && reads.size() < Math.min(window.size(READS_AT_ONCE), limit - found.size())) {
+            FullName entry = cursor.next();
+            hasAdvanced = true;
+            FullName name = entry == null ? null : query.valueOf(entry);
+            if (entry == null || name == null) {
+                continue;
+            }
+            if (withValues || query.mustRead(entry)) {
                 Key key = Key.of(query.bucket(), name, partitions);
                 reads.add(coordinator.get(new GetCommand(key, left)).map(outcome -> checked(entry, key, outcome)));
-            } else if (name != null) {
-                found.add(new ListOutcome.Entry(name, null));
+            } else if (reads.isEmpty()) {
+                add(new ListOutcome.Entry(name, null));
+            } else {
+                // It keeps its place behind the values that are being read.
+                reads.add(Uni.createFrom().item(Optional.of(new ListOutcome.Entry(name, null))));
             }
         }
         return reads.isEmpty()
@@ -136,11 +132,6 @@ final class IndexListing {
                         .invoke(values -> values.forEach(value -> value.ifPresent(this::add)));
     }
 
-    private void advanceTo(FullName entry) {
-        last = entry.sort();
-        hasAdvanced = true;
-    }
-
     private Optional<ListOutcome.Entry> checked(FullName entry, Key key, GetOutcome outcome) {
         window.ended(outcome instanceof GetOutcome.Read read ? StateCodec.sizeHint(read.versions()) : 0);
         return switch (outcome) {
@@ -148,13 +139,17 @@ final class IndexListing {
                 throw ProblemReply.of(failed.failure(), failed.detail()).toException();
             case GetOutcome.Read read ->
                 query.isStillTrue(entry, key, read, partitions)
-                        ? Optional.of(new ListOutcome.Entry(key.fullName(), read))
+                        ? Optional.of(new ListOutcome.Entry(key.fullName(), withValues ? read : null))
                         : Optional.empty();
         };
     }
 
     private void add(ListOutcome.Entry value) {
-        found.add(value);
-        valueBytes += StateCodec.sizeHint(Objects.requireNonNull(value.value()).versions());
+        // While a value's entries are being replaced, an index may have both the old one and the new one.
+        if (!query.index().isOverArray() || names.add(value.name())) {
+            found.add(value);
+            GetOutcome.Read read = value.value();
+            valueBytes += read == null ? 0 : StateCodec.sizeHint(read.versions());
+        }
     }
 }

@@ -4,6 +4,7 @@ import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.listing.ListPosition;
 import dev.gramme.http.rest.RequestOptionsParser;
+import dev.gramme.http.rest.ValueForm;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.request.RequestOptions;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param text the query without {@code after}
  */
 record IndexParameters(
-        IndexQuery query, @Nullable Bytes after, int limit, boolean values, RequestOptions options, String text) {
+        IndexQuery query, @Nullable Bytes after, int limit, ValueForm values, RequestOptions options, String text) {
     private static final String AFTER = "after";
     private static final Set<String> NAMES =
             Set.of("index", "equals", "from", "to", "prefix", "reverse", "limit", "values", AFTER);
@@ -57,7 +58,7 @@ record IndexParameters(
                 limit == null
                         ? ListPosition.MAX_LIMIT
                         : RequestOptionsParser.number("limit", limit, 1, ListPosition.MAX_LIMIT),
-                given.flag("values"),
+                ValueForm.parse(given.text("values")),
                 RequestOptionsParser.parse(given.others(), replicas, null),
                 new RangeParameters(text, Set.of(AFTER), Integer.MAX_VALUE).others());
     }

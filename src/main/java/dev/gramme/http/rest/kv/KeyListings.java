@@ -15,12 +15,15 @@ import dev.gramme.http.RestLimits;
 import dev.gramme.http.listing.IndexBuilds;
 import dev.gramme.http.listing.KeyListing;
 import dev.gramme.http.listing.ListPosition;
+import dev.gramme.http.rest.ValueForm;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Version;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.CausalContexts;
 import dev.gramme.runtime.beans.RequestCoordinator;
@@ -72,8 +75,8 @@ public class KeyListings {
         ListQuery query = ListQuery.parse(http.request().query(), bucket, key, buckets, limits.keyBytes());
         Client.check(http, bucket, query.position().range().prefix(), Right.READ);
         return query.parts() > 0
-                ? Uni.createFrom().item(parts(http, query.position(), Math.min(query.parts(), partitions)))
-                : new KeyListing(coordinator, query.position()).read().map(listing -> page(http, listing));
+                ? Uni.createFrom().item(parts(http, query, Math.min(query.parts(), partitions)))
+                : new KeyListing(coordinator, query.position()).read().map(listing -> page(http, query, listing));
     }
 
     private Uni<Reply> listByIndex(RoutingContext http, String bucket) {
@@ -89,7 +92,7 @@ public class KeyListings {
                                 asked.query(),
                                 asked.after(),
                                 asked.limit(),
-                                asked.values(),
+                                asked.values() != ValueForm.NONE,
                                 asked.options())
                         .read())
                 .map(listing -> {
@@ -97,7 +100,7 @@ public class KeyListings {
                     String link = position == null
                             ? null
                             : ForwardedPrefix.before(KeyPath.KV + bucket + '?' + asked.next(position), http);
-                    return page(http, bucket, listing.entries(), link);
+                    return page(http, bucket, listing.entries(), asked.values() == ValueForm.JSON, link);
                 });
     }
 
@@ -112,22 +115,33 @@ public class KeyListings {
         }
     }
 
-    private static Reply parts(RoutingContext http, ListPosition whole, int parts) {
+    private static Reply parts(RoutingContext http, ListQuery query, int parts) {
+        ListPosition whole = query.position();
         List<String> links = IntStream.range(0, parts)
-                .mapToObj(i -> link(http, whole.part(i, parts)))
+                .mapToObj(i -> link(http, query, whole.part(i, parts)))
                 .toList();
         return Reply.json(200, new KeyList(whole.range().bucket(), null, null, links));
     }
 
-    private Reply page(RoutingContext http, KeyListing listing) {
+    private Reply page(RoutingContext http, ListQuery query, KeyListing listing) {
         ListPosition next = listing.position();
-        return page(http, next.range().bucket(), listing.entries(), next.isAtEnd() ? null : link(http, next));
+        return page(
+                http,
+                next.range().bucket(),
+                listing.entries(),
+                query.asJson(),
+                next.isAtEnd() ? null : link(http, query, next));
     }
 
     /** @param link to the next page; null on the last one */
-    private Reply page(RoutingContext http, String bucket, List<ListOutcome.Entry> entries, @Nullable String link) {
+    private Reply page(
+            RoutingContext http,
+            String bucket,
+            List<ListOutcome.Entry> entries,
+            boolean asJson,
+            @Nullable String link) {
         List<KeyList.ListedKey> keys =
-                entries.stream().map(entry -> listed(bucket, entry)).toList();
+                entries.stream().map(entry -> listed(bucket, entry, asJson)).toList();
         Reply reply = AcceptHeader.prefers(AcceptHeader.of(http), LINES)
                 ? lines(keys)
                 : Reply.json(200, new KeyList(bucket, keys, link, null));
@@ -144,16 +158,17 @@ public class KeyListings {
         return Reply.of(200, Reply.Ending.OK).body(LINES, body.toByteArray()).header("Cache-Control", "no-cache");
     }
 
-    private static String link(RoutingContext http, ListPosition position) {
-        return ForwardedPrefix.before(KeyPath.KV + position.range().bucket() + "?cursor=" + position.encode(), http);
+    private static String link(RoutingContext http, ListQuery query, ListPosition position) {
+        return ForwardedPrefix.before(
+                KeyPath.KV + position.range().bucket() + "?cursor=" + query.cursor(position), http);
     }
 
     /** Each part of a name as text, or in Base64 if it is not UTF-8. With the values, if the client wants them. */
-    private KeyList.ListedKey listed(String bucket, ListOutcome.Entry entry) {
+    private KeyList.ListedKey listed(String bucket, ListOutcome.Entry entry, boolean asJson) {
         KeyName name = KeyName.of(
                 bucket, entry.name().key().array(), entry.name().sort().array());
         GetOutcome.Read read = entry.value();
-        return new KeyList.ListedKey(
+        KeyList.ListedKey listed = new KeyList.ListedKey(
                 name.key(),
                 name.key() == null ? name.keyBase64() : null,
                 name.sort(),
@@ -161,10 +176,20 @@ public class KeyListings {
                 read == null
                         ? null
                         : KvReplies.context(read, Key.of(bucket, entry.name(), buckets.partitions()), contexts),
-                read == null
-                        ? null
-                        : read.visible().values().stream()
-                                .map(SiblingsBody::json)
-                                .toList());
+                null);
+        return read == null ? listed : withValues(listed, read.visible().values(), asJson);
+    }
+
+    private static KeyList.ListedKey withValues(KeyList.ListedKey listed, List<Version> values, boolean asJson) {
+        if (asJson && values.size() == 1) {
+            Content only = values.getFirst().content();
+            String json =
+                    only.encoding().isEmpty() ? ValueForm.json(only.value().array()) : null;
+            if (json != null) {
+                String expires = only.expiresMillis() == 0 ? null : ContentHeaders.instant(only.expiresMillis());
+                return listed.withJson(only.contentType(), only.userMetadata(), expires, json);
+            }
+        }
+        return listed.withSiblings(values.stream().map(SiblingsBody::json).toList());
     }
 }

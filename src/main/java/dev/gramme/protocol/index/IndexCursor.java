@@ -1,0 +1,101 @@
+package dev.gramme.protocol.index;
+
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.version.Bytes;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Merges the entries beneath the keys of a query into the order of its answer. Until it {@link #isAtEnd}, the caller
+ * lists the range that is {@link #wanted}, or takes the {@link #next} entry if none is.
+ */
+public final class IndexCursor {
+    private final IndexQuery query;
+    private final List<Source> sources;
+
+    /** The sort key of the last entry that was taken or passed over; null at the beginning. */
+    private @Nullable Bytes last;
+
+    private static final class Source {
+        private final Bytes key;
+        private final ArrayDeque<FullName> listed = new ArrayDeque<>();
+        private List<KeyRange> unlisted;
+
+        /** Whether {@link #listed} only tells how far a page without entries has got. */
+        private boolean isGap;
+
+        Source(Bytes key, List<KeyRange> unlisted) {
+            this.key = key;
+            this.unlisted = unlisted;
+        }
+
+        boolean isWanted() {
+            return listed.isEmpty() && !unlisted.isEmpty();
+        }
+    }
+
+    /** @param after the {@link #position} of the page before; null for the first page */
+    public IndexCursor(IndexQuery query, @Nullable Bytes after) {
+        this.query = query;
+        this.last = after;
+        this.sources = query.keys().stream()
+                .map(key -> new Source(key, query.ranges(key, after)))
+                .toList();
+    }
+
+    public boolean isAtEnd() {
+        return sources.stream().allMatch(source -> source.listed.isEmpty() && source.unlisted.isEmpty());
+    }
+
+    /** Behind this the next page begins; null at the beginning and at the end. */
+    public @Nullable Bytes position() {
+        return isAtEnd() ? null : last;
+    }
+
+    /** Returns the range to list before the next entry is known; null if there is none. */
+    public @Nullable KeyRange wanted() {
+        return sources.stream()
+                .filter(Source::isWanted)
+                .map(source -> source.unlisted.getFirst())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /**
+     * Takes a page of the range that is {@link #wanted}.
+     *
+     * @param end the last name that the page covers; null if it covers the rest of the range
+     */
+    public void listed(List<FullName> entries, @Nullable FullName end) {
+        Source source = sources.stream().filter(Source::isWanted).findFirst().orElseThrow();
+        source.listed.addAll(entries);
+        source.isGap = entries.isEmpty();
+        if (end == null) {
+            source.unlisted = source.unlisted.subList(1, source.unlisted.size());
+        } else {
+            source.unlisted = query.ranges(source.key, end.sort());
+            if (source.isGap) {
+                source.listed.add(end);
+            }
+        }
+    }
+
+    /** Advances the position, and returns the entry there; null if there is none. */
+    public @Nullable FullName next() {
+        last = sources.stream()
+                .filter(source -> !source.listed.isEmpty())
+                .map(source -> source.listed.element().sort())
+                .min(query.order())
+                .orElseThrow();
+        FullName entry = null;
+        for (Source source : sources) {
+            if (!source.listed.isEmpty() && source.listed.element().sort().equals(last)) {
+                FullName name = source.listed.remove();
+                entry = source.isGap ? entry : name;
+            }
+        }
+        return entry;
+    }
+}
