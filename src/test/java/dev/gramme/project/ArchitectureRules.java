@@ -33,13 +33,14 @@ final class ArchitectureRules {
     /** Packages that act. They may use the pure packages and {@code runtime}, which connects them. */
     private static final List<String> OUTER = List.of("storage", "transport", "http", "cli");
 
-    /** Packages that outer packages share, and that use no other package. */
+    /** Packages that outer packages share. */
     private static final List<String> SHARED = List.of("tls", "api");
 
     private static final List<String> FRONT_ENDS = List.of("http.rest", "http.dynamodb", "http.console", "http.health");
 
     /** The pure packages that may read JSON in memory. */
-    private static final List<String> JSON_READERS = List.of("model.document", "model.table", "protocol.index");
+    private static final List<String> JSON_READERS =
+            List.of("model.json", "model.document", "model.table", "protocol.index");
 
     private static final List<String> STATE_MACHINES =
             List.of("coordinator", "replica", "hints", "antientropy", "tombstone", "membership", "deletion", "index");
@@ -62,7 +63,8 @@ final class ArchitectureRules {
         rules.add(stateMachineUses("strong", "coordinator", "replica"));
         PURE.forEach(name -> rules.addAll(List.of(decidesOnly(name), needsNoLock(name))));
         JSON_READERS.forEach(name -> rules.add(decidesOnly(name)));
-        SHARED.forEach(name -> rules.add(usesOnly(name, List.of())));
+        rules.add(usesOnly("tls", List.of()));
+        rules.add(usesOnly("api", List.of("model.json")));
         OUTER.forEach(name -> rules.add(meetsOuterPackagesOnlyInRuntime(name)));
         FRONT_ENDS.forEach(name -> rules.add(isUsedByNoOtherPackage(name)));
         Stream.of(PURE, OUTER, List.of("runtime", "api", "protocol.coordinator", "protocol.node", "http.rest"))

@@ -1,12 +1,14 @@
 package dev.gramme.model.document;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import dev.gramme.model.json.ClientJsonFactory;
 import dev.gramme.model.json.JsonValues;
 import dev.gramme.model.version.Bytes;
 import java.io.IOException;
@@ -23,10 +25,9 @@ import org.jspecify.annotations.Nullable;
  * ids. Any other array is one value, until a client adds an element to it.
  */
 final class JsonReader {
-    private static final JsonFactory JSON = JsonFactory.builder()
+    private static final JsonFactory JSON = new ClientJsonFactory(new JsonFactoryBuilder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
-            .build();
+            .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION));
 
     private final JsonParser parser;
     /** Of all paths so far. Each repeats the names of its parents, so they can be much longer than the JSON. */

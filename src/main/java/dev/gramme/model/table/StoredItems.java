@@ -1,6 +1,6 @@
 package dev.gramme.model.table;
 
-import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.util.RawValue;
+import dev.gramme.model.json.ClientJsonFactory;
 import dev.gramme.model.version.Bytes;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -37,12 +38,11 @@ public final class StoredItems {
 
     private static final int MAX_JSON_BYTES = 4 << 20;
     private static final int VALUE_WEIGHT = 40;
-    private static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
+    private static final JsonMapper JSON = JsonMapper.builder(new ClientJsonFactory(new JsonFactoryBuilder()
                     // With room to spare, so that Item.checkName can say what is wrong with a longer name.
                     .streamReadConstraints(StreamReadConstraints.builder()
                             .maxNameLength(2 * Item.MAX_NAME_BYTES)
-                            .build())
-                    .build())
+                            .build())))
             .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .enable(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN)
             .build();

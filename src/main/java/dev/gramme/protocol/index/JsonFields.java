@@ -1,11 +1,13 @@
 package dev.gramme.protocol.index;
 
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import dev.gramme.model.bucket.Index;
+import dev.gramme.model.json.ClientJsonFactory;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
@@ -20,11 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the fields of a value that the indexes of its bucket name, in one go through the JSON. */
 final class JsonFields {
-    private static final JsonFactory JSON = JsonFactory.builder()
+    private static final JsonFactory JSON = new ClientJsonFactory(new JsonFactoryBuilder()
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNameLength(Item.MAX_NAME_BYTES)
-                    .build())
-            .build();
+                    .build()));
 
     /**
      * @param rest of the pointer, from where the parser stands to its end or its next step {@link Index#EACH}
