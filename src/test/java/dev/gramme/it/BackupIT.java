@@ -26,6 +26,7 @@ import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Backs up five nodes under load, and restores the backup into three nodes of another cluster with another number of
  * partitions.
  */
+@Tag("native-in-ci")
 class BackupIT {
     private static final int KEYS = 1_500;
     private static final int CONCURRENCY = 16;

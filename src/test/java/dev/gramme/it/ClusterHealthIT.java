@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks the answers of all probes while a node is killed, paused, cut off or draining. docs/monitoring.md has the same
  * table.
  */
+@Tag("native-in-ci")
 class ClusterHealthIT {
     private static final int NODES_ON_THE_LEFT = 3;
     private static final int NODES = 5;

@@ -16,10 +16,12 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Creates and merges siblings over REST, on a real cluster of five nodes. */
+@Tag("native-in-ci")
 class ConcurrentWritersIT {
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * split. So several nodes carry out the same change: a paused one when it wakes up, and one on the other side of a
  * split before the sides meet again.
  */
+@Tag("native-in-ci")
 class DocumentsIT {
     private static final int NODES_ON_THE_LEFT = 3;
     private static final int NODES = 5;

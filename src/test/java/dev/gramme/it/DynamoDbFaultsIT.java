@@ -22,6 +22,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
@@ -30,6 +31,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 
 /** Clients of DynamoDB's API count and fill a set, while a node is killed and while the network is split. */
+@Tag("native-in-ci")
 class DynamoDbFaultsIT {
     private static final Map<String, AttributeValue> KEY = Map.of("id", s("shop"));
     private static final int CLIENTS = 6;

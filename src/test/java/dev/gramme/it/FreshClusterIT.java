@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The nodes of a new cluster take all writes as soon as they are ready. They can't know that they have lost nothing, so
  * they compare their partitions at once, and then answer strict reads.
  */
+@Tag("native-in-ci")
 class FreshClusterIT {
     /** Far more than is needed, for machines that are busy with other work. */
     private static final Duration LIMIT = Duration.ofSeconds(20);

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * with strict quorums. Every read must return the last acknowledged write of its key, and a retry must clear every
  * failed request.
  */
+@Tag("native-in-ci")
 class GrowAndShrinkIT {
     private static final String STRICT = "?quorum=strict";
     private static final int CLIENTS = 12;

@@ -18,10 +18,12 @@ import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Indexes among real processes: their build, their outboxes through kills, a restore into another ring, and a drop. */
+@Tag("native-in-ci")
 class IndexesIT {
     private static final String JSON = "application/json";
     private static final int ORDERS = 600;

@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Kills all nodes under load with {@code kill -9}. With {@code --durability=sync} every acknowledged write is there
  * after the restart.
  */
+@Tag("native-in-ci")
 class KillAllIT {
     private static final int WRITERS = 24;
     private static final int MIN_WRITES = 1_000;

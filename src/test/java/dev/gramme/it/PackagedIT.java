@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.Map;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,6 +36,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  */
 @QuarkusIntegrationTest
 @WithTestResource(value = NodeOfOne.class, scope = TestResourceScope.RESTRICTED_TO_CLASS)
+@Tag("smoke")
 class PackagedIT {
     private static final int MAX_VALUE = 1 << 20;
     private static final int MAX_KEY = 1 << 10;

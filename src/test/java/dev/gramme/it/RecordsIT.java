@@ -24,10 +24,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Records among real processes: their pages and batches through a kill, and a restore into another ring. */
+@Tag("native-in-ci")
 class RecordsIT {
     private static final int BATCH = 20;
 

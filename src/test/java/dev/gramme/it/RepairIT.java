@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that lost its disk and keeps its id gets all its data back through anti-entropy alone, without any reads. */
+@Tag("native-in-ci")
 class RepairIT {
     private static final int KEYS = 600;
     private static final String REPAIR = "/v1/cluster/repair";

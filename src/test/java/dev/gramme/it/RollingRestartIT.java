@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * ask another node at once. A status of 503 or 504, or a second refused connection, counts as an error here. Clients
  * use only nodes that are ready, as with a load balancer that polls twenty times a second.
  */
+@Tag("native-in-ci")
 class RollingRestartIT {
     private static final Duration MAX_STOP_TIME = Duration.ofSeconds(25);
     private static final int REQUESTS_PER_STEP = 150;

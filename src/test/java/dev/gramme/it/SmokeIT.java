@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
@@ -29,6 +30,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  * files, a kill, a backup and its restore. {@code ./gramme test} runs it on the JVM, and CI also runs it against the
  * native executable. It needs no root, browser or Node.js.
  */
+@Tag("smoke")
 class SmokeIT {
     private static final Duration SOON = Duration.ofMinutes(1);
 

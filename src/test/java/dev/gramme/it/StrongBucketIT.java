@@ -23,10 +23,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Conditions hold among real processes, whatever happens to fewer than half of a key's owners. */
+@Tag("native-in-ci")
 class StrongBucketIT {
     private static final int RACES = 100;
     private static final int CLIENTS = 20;

@@ -27,6 +27,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * without a certificate of its own, by the steps in docs/security.md. Each request succeeds, if need be at the next
  * node.
  */
+@Tag("native-in-ci")
 class TlsIT {
     private static final int SOME_REQUESTS = 40;
     private static final int REFUSED = 3;

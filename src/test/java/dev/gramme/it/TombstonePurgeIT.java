@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Real nodes purge tombstones once all members have agreed. Deleted values stay deleted, even if a node was down or an
  * old backup still has them.
  */
+@Tag("native-in-ci")
 class TombstonePurgeIT {
     private static final int KEYS = 60;
 

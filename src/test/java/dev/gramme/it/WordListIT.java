@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Imports part of Debian's word list ({@code wamerican}) into a cluster, while one node is killed and another paused.
  * The import itself is killed too, and continued.
  */
+@Tag("native-in-ci")
 class WordListIT {
     private static final Path WORDS = Path.of("/usr/share/dict/american-english");
     /** Every tenth word gives enough keys for a minute of load. */
