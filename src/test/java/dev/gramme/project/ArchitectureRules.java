@@ -14,7 +14,10 @@ import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -40,7 +43,11 @@ final class ArchitectureRules {
 
     /** The pure packages that may read JSON in memory. */
     private static final List<String> JSON_READERS =
-            List.of("model.json", "model.document", "model.table", "protocol.index");
+            List.of("model.json", "model.document", "model.table", "model.item", "protocol.index");
+
+    /** The classes of {@code java.io} that Jackson needs to read and write in memory. */
+    private static final List<Class<?>> JSON_STREAMS =
+            List.of(IOException.class, UncheckedIOException.class, OutputStream.class, ByteArrayOutputStream.class);
 
     private static final List<String> STATE_MACHINES =
             List.of("coordinator", "replica", "hints", "antientropy", "tombstone", "membership", "deletion", "index");
@@ -134,7 +141,7 @@ final class ArchitectureRules {
                         "a reader of JSON in memory",
                         c -> JSON_READERS.contains(packageName)
                                 && (c.getPackageName().startsWith("com.fasterxml.jackson")
-                                        || c.isEquivalentTo(IOException.class))))
+                                        || JSON_STREAMS.stream().anyMatch(c::isEquivalentTo))))
                 .or(DescribedPredicate.describe(
                         "a primitive", c -> componentOf(c).isPrimitive()))
                 .or(DescribedPredicate.describe("an array of allowed", c -> c.isArray() && plain.test(componentOf(c))));
