@@ -113,6 +113,23 @@ final class FeatureScenarios {
                             Fault.CANCEL,
                             Fault.RESTORE_BACKUP)
                     .with(Workload.STRONG),
+            of("strong keys during pauses longer than their memory", Fault.LONG_PAUSE)
+                    .with(Workload.STRONG)
+                    .withFaultSeconds(26),
+            of("strong keys during pauses longer than every deadline", Fault.LONG_PAUSE, Fault.DUPLICATE)
+                    .with(Workload.STRONG)
+                    .withFaultSeconds(66),
+            of("items during crashes", Fault.CRASH, Fault.DUPLICATE, Fault.REORDER, Fault.DELAY)
+                    .with(Workload.ITEMS),
+            of("items during network partitions", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.DROP, Fault.PAUSE)
+                    .with(Workload.ITEMS),
+            of("items during long pauses", Fault.LONG_PAUSE)
+                    .with(Workload.ITEMS)
+                    .withFaultSeconds(26),
+            changing("items while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.CRASH)
+                    .with(Workload.ITEMS),
+            of("items during an upgrade", Fault.CLEAN_RESTART, Fault.DUPLICATE, Fault.DELAY)
+                    .with(Workload.ITEMS_DURING_UPGRADE),
             of("listings beside isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE).with(Workload.LISTED),
             of("listings beside wiped disks", Fault.WIPE_REPEATEDLY, Fault.DUPLICATE, Fault.REORDER)
                     .with(Workload.LISTED)

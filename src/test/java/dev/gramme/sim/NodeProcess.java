@@ -197,7 +197,10 @@ public final class NodeProcess {
     }
 
     private Event.Put putEvent(PutCommand command, Consumer<PutOutcome> answer) {
-        cluster.idempotencyKeys().sent(command);
+        // For older owners, each attempt at the write of an item puts what it has computed from its own read.
+        if (!cluster.scenario().hasItems() || !Bucket.isStrong(command.key())) {
+            cluster.idempotencyKeys().sent(command);
+        }
         int loop = loopOf(command.key());
         long asked = cluster.timeline().nowNanos();
         long request = requests.put(loop, outcome -> {
@@ -342,6 +345,12 @@ public final class NodeProcess {
             boolean mayWait = cluster.tampering().hidesHints() || plane.mayWaitForDisk(handled);
             effects = node.disk().quickEvents().handle(mayWait, () -> plane.handle(handled, node.now()));
             requests.recordEffects(event, effects);
+            if (effects.isEmpty()
+                    && event instanceof Event.Received(NodeId from, Message.CoordinatePut put)
+                    && Bucket.isStrong(put.key())
+                    && !put.command().action().idempotencyKey().isEmpty()) {
+                cluster.strongWriteWaits(node);
+            }
             effects.forEach(effect -> record(effect, actor));
             if (effects.contains(HINT_RETIRED)) {
                 effects.forEach(this::recordGivenUpHints);

@@ -191,7 +191,12 @@ public record Scenario(
         return hasMoreClients()
                 || workloads.contains(Workload.DOCUMENTS)
                 || workloads.contains(Workload.LISTS)
+                || hasItems()
                 || faults.contains(Fault.ROLLING_UPGRADE);
+    }
+
+    public boolean hasItems() {
+        return workloads.contains(Workload.ITEMS) || workloads.contains(Workload.ITEMS_DURING_UPGRADE);
     }
 
     private boolean hasMoreClients() {
@@ -202,6 +207,7 @@ public record Scenario(
         return name.endsWith(WITH_STRONG)
                 || name.contains(WITH_ALL)
                 || workloads.contains(Workload.STRONG)
+                || hasItems()
                 || faults.contains(Fault.ROLLING_UPGRADE);
     }
 
@@ -304,6 +310,7 @@ public record Scenario(
                 Fault.SECOND_FOUNDING,
                 Fault.RESTORE_DISK_IMAGE,
                 Fault.RETURN_AFTER_REMOVAL,
+                Fault.LONG_PAUSE,
                 Fault.ROLLING_UPGRADE))) {
             if (random.chance(0.3) && !(ringStays && fault.compareTo(Fault.NEW_ADDRESS) >= 0)) {
                 chosen.add(fault);

@@ -23,6 +23,7 @@ import dev.gramme.sim.checks.AcknowledgementsAreDurable;
 import dev.gramme.sim.checks.AvailabilityRule;
 import dev.gramme.sim.checks.BackgroundWorkIsAdmitted;
 import dev.gramme.sim.checks.IdempotencyKeysNameOneWrite;
+import dev.gramme.sim.checks.ItemUpdatesCountOnce;
 import dev.gramme.sim.checks.LiveChecker;
 import dev.gramme.sim.checks.MajoritiesAreServed;
 import dev.gramme.sim.checks.RingChangesFollowRules;
@@ -44,6 +45,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -82,10 +84,12 @@ public final class SimCluster {
     private final IdempotencyKeysNameOneWrite idempotencyKeys = new IdempotencyKeysNameOneWrite(timeline);
     private final VotesAreDurable votes = new VotesAreDurable(this);
     private final MajoritiesAreServed strongMajorities = new MajoritiesAreServed(this);
+    private final ItemUpdatesCountOnce itemUpdates = new ItemUpdatesCountOnce();
     private final @Nullable BulkDeleter bulkDeleter;
     private final OlderPrograms olderPrograms;
     private long lastDisturbedNanos;
     private boolean hasStrongBucket;
+    private Consumer<SimNode> onWaitingWrite = node -> {};
 
     SimCluster(Scenario scenario, long seed, Tampering tampering, Trace trace) {
         this.scenario = scenario;
@@ -328,6 +332,10 @@ public final class SimCluster {
         return votes;
     }
 
+    public ItemUpdatesCountOnce itemUpdates() {
+        return itemUpdates;
+    }
+
     public MajoritiesAreServed strongMajorities() {
         return strongMajorities;
     }
@@ -416,6 +424,17 @@ public final class SimCluster {
         history.ledger()
                 .markLost(version -> before.knows(version.key(), version.version())
                         && nodes().stream().noneMatch(n -> n.disk().visible().knows(version.key(), version.version())));
+    }
+
+    /** Runs the action once, as soon as a forwarded write waits for the next round of its proposer. */
+    public void whenStrongWriteWaits(Consumer<SimNode> action) {
+        onWaitingWrite = action;
+    }
+
+    void strongWriteWaits(SimNode proposer) {
+        Consumer<SimNode> action = onWaitingWrite;
+        onWaitingWrite = node -> {};
+        action.accept(proposer);
     }
 
     /** Records that a fault has just begun or ended. */

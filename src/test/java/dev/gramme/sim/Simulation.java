@@ -7,6 +7,7 @@ import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.checks.ClusterConverges;
 import dev.gramme.sim.checks.IndexesEqualTheirValues;
+import dev.gramme.sim.checks.ItemUpdatesCountOnce;
 import dev.gramme.sim.checks.RepeatsChangeNothing;
 import dev.gramme.sim.checks.history.Checker;
 import dev.gramme.sim.checks.history.DotsAreUnique;
@@ -17,6 +18,7 @@ import dev.gramme.sim.clients.Client;
 import dev.gramme.sim.clients.DocumentClient;
 import dev.gramme.sim.clients.FinalReads;
 import dev.gramme.sim.clients.IndexedBucket;
+import dev.gramme.sim.clients.ItemClient;
 import dev.gramme.sim.clients.Lister;
 import dev.gramme.sim.clients.RecordBatcher;
 import dev.gramme.sim.clients.RestClient;
@@ -148,6 +150,8 @@ public final class Simulation {
         documentClients.forEach(DocumentClient::begin);
         List<StrongClient> strongClients = StrongClient.of(cluster);
         strongClients.forEach(StrongClient::begin);
+        List<ItemClient> itemClients = ItemClient.of(cluster);
+        itemClients.forEach(ItemClient::begin);
         List<IndexedBucket> indexed = IndexedBucket.of(cluster);
         indexed.forEach(IndexedBucket::begin);
         faultInjector.begin();
@@ -161,6 +165,7 @@ public final class Simulation {
         restClients.forEach(RestClient::finish);
         documentClients.forEach(DocumentClient::finish);
         strongClients.forEach(StrongClient::finish);
+        itemClients.forEach(ItemClient::finish);
         indexed.forEach(IndexedBucket::finish);
         advance(DRAIN_NANOS);
         BulkDeletion endless = deleter == null ? null : deleter.finish();
@@ -176,6 +181,7 @@ public final class Simulation {
         if (unlisted != null) {
             report(ListingsAreComplete.class, List.of(unlisted));
         }
+        report(ItemUpdatesCountOnce.class, cluster.itemUpdates().check(cluster));
         StrongClient.readAll(cluster);
         check(new FinalReads(cluster).read());
     }

@@ -24,6 +24,12 @@ class StrongSimulationTest {
                 "strong keys beside wrong clocks",
                 "strong keys while nodes join and leave",
                 "strong keys while nodes are replaced",
+                "strong keys during pauses longer than every deadline",
+                "items during crashes",
+                "items during network partitions",
+                "items during long pauses",
+                "items while nodes join and leave",
+                "items during an upgrade",
                 "removed members return, with background deletes, documents and strong keys",
             })
     void each_key_behaves_like_a_single_copy(String scenario) {

@@ -80,6 +80,16 @@ public interface Tampering {
         return false;
     }
 
+    /** Whether a write of an item reads and compares, as it does for older owners. */
+    default boolean writesItemsWithReads() {
+        return false;
+    }
+
+    /** Returns the part of a pause that the monotonic clock of the node misses. */
+    default long unnoticedNanos(long pauseNanos) {
+        return 0;
+    }
+
     default boolean ignoresChecksums() {
         return false;
     }

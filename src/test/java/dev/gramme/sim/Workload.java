@@ -4,6 +4,7 @@ import dev.gramme.sim.clients.Batcher;
 import dev.gramme.sim.clients.BulkDeleter;
 import dev.gramme.sim.clients.DocumentClient;
 import dev.gramme.sim.clients.IndexedBucket;
+import dev.gramme.sim.clients.ItemClient;
 import dev.gramme.sim.clients.Lister;
 import dev.gramme.sim.clients.RecordBatcher;
 import dev.gramme.sim.clients.RestClient;
@@ -73,6 +74,12 @@ public record Workload(
 
     /** Mostly keys of a strong bucket ({@link StrongClient}). */
     public static final Workload STRONG = new Workload(1, 1, 5, 400, 0.6, 0, 0.6, 0, 1);
+
+    /** Mostly DynamoDB's writes ({@link ItemClient}). */
+    public static final Workload ITEMS = new Workload(1, 1, 6, 400, 0.6, 0, 0.6, 0, 1);
+
+    /** Like {@link #ITEMS}, but half of the attempts take the way for older owners. */
+    public static final Workload ITEMS_DURING_UPGRADE = new Workload(1, 1, 7, 400, 0.6, 0, 0.6, 0, 1);
 
     /** Mostly values with indexes, in buckets of all kinds ({@link IndexedBucket}). */
     public static final Workload INDEXED = new Workload(1, 1, 3, 400, 0.6, 0, 0.6, 0, 1);

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.http.Client;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.expression.Projection;
+import dev.gramme.model.item.ItemResult;
+import dev.gramme.model.item.ItemWrite;
 import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
@@ -271,21 +273,12 @@ class BatchOperations implements Operations {
         return run(new Rounds(parts, () -> MAX_WRITES), capacities, answer);
     }
 
-    private Uni<ItemWrite.Result> write(
-            Call call, StoredTable stored, Supplier<Item> item, boolean isDelete, boolean showsBefore) {
-        ItemWrite.Shown shown = new ItemWrite.Shown(showsBefore, false, false);
+    private Uni<ItemResult> write(
+            Call call, StoredTable stored, Supplier<Item> item, boolean isDelete, boolean wantsCapacity) {
+        ItemWrite.Shown shown = new ItemWrite.Shown(ItemWrite.Returned.NONE, false, wantsCapacity);
         return Uni.createFrom()
                 .deferred(() -> items.write(
-                        new ItemWrite(
-                                stored,
-                                item.get(),
-                                isDelete,
-                                null,
-                                null,
-                                shown,
-                                call.idempotencyKey(),
-                                call.mayBeRetry()),
-                        call));
+                        stored, new ItemWrite(stored.table(), item.get(), isDelete, null, null, shown), call));
     }
 
     /** Checks all items before any table is looked for. Of a large batch it keeps only the first ones decoded. */

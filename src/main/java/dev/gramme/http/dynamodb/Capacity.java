@@ -1,18 +1,17 @@
 package dev.gramme.http.dynamodb;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.gramme.model.table.Item;
+import dev.gramme.model.item.ItemResult;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableIndex;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the capacity that DynamoDB would charge for a request to one table. Nothing is limited by it. */
 final class Capacity {
     private static final int READ_UNIT_BYTES = 4_096;
-    private static final int WRITE_UNIT_BYTES = 1_024;
 
     /** The detail in which a client wants the capacity. */
     enum Wanted {
@@ -42,7 +41,7 @@ final class Capacity {
 
     /** @param index null for the table itself */
     void read(@Nullable TableIndex index, long bytes, boolean isConsistent) {
-        double units = units(bytes, READ_UNIT_BYTES) * (isConsistent ? 1 : 0.5);
+        double units = (double) Math.max(1, Math.ceilDiv(bytes, READ_UNIT_BYTES)) * (isConsistent ? 1 : 0.5);
         if (index == null) {
             ofTable += units;
         } else {
@@ -50,39 +49,15 @@ final class Capacity {
         }
     }
 
-    void wrote(ItemWrite.Result write) {
-        if (!isWanted()) {
-            return;
-        }
-        ofTable += Math.max(writeUnits(write.before()), writeUnits(write.after()));
-        for (TableIndex index : table.indexes()) {
-            Item before = entry(index, write.before());
-            Item after = entry(index, write.after());
-            if (!Objects.equals(before, after)) {
-                boolean hasMoved = before != null
-                        && after != null
-                        && !before.only(index.key().names())
-                                .equals(after.only(index.key().names()));
-                ofIndexes.merge(
-                        index,
-                        hasMoved
-                                ? writeUnits(before) + writeUnits(after)
-                                : Math.max(writeUnits(before), writeUnits(after)),
-                        Double::sum);
+    void wrote(ItemResult write) {
+        List<Integer> units = write.units();
+        ofTable += units.isEmpty() ? 0 : units.getFirst();
+        // A retry may be answered with the units of a table that had more indexes.
+        for (int i = 1; i < units.size() && i <= table.indexes().size(); i++) {
+            if (units.get(i) > 0) {
+                ofIndexes.merge(table.indexes().get(i - 1), (double) units.get(i), Double::sum);
             }
         }
-    }
-
-    private static @Nullable Item entry(TableIndex index, @Nullable Item item) {
-        return item != null && index.contains(item) ? index.project(item) : null;
-    }
-
-    private static double writeUnits(@Nullable Item item) {
-        return units(item == null ? 0 : item.itemBytes(), WRITE_UNIT_BYTES);
-    }
-
-    private static double units(long bytes, int unitBytes) {
-        return (double) Math.max(1, Math.ceilDiv(bytes, unitBytes));
     }
 
     ObjectNode addTo(ObjectNode answer) {

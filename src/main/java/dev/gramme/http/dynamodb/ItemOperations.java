@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.expression.Projection;
 import dev.gramme.model.table.Item;
+import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableIndex;
 import dev.gramme.model.table.WireItems;
@@ -72,11 +73,10 @@ class ItemOperations implements Operations {
         if (asked.tellsWhatIsStored()) {
             call.require(Right.READ, table, asked.item());
         }
-        return items.write(asked.toWrite(stored, call), call).map(result -> {
+        return items.write(stored, asked.toWrite(table), call).map(result -> {
             ObjectNode answer = Replies.object();
-            Item shown = asked.returned(result);
-            if (!shown.attributes().isEmpty()) {
-                answer.set("Attributes", WireItems.json(shown));
+            if (!result.attributes().isEmpty()) {
+                answer.set("Attributes", StoredItems.raw(result.attributes()));
             }
             if (asked.wantsMetrics()) {
                 collectionMetrics(table, asked.item())

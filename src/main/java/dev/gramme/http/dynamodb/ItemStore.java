@@ -5,21 +5,29 @@ import dev.gramme.http.ProblemException;
 import dev.gramme.http.listing.KeyListing;
 import dev.gramme.http.listing.ListPosition;
 import dev.gramme.model.document.RefusedChangeException;
+import dev.gramme.model.item.ItemCall;
+import dev.gramme.model.item.ItemResult;
+import dev.gramme.model.item.ItemStep;
+import dev.gramme.model.item.ItemWrite;
+import dev.gramme.model.item.MergedItemWrite;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.runtime.beans.RequestCoordinator;
+import dev.gramme.runtime.beans.RingAdmin;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Reads and writes single items, in tables of either kind. */
 @Singleton
@@ -27,14 +35,16 @@ class ItemStore {
     private static final RequestOptions STRICT =
             new RequestOptions(0, 0, true, RequestOptions.DEFAULT_TIMEOUT_MILLIS, null);
 
+    /** A write that was carried out never fails for lack of memory for so short an answer. */
+    private static final int UNCOUNTED_BYTES = 64 << 10;
+
     private final RequestCoordinator coordinator;
+    private final RingAdmin ring;
     private final RecentEntries recentEntries = new RecentEntries();
 
-    /** Writes that wait here need not fail against each other. */
-    private final Turns<Key> turns = new Turns<>();
-
-    ItemStore(RequestCoordinator coordinator) {
+    ItemStore(RequestCoordinator coordinator, RingAdmin ring) {
         this.coordinator = coordinator;
+        this.ring = ring;
     }
 
     RecentEntries recentEntries() {
@@ -50,27 +60,20 @@ class ItemStore {
         return read(stored, key, isConsistent)
                 .onTermination()
                 .invoke((read, failure, isCancelled) ->
-                        window.ended(read == null ? 0 : StoredTable.jsonOf(read).size()))
+                        window.ended(read == null ? 0 : read.latestValue().size()))
                 .map(read -> Optional.ofNullable(stored.itemOf(read)));
     }
 
     private Uni<GetOutcome.Read> read(StoredTable stored, Key key, boolean isConsistent) {
         if (isConsistent || !stored.table().isAlwaysWritable()) {
-            return coordinator.get(new GetCommand(key, STRICT)).map(ItemStore::readOf);
+            return coordinator.get(new GetCommand(key, STRICT)).map(ItemCall::readOf);
         }
         return coordinator
                 .get(new GetCommand(key, MergedItemWrite.MAJORITY))
                 .chain(outcome -> outcome instanceof GetOutcome.Read
                         ? Uni.createFrom().item(outcome)
                         : coordinator.get(new GetCommand(key, MergedItemWrite.ANY_NODE)))
-                .map(ItemStore::readOf);
-    }
-
-    static GetOutcome.Read readOf(GetOutcome outcome) {
-        return switch (outcome) {
-            case GetOutcome.Read read -> read;
-            case GetOutcome.Failed failed -> throw Replies.refusalOf(failed.failure(), failed.detail());
-        };
+                .map(ItemCall::readOf);
     }
 
     /** Reads a page of a listing. One of an always-writable table asks a single owner if it must. */
@@ -85,22 +88,30 @@ class ItemStore {
     }
 
     /** Carries out a client's write. One who may not read learns nothing of the stored item but whether it failed. */
-    Uni<ItemWrite.Result> write(ItemWrite write, Call call) {
+    Uni<ItemResult> write(StoredTable stored, ItemWrite write, Call call) {
         BodyMemory.Share memory = call.memory();
         AtomicBoolean isCounted = new AtomicBoolean();
-        Uni<ItemWrite.Result> done = Uni.createFrom()
-                .deferred(() -> write(write, read -> {
-                    // A write that has lost against another one reads again, and holds only the last item.
-                    if (!isCounted.getAndSet(true) && !memory.takePart(StoredItems.weight(StoredTable.jsonOf(read)))) {
+        ItemCall attempt = new ItemCall(stored.keyOf(write.item()), write, call.idempotencyKey(), call.mayBeRetry());
+        Uni<ItemResult> done = write(stored, attempt, read -> {
+                    // A write that reads again holds only the last item.
+                    if (!isCounted.getAndSet(true) && !memory.takePart(StoredItems.weight(read.latestValue()))) {
                         throw BodyMemory.exhausted();
                     }
-                }));
-        if (call.mayRead(write.stored().table(), write.item())) {
+                })
+                .invoke(result -> {
+                    // Twice, because it is copied into the whole answer. A retry gets it from the key, if it can.
+                    long bytes = isCounted.get() ? 0 : 2L * result.attributes().size();
+                    if (bytes > UNCOUNTED_BYTES && !memory.takePart(bytes)) {
+                        throw new Refusal(
+                                Refusal.Kind.INTERNAL,
+                                "The write was carried out, but other requests leave no memory for its answer");
+                    }
+                });
+        if (call.mayRead(stored.table(), write.item())) {
             return done;
         }
         // The consumed capacity is that of the request alone.
-        return done.replaceWith(
-                        new ItemWrite.Result(null, write.update() == null && !write.isDelete() ? write.item() : null))
+        return done.replaceWith(ItemResult.ofRequest(write))
                 .onFailure(failure -> failure instanceof RefusedChangeException
                         || (failure instanceof Refusal refusal && refusal.kind() == Refusal.Kind.VALIDATION))
                 .transform(
@@ -108,27 +119,43 @@ class ItemStore {
                                 "The write does not suit the stored item, or its result is beyond a limit. Only a key with the right read learns why"));
     }
 
-    Uni<ItemWrite.Result> write(ItemWrite write) {
-        return write(write, read -> {});
+    /** Carries out a write of this node's own, which has only one attempt. */
+    Uni<ItemResult> write(StoredTable stored, ItemWrite write, Bytes idempotencyKey) {
+        return write(stored, new ItemCall(stored.keyOf(write.item()), write, idempotencyKey, false), read -> {});
     }
 
     /** @param found is given each read before its item is decoded, and may throw */
-    private Uni<ItemWrite.Result> write(ItemWrite write, Consumer<GetOutcome.Read> found) {
-        StoredTable stored = write.stored();
-        Key key = stored.keyOf(write.item());
-        Uni<ItemWrite.Result> done;
-        if (stored.table().isAlwaysWritable()) {
-            done = read(stored, key, false).invoke(found).chain(new MergedItemWrite(coordinator, write, key)::run);
-        } else {
-            StrongItemWrite strong = new StrongItemWrite(coordinator, write, key, found);
-            done = write.isBlind() ? strong.run() : turns.run(key, strong::run);
-        }
-        return stored.table().indexes().isEmpty() ? done : done.invoke(result -> noteEntries(stored, result.after()));
+    private Uni<ItemResult> write(StoredTable stored, ItemCall call, Consumer<GetOutcome.Read> found) {
+        return Uni.createFrom()
+                .deferred(() -> run(call.begin(hasOlderOwners(call.key())), found))
+                .invoke(result -> {
+                    if (!result.indexed().attributes().isEmpty()) {
+                        stored.entriesOf(
+                                        result.indexed(),
+                                        stored.bucket().indexes().all())
+                                .forEach(recentEntries::add);
+                    }
+                });
     }
 
-    private void noteEntries(StoredTable stored, @Nullable Item written) {
-        if (written != null) {
-            stored.entriesOf(written, stored.bucket().indexes().all()).forEach(recentEntries::add);
-        }
+    private boolean hasOlderOwners(Key key) {
+        ClusterView view = ring.view();
+        return view.topology().owners(view.ring().partitionOf(key)).stream()
+                .anyMatch(owner -> !view.understands(owner, MessageCodec.FORMAT_OF_ITEM_CHANGES));
+    }
+
+    private Uni<ItemResult> run(ItemStep step, Consumer<GetOutcome.Read> found) {
+        return switch (step) {
+            case ItemStep.Get get ->
+                coordinator.get(get.command()).chain(outcome -> {
+                    if (outcome instanceof GetOutcome.Read read) {
+                        found.accept(read);
+                    }
+                    return run(get.then().apply(outcome), found);
+                });
+            case ItemStep.Put put ->
+                coordinator.put(put.command()).chain(outcome -> run(put.then().apply(outcome), found));
+            case ItemStep.Done done -> Uni.createFrom().item(done.result());
+        };
     }
 }

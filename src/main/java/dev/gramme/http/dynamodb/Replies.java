@@ -6,7 +6,6 @@ import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.model.document.RefusedChangeException;
-import dev.gramme.model.request.Failure;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.StoredItems;
@@ -75,14 +74,6 @@ final class Replies {
             case MISSING_TOKEN, INCOMPLETE_SIGNATURE, INVALID_SIGNATURE, UNRECOGNIZED_CLIENT, ACCESS_DENIED -> true;
             default -> false;
         };
-    }
-
-    /** Refuses a request that has had no effect. */
-    static Refusal refusalOf(Failure failure, String detail) {
-        return failure == Failure.CHANGE_REFUSED
-                ? beyondDocuments(detail)
-                : new Refusal(
-                        failure == Failure.OVERLOADED ? Refusal.Kind.THROTTLING : Refusal.Kind.UNAVAILABLE, detail);
     }
 
     static Refusal refusalOf(Throwable failure) {

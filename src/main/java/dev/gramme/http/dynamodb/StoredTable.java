@@ -9,7 +9,6 @@ import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableIndex;
-import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
@@ -28,14 +27,7 @@ record StoredTable(Table table, BucketProperties bucket, int partitions) {
     /** Returns the item that a read has found; null if there is none. */
     @Nullable
     Item itemOf(GetOutcome.Read read) {
-        Item item = StoredItems.decode(jsonOf(read));
-        return table.key().isIn(item) ? item : null;
-    }
-
-    /** Returns the JSON of the item that a read has found; empty if there is none. */
-    static Bytes jsonOf(GetOutcome.Read read) {
-        Version value = read.visible().latestValue();
-        return value == null ? Bytes.EMPTY : value.content().value();
+        return table.itemIn(read.latestValue());
     }
 
     Index inBucket(TableIndex index) {

@@ -7,6 +7,7 @@ import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.expression.Condition;
 import dev.gramme.model.expression.Operand;
 import dev.gramme.model.expression.Path;
+import dev.gramme.model.item.ItemWrite;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
@@ -199,15 +200,10 @@ class TableUpkeep {
                                     }
                                 })
                                 .toList(),
-                        item -> items.write(new ItemWrite(
+                        item -> items.write(
                                 stored,
-                                item,
-                                true,
-                                null,
-                                expired,
-                                ItemWrite.Shown.NOTHING,
-                                idempotencyKeys.of(null),
-                                false))))
+                                new ItemWrite(stored.table(), item, true, null, expired, ItemWrite.Shown.NOTHING),
+                                idempotencyKeys.of(null))))
                 .repeat()
                 .whilst(some -> !walk.isOver())
                 .collect()

@@ -1,8 +1,8 @@
 package dev.gramme.http.dynamodb;
 
 import dev.gramme.model.expression.Condition;
-import dev.gramme.model.expression.Projection;
 import dev.gramme.model.expression.Update;
+import dev.gramme.model.item.ItemWrite;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
@@ -92,30 +92,11 @@ record WriteParameters(
         return condition != null || returnValues.contains("_");
     }
 
-    ItemWrite toWrite(StoredTable stored, Call call) {
+    ItemWrite toWrite(Table table) {
         ItemWrite.Shown shown = new ItemWrite.Shown(
-                returnValues.endsWith("_OLD") || capacity != Capacity.Wanted.NONE,
-                returnValues.endsWith("_NEW"),
-                showsOnFailure);
-        return new ItemWrite(
-                stored,
-                item,
-                !isPut && update == null,
-                update,
-                condition,
-                shown,
-                call.idempotencyKey(),
-                call.mayBeRetry());
-    }
-
-    /** Returns the attributes that the answer has. */
-    Item returned(ItemWrite.Result result) {
-        Item whole =
-                returnValues.endsWith("_OLD") ? result.before() : returnValues.endsWith("_NEW") ? result.after() : null;
-        if (whole == null || update == null || returnValues.startsWith("ALL_")) {
-            return whole == null ? Item.EMPTY : whole;
-        }
-        // Removed paths count too: another element of a list may have moved to such a position.
-        return new Projection(update.paths()).of(whole);
+                returnValues.isEmpty() ? ItemWrite.Returned.NONE : ItemWrite.Returned.valueOf(returnValues),
+                showsOnFailure,
+                capacity != Capacity.Wanted.NONE);
+        return new ItemWrite(table, item, !isPut && update == null, update, condition, shown);
     }
 }

@@ -7,9 +7,7 @@
  * in AWS's order: first their form ({@link Input}), then how they go together, then the
  * expressions, then whether the table exists, and last what depends on the table.
  *
- * <p>A write reads its item, computes the new one, and writes that. In a strong table the write holds only if the item
- * is unchanged, and is repeated otherwise ({@link StrongItemWrite}). In an always-writable table it
- * becomes a change of a document ({@link MergedItemWrite}).
+ * <p>The package {@code item} decides the steps of a write, and {@link ItemStore} carries them out.
  */
 @NullMarked
 package dev.gramme.http.dynamodb;

@@ -182,6 +182,7 @@ public final class Change {
         return switch (action) {
             case Action.Put(Content content) -> content.tombstone() ? DELETE : put(content.value());
             case Action.Patch patch -> ChangeCodec.decode(patch.change());
+            case Action.ItemChange item -> throw new IllegalArgumentException("a strong item is no document");
             case Action.Read read -> throw new IllegalArgumentException("a read changes no document");
         };
     }

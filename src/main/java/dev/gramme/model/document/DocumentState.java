@@ -209,6 +209,7 @@ public final class DocumentState {
         return switch (action) {
             case Action.Put put -> put.content().metadata();
             case Action.Patch patch -> patch.metadata();
+            case Action.ItemChange item -> Collections.emptySortedMap();
             case Action.Read read -> Collections.emptySortedMap();
         };
     }

@@ -24,6 +24,8 @@ public sealed interface Action {
         return switch (this) {
             case Put(Content content) -> checksum(content.tombstone(), content.value());
             case Patch patch -> checksum(false, patch.change());
+            // Its idempotency key depends on the request, and its encoding may change with the table's indexes.
+            case ItemChange change -> checksum(false, Bytes.EMPTY);
             case Read read -> checksum(false, Bytes.EMPTY);
         };
     }
@@ -64,6 +66,23 @@ public sealed interface Action {
         @Override
         public Patch withExpiry(long millis) {
             return new Patch(change, metadata, idempotencyKey, millis);
+        }
+    }
+
+    /**
+     * Changes an item of a strong table, if a condition holds. The outcome shows the result and not the value.
+     *
+     * @param write an encoded {@link dev.gramme.model.item.ItemWrite}, which only the proposer decodes
+     */
+    record ItemChange(Bytes write, Bytes idempotencyKey) implements Action {
+        @Override
+        public long expiresMillis() {
+            return 0;
+        }
+
+        @Override
+        public ItemChange withExpiry(long millis) {
+            return this;
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.gramme.model.request;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -43,6 +44,12 @@ public sealed interface GetOutcome {
         /** Returns what the reader sees. An empty set, or one without values, means "not found". */
         public VersionSet visible() {
             return versions.unexpired(atMillis);
+        }
+
+        /** Returns the bytes of the latest visible value; empty if there is none. */
+        public Bytes latestValue() {
+            Version value = visible().latestValue();
+            return value == null ? Bytes.EMPTY : value.content().value();
         }
     }
 

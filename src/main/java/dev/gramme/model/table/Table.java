@@ -102,6 +102,12 @@ public record Table(String name, KeySchema key, List<TableIndex> indexes, Object
         }
     }
 
+    /** Returns the item in a stored value; null if it has none with the table's key. */
+    public @Nullable Item itemIn(Bytes json) {
+        Item item = StoredItems.decode(json);
+        return key.isIn(item) ? item : null;
+    }
+
     /** Returns the name in the bucket of an item that has the table's key. */
     public FullName nameOf(Item item) {
         KeySchema.Attribute range = key.range();

@@ -28,6 +28,7 @@ public final class CommandCodec {
     private static final int WRITE = 0;
     private static final int WRITE_AND_SHOW = 1;
     private static final int READ = 2;
+    private static final int CHANGE_ITEM = 3;
 
     private static final int WRITTEN = 0;
     private static final int FAILED = 1;
@@ -52,6 +53,7 @@ public final class CommandCodec {
             case Action.Put put -> put.content();
             case Action.Patch p ->
                 new Content(false, p.change(), PATCH, p.metadata(), p.idempotencyKey(), p.expiresMillis());
+            case Action.ItemChange item -> Content.value(item.write(), "").withIdempotencyKey(item.idempotencyKey());
             case Action.Read read -> Content.delete();
         };
     }
@@ -94,6 +96,7 @@ public final class CommandCodec {
                 int kind = switch (command.action()) {
                     case Action.Put put -> terms.isShown() ? WRITE_AND_SHOW : WRITE;
                     case Action.Patch patch -> terms.isShown() ? WRITE_AND_SHOW : WRITE;
+                    case Action.ItemChange item -> CHANGE_ITEM;
                     case Action.Read read -> READ;
                 };
                 StrongCodec.writeTags(out.flag(false).flag(true).count(kind), terms.match());
@@ -106,7 +109,8 @@ public final class CommandCodec {
         Key key = FieldCodec.readKey(in);
         CausalContext seen = ContextCodec.readContext(in);
         long seenTime = in.int64("time seen");
-        Action action = actionOf(StateCodec.readContent(in));
+        Content content = StateCodec.readContent(in);
+        Action action = actionOf(content);
         RequestOptions options = new RequestOptions(
                 in.count("r", Integer.MAX_VALUE),
                 in.count("w", Integer.MAX_VALUE),
@@ -123,8 +127,12 @@ public final class CommandCodec {
             mode = new WriteMode.AfterRead(StateCodec.read(in), fence);
         }
         if (format >= MessageCodec.FORMAT_OF_STRONG_BUCKETS && in.flag("whether the bucket is strong")) {
-            int kind = in.count("kind of command", READ);
-            action = kind == READ ? new Action.Read() : action;
+            int kind = in.count("kind of command", format >= MessageCodec.FORMAT_OF_ITEM_CHANGES ? CHANGE_ITEM : READ);
+            action = switch (kind) {
+                case READ -> new Action.Read();
+                case CHANGE_ITEM -> new Action.ItemChange(content.value(), content.idempotencyKey());
+                default -> action;
+            };
             mode = new Terms(kind == WRITE_AND_SHOW, StrongCodec.readTags(in), StrongCodec.readTags(in));
         }
         return new PutCommand(key, allSeen, seenTime, action, options, requestTime, mode);

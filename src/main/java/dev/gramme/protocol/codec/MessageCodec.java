@@ -92,6 +92,9 @@ public final class MessageCodec {
     /** The first format with changes that append to lists, and documents with appended elements. */
     public static final int FORMAT_OF_LISTS = 14;
 
+    /** Adds the writes of items that their proposers apply. */
+    public static final int FORMAT_OF_ITEM_CHANGES = 14;
+
     /** The first format with indexes over the elements of arrays. */
     static final int FORMAT_OF_ARRAY_INDEXES = 14;
 

@@ -183,6 +183,7 @@ final class MessageFormats {
         int ofAction = switch (put.action()) {
             case Action.Put value -> when(value.content().isOfDocument(), FORMAT_OF_DOCUMENTS);
             case Action.Patch patch -> Change.appends(patch) ? FORMAT_OF_LISTS : FORMAT_OF_DOCUMENTS;
+            case Action.ItemChange item -> MessageCodec.FORMAT_OF_ITEM_CHANGES;
             case Action.Read read -> FORMAT_OF_STRONG_BUCKETS;
         };
         int ofMode = switch (put.mode()) {

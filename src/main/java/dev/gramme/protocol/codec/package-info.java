@@ -66,6 +66,7 @@
  *       merge}. Older members get none of these, and are refused while a bucket has this policy.
  *   <li><b>Format 14</b> adds changes that append to lists, and documents with appended elements. Older members get
  *       neither, and appends are refused while one of them is known. It also adds indexes over the elements of arrays.
+ *       It also adds writes of items with their conditions and updates, for keys whose owners all understand them.
  * </ul>
  */
 @NullMarked

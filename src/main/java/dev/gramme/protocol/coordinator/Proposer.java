@@ -7,6 +7,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Port: carries out requests on the keys of strong buckets. The package {@code strong} implements it. */
 public interface Proposer {
+    /**
+     * A node sends copies of a strong write to proposers for so long, and a proposer applies one for so long without
+     * further checks. Twice this time must be well below that for which a busy key remembers its requests.
+     */
+    int FRESH_MILLIS = 5_000;
+
     /** Reads the key here if this node is an owner that can, and otherwise sends the read to the key's proposer. */
     void get(GetRequest.Requester requester, GetCommand command, EventContext event, CoordinatorContext context);
 

@@ -92,7 +92,7 @@ final class DataMessageHandler {
     private void handle(NodeId from, Message.KeyRequest request, EventContext context) {
         switch (request) {
             case Message.CoordinatePut put -> {
-                if (staleRequestGuard.isRecovering()) {
+                if (staleRequestGuard.refuses(put.command())) {
                     context.out()
                             .send(
                                     from,

@@ -1,7 +1,11 @@
 package dev.gramme.protocol.node;
 
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.ClientWrite;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Terms;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.MetricEvent;
 
@@ -25,33 +29,46 @@ final class StaleRequestGuard {
     /** How long puts are refused after a pause. Longer than it takes to read what waited in the sockets. */
     static final long RECOVERY_NANOS = 500_000_000;
 
+    /**
+     * After a pause of this length, a strong key may have forgotten a write that has waited. A busy node can need more
+     * than {@link #RECOVERY_NANOS} to accept and read its clients' connections, so it refuses such writes for longer.
+     */
+    private static final long LONG_PAUSE_NANOS = 10_000_000_000L;
+
+    private static final long LONG_RECOVERY_NANOS = 3_000_000_000L;
+
     private boolean started;
     private long lastNanos;
     private long recoveredNanos;
+    private long strongRecoveredNanos;
 
     /** Must be called with the time of each event. */
     void beginEvent(long nowNanos) {
         if (!started) {
             started = true;
             recoveredNanos = nowNanos;
+            strongRecoveredNanos = nowNanos;
         } else if (nowNanos - lastNanos >= PAUSE_NANOS) {
             recoveredNanos = nowNanos + RECOVERY_NANOS;
+            if (nowNanos - lastNanos >= LONG_PAUSE_NANOS) {
+                strongRecoveredNanos = nowNanos + LONG_RECOVERY_NANOS;
+            }
         }
         lastNanos = nowNanos;
     }
 
-    boolean isRecovering() {
-        return lastNanos - recoveredNanos < 0;
+    boolean refuses(ClientWrite write) {
+        boolean isStrong = write instanceof PutCommand put
+                && put.mode() instanceof Terms
+                && !(put.action() instanceof Action.Read);
+        return lastNanos - recoveredNanos < 0 || (isStrong && lastNanos - strongRecoveredNanos < 0);
     }
 
     /** Returns whether to handle the event. Clients' writes get a refusal instead for a moment after a pause. */
     boolean admits(Event event, Effects out) {
-        if (!isRecovering()) {
-            return true;
-        }
         switch (event) {
-            case Event.Put put -> out.putDone(put.request(), refuse(out));
-            case Event.Renew renew -> out.putDone(renew.request(), refuse(out));
+            case Event.Put put when refuses(put.command()) -> out.putDone(put.request(), refuse(out));
+            case Event.Renew renew when refuses(renew.renewal()) -> out.putDone(renew.request(), refuse(out));
             default -> {
                 return true;
             }

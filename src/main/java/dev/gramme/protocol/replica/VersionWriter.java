@@ -65,6 +65,7 @@ final class VersionWriter {
                 putValue(command, content, partition, hintFor, unserved, fence, event);
             case Action.Put put -> change(List.of(command), partition, hintFor, unserved, fence, event);
             case Action.Patch patch -> change(List.of(command), partition, hintFor, unserved, fence, event);
+            case Action.ItemChange item -> throw new IllegalArgumentException("only a proposer changes an item");
             case Action.Read read -> throw new IllegalArgumentException("only a proposer reads with a command");
         };
     }

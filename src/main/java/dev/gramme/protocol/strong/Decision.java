@@ -3,6 +3,9 @@ package dev.gramme.protocol.strong;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.document.PlainDocument;
 import dev.gramme.model.document.RefusedChangeException;
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.item.ProposedItemWrite;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
@@ -21,6 +24,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out the commands of one round on the latest state of a strong key, one after the other. The outcomes are true
@@ -32,12 +36,16 @@ public final class Decision {
 
     private static final String JSON = "application/json";
 
+    /** Bounds the time of a round, and the size of its answers. */
+    private static final int MAX_ITEM_BYTES = 1 << 20;
+
     private final NodeId proposer;
     private final int votes;
     private final Supplier<Dot> dots;
     private final long wallMillis;
     private final RecentRequests requests;
     private Version current;
+    private long itemBytes;
 
     /**
      * @param latest the state with the highest ballot among more than half of the owners
@@ -76,13 +84,30 @@ public final class Decision {
     public PutOutcome carryOut(PutCommand command) {
         return switch (command.action()) {
             case Action.Read read -> written(current, true);
-            case Action.Put put -> writeOnce(command, () -> replace(put.content(), command.requestTime()));
-            case Action.Patch patch -> writeOnce(command, () -> patch(patch, command.requestTime()));
+            case Action.Put put -> writeOnce(command, () -> put(put, command));
+            case Action.Patch patch -> writeOnce(command, () -> patch(patch, command));
+            case Action.ItemChange change -> writeOnce(command, () -> changeItem(change, command));
         };
     }
 
+    /**
+     * Carries out a command that has waited for so long that the key may have forgotten a copy of it. If the key is
+     * busy enough for that and does not know the command, it does nothing.
+     */
+    public PutOutcome carryOutLate(PutCommand command) {
+        return command.action() instanceof Action.Read || !requests.mayHaveForgotten() || requests.find(command) != null
+                ? carryOut(command)
+                : new PutOutcome.Indeterminate(
+                        0, votes, "the write has waited for so long that its key can't tell whether it was applied");
+    }
+
+    /** Whether further commands should wait for the next round. */
+    boolean isFull() {
+        return itemBytes >= MAX_ITEM_BYTES;
+    }
+
     /** Runs {@code write} if the command's conditions hold, unless an earlier attempt has decided its outcome. */
-    private PutOutcome writeOnce(PutCommand command, Runnable write) {
+    private PutOutcome writeOnce(PutCommand command, Supplier<PutOutcome> write) {
         Terms terms = (Terms) command.mode();
         RecentRequests.Earlier earlier = requests.find(command);
         if (earlier != null) {
@@ -97,12 +122,40 @@ public final class Decision {
         }
         try {
             check(terms, command.seen());
-            write.run();
+            return write.get();
         } catch (RefusedChangeException e) {
             return refuse(command, e);
         }
-        requests.add(command, RecentRequests.Result.DONE);
-        return written(current, terms.isShown());
+    }
+
+    private PutOutcome put(Action.Put put, PutCommand command) {
+        replace(put.content(), command.requestTime());
+        return done(command);
+    }
+
+    /** Remembers the expiry for a retry, so that a client that has lost a lease does not think that it has time. */
+    private PutOutcome done(PutCommand command) {
+        long expires = current.content().expiresMillis();
+        Bytes answer = command.action().expiresMillis() == 0
+                ? Bytes.EMPTY
+                : new ByteWriter(Long.BYTES).int64(expires).toBytes();
+        requests.add(command, RecentRequests.Result.DONE, answer);
+        return written(current, ((Terms) command.mode()).isShown());
+    }
+
+    private PutOutcome changeItem(Action.ItemChange change, PutCommand command) {
+        itemBytes += change.write().size() + current.content().value().size();
+        ProposedItemWrite applied = ProposedItemWrite.of(change, current.content());
+        replace(applied.content(), command.requestTime());
+        requests.add(
+                command, RecentRequests.Result.DONE, applied.isWorthRemembering() ? applied.result() : Bytes.EMPTY);
+        return withResult(applied.result());
+    }
+
+    /** @param result of the write of an item; null if it is not known */
+    private PutOutcome withResult(@Nullable Bytes result) {
+        Content shown = Content.value(Objects.requireNonNullElse(result, Bytes.EMPTY), "");
+        return written(new Version(OUTDATED, current.time(), shown), result != null);
     }
 
     private void check(Terms terms, CausalContext seen) {
@@ -127,14 +180,15 @@ public final class Decision {
         return !current.content().tombstone();
     }
 
-    private void patch(Action.Patch asked, long time) {
+    private PutOutcome patch(Action.Patch asked, PutCommand command) {
         if (!PlainDocument.isRenewal(asked)) {
-            replace(changed(asked), time);
+            replace(changed(asked), command.requestTime());
         } else if (hasValue() && current.content().expiresMillis() != 0) {
             long expires = Math.max(current.content().expiresMillis(), asked.expiresMillis());
             current =
                     new Version(current.dot(), current.time(), current.content().withExpiry(expires));
         }
+        return done(command);
     }
 
     /** As in a document that merges itself, the metadata and the expiry stay. */
@@ -156,17 +210,23 @@ public final class Decision {
     /** Remembers the refusal, because another owner may still have a copy of the request. */
     private PutOutcome refuse(PutCommand command, RefusedChangeException why) {
         boolean isCondition = why.failure() == Failure.CONDITION_FAILED;
+        String detail = String.valueOf(why.getMessage());
         requests.add(
-                command, isCondition ? RecentRequests.Result.CONDITION_FAILED : RecentRequests.Result.CHANGE_REFUSED);
+                command,
+                isCondition ? RecentRequests.Result.CONDITION_FAILED : RecentRequests.Result.CHANGE_REFUSED,
+                command.action() instanceof Action.ItemChange ? Bytes.utf8(detail) : Bytes.EMPTY);
         if (!hasValue()) {
             // The tombstone is purged by its time, and with it the requests.
             current = new Version(
                     current.dot(), Math.max(current.time(), HybridLogicalClock.firstOf(wallMillis)), current.content());
         }
-        return new PutOutcome.Failed(why.failure(), String.valueOf(why.getMessage()));
+        return new PutOutcome.Failed(why.failure(), detail);
     }
 
     private PutOutcome repeated(PutCommand command, Terms terms, RecentRequests.Earlier earlier) {
+        if (command.action() instanceof Action.ItemChange change) {
+            return repeated(change, earlier);
+        }
         if (!earlier.isSame()) {
             return new PutOutcome.Failed(
                     Failure.IDEMPOTENCY_KEY_REUSED,
@@ -179,15 +239,43 @@ public final class Decision {
             case CHANGE_REFUSED ->
                 new PutOutcome.Failed(Failure.CHANGE_REFUSED, before + "the value did not allow the change");
             case DONE -> {
-                if (current.content().idempotencyKey().equals(command.action().idempotencyKey())) {
+                if (isWrittenBy(command.action())) {
                     yield written(current, terms.isShown());
                 }
-                // Its version was replaced since. No condition holds for the dot of this answer.
-                Content unshown = Content.value(Bytes.EMPTY, "")
-                        .withExpiry(command.action().expiresMillis());
-                yield written(new Version(OUTDATED, current.time(), unshown), false);
+                // A renewal keeps the version that it names. Any other was replaced, and no condition holds for it.
+                Terms.Tags match = terms.match();
+                Dot dot = match != null && match.dots().contains(current.dot()) ? current.dot() : OUTDATED;
+                long expires =
+                        earlier.answer().size() == Long.BYTES ? new ByteReader(earlier.answer()).int64("expiry") : 0;
+                yield written(
+                        new Version(
+                                dot,
+                                current.time(),
+                                Content.value(Bytes.EMPTY, "").withExpiry(Math.max(0, expires))),
+                        false);
             }
         };
+    }
+
+    /** An earlier attempt of another kind counts too: while owners are older, the write of an item is a put. */
+    private PutOutcome repeated(Action.ItemChange change, RecentRequests.Earlier earlier) {
+        Bytes answer = earlier.isSame() ? earlier.answer() : Bytes.EMPTY;
+        return switch (earlier.result()) {
+            case CONDITION_FAILED -> new PutOutcome.Failed(Failure.CONDITION_FAILED, answer.text());
+            case CHANGE_REFUSED -> new PutOutcome.Failed(Failure.CHANGE_REFUSED, answer.text());
+            case DONE -> {
+                if (answer.isEmpty() && isWrittenBy(change)) {
+                    itemBytes +=
+                            change.write().size() + current.content().value().size();
+                    yield withResult(ProposedItemWrite.repeated(change, current.content()));
+                }
+                yield withResult(answer.isEmpty() ? null : answer);
+            }
+        };
+    }
+
+    private boolean isWrittenBy(Action action) {
+        return current.content().idempotencyKey().equals(action.idempotencyKey());
     }
 
     /** Returns the outcome of a read that has found more than half of the owners with this state. */

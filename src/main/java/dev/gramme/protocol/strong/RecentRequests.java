@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * takes no further requests rather than forget one early.
  *
  * <p>Each entry has 16 bytes: the hash of the idempotency key (8), the time in seconds since the epoch (4), a digest of
- * the request (3), and its result (1). The oldest entry comes first.
+ * the request (3), and its result (1). The oldest entry comes first, after the {@link RecentAnswers}.
  */
 final class RecentRequests {
     static final int ALL_SECONDS = 15;
@@ -35,10 +35,14 @@ final class RecentRequests {
         CHANGE_REFUSED
     }
 
-    /** @param isSame whether the digest is that of the request at hand */
-    record Earlier(Result result, boolean isSame) {}
+    /**
+     * @param isSame whether the digest is that of the request at hand
+     * @param answer empty if none is remembered
+     */
+    record Earlier(Result result, boolean isSame, Bytes answer) {}
 
     private final ByteWriter entries;
+    private final RecentAnswers answers;
     private final int nowSeconds;
 
     /** Takes over the entries that must still be remembered. */
@@ -46,7 +50,8 @@ final class RecentRequests {
         this.nowSeconds = (int) (wallMillis / 1_000);
         byte[] all = encoded.array();
         int size = all.length / ENTRY_BYTES;
-        int first = 0;
+        int first = RecentAnswers.rowsIn(all);
+        this.answers = new RecentAnswers(all, first);
         while (first < size && ageSeconds(all, first) > (size - first > LASTING ? ALL_SECONDS : LASTING_SECONDS)) {
             first++;
         }
@@ -58,6 +63,11 @@ final class RecentRequests {
     private int ageSeconds(byte[] all, int index) {
         return Math.abs(
                 nowSeconds - new ByteReader(all, index * ENTRY_BYTES + Long.BYTES, Integer.BYTES).int32("time"));
+    }
+
+    /** Whether a request of the last day may have been dropped. */
+    boolean mayHaveForgotten() {
+        return entries.size() >= LASTING * ENTRY_BYTES;
     }
 
     boolean isFull() {
@@ -79,15 +89,17 @@ final class RecentRequests {
             if (hash == keyHash) {
                 Result result = Result.values()[Math.min(rest & 0xFF, Result.CHANGE_REFUSED.ordinal())];
                 boolean isSame = rest >>> Byte.SIZE == digest(command, result);
-                found = isSame || result == Result.DONE ? new Earlier(result, isSame) : found;
+                found = isSame || result == Result.DONE ? new Earlier(result, isSame, answers.of(hash)) : found;
             }
         }
         return found;
     }
 
-    void add(PutCommand command, Result result) {
-        entries.int64(ReplacedWrite.hash(command.action().idempotencyKey()));
-        entries.int32(nowSeconds).int32(digest(command, result) << Byte.SIZE | result.ordinal());
+    /** @param answer empty if a retry needs none */
+    void add(PutCommand command, Result result, Bytes answer) {
+        long keyHash = ReplacedWrite.hash(command.action().idempotencyKey());
+        answers.add(keyHash, nowSeconds, answer);
+        entries.int64(keyHash).int32(nowSeconds).int32(digest(command, result) << Byte.SIZE | result.ordinal());
     }
 
     /** The digest of a refused request includes its conditions. */
@@ -111,6 +123,8 @@ final class RecentRequests {
     }
 
     Bytes encode() {
-        return entries.toBytes();
+        return answers.isEmpty()
+                ? entries.toBytes()
+                : answers.encode().raw(entries.array(), 0, entries.size()).toBytes();
     }
 }

@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If another proposer has a higher ballot, or too few owners can vote, the round pauses and begins again.
  *
- * <p>If the ring changes, votes that are on their way still count. But the round sends nothing more to a majority that
- * is {@linkplain Majority#isOutdated outdated}, and begins again instead: the owners, this node included, would refuse
- * the old ring, or be owners no longer.
+ * <p>A poll is <em>outdated</em> if its {@linkplain Majority#isOutdated majority is}, because the ring has changed.
+ * Votes that are on their way may still decide it. Whenever it would take any other step, the round begins again
+ * instead: the owners, this node included, would refuse the old ring, or be owners no longer.
  */
 final class Round extends Operation {
     private static final int MAX_COMMANDS = 256;
@@ -141,8 +141,10 @@ final class Round extends Operation {
                 majority.size(),
                 acceptor::mint,
                 event.now().wallMillis());
-        List<StrongWrite> taken = List.copyOf(writes.subList(0, Math.min(writes.size(), MAX_COMMANDS)));
-        taken.forEach(write -> outcomes.add(decision.carryOut(write.command())));
+        while (outcomes.size() < Math.min(writes.size(), MAX_COMMANDS) && !decision.isFull()) {
+            outcomes.add(writes.get(outcomes.size()).carryOut(decision, event));
+        }
+        List<StrongWrite> taken = List.copyOf(writes.subList(0, outcomes.size()));
         VersionSet proposal = decision.proposal(ballot);
         event.out().count(MetricEvent.STRONG_PROPOSED);
         if (ask(majority, new VoteRequest.Accept(id, key, majority.ring(), proposal), ballot, proposal, event)) {
@@ -203,7 +205,7 @@ final class Round extends Operation {
     public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
         if (poll != null && reply instanceof Vote vote) {
             poll.add(from, vote);
-            count(event);
+            advance(event);
         }
     }
 
@@ -211,7 +213,7 @@ final class Round extends Operation {
     public void undeliverable(NodeId to, EventContext event) {
         if (poll != null) {
             poll.unreachable(to);
-            count(event);
+            advance(event);
         }
     }
 
@@ -219,41 +221,42 @@ final class Round extends Operation {
     public void viewChanged(EventContext event) {
         if (poll != null) {
             poll.passOverDownOwners(event.cluster().view());
-            count(event);
+            advance(event);
         }
     }
 
-    private void count(EventContext event) {
+    /** Takes the step that the votes and the time call for, if there is one. */
+    private void advance(EventContext event) {
         Poll asked = Objects.requireNonNull(poll);
-        if (asked.ballot().actor() != acceptor.actor()) {
-            // This node may have lost its own vote with a damaged file.
-            poll = null;
-            againNanos = event.nanos();
-        } else if (asked.isWon() && asked.ballot().step() == 0) {
-            goOn(asked, event, () -> propose(asked.majority(), asked.ballot().next(), asked.latest(), event));
-        } else if (asked.isWon()) {
+        // With another actor, this node may have lost its own vote with a damaged file.
+        boolean hasOwnVote = asked.ballot().actor() == acceptor.actor();
+        boolean isDue = asked.isWon() || asked.isLost() || event.nanos() >= repeatNanos;
+        if (hasOwnVote && asked.isWon() && asked.ballot().step() > 0) {
             asked.checkDecided();
             end(outcomes, event);
+        } else if (!hasOwnVote
+                || (isDue && asked.majority().isOutdated(event.cluster().view()))) {
+            pause(0, event);
+        } else if (asked.isWon()) {
+            propose(asked.majority(), asked.ballot().next(), asked.latest(), event);
         } else if (asked.isLost() && lostPolls == MAX_LOST_POLLS) {
             event.out().count(MetricEvent.PUT_QUORUM_FAILED);
             fail(asked.whyLost(), event);
         } else if (asked.isLost()) {
-            poll = null;
-            againNanos = event.nanosIn(LOST_PAUSE_MILLIS << lostPolls++);
+            pause(LOST_PAUSE_MILLIS << lostPolls++, event);
         } else if (againNanos == NEVER && asked.outbidBy().isAbove(Ballot.NONE)) {
             // The other owners may still be enough, so the poll stays open during the pause.
             outbid(asked.outbidBy(), event);
+        } else if (isDue) {
+            repeatMillis = Math.min(2 * repeatMillis, context.limits().replicaTimeoutMillis());
+            repeatNanos = event.nanosIn(repeatMillis);
+            asked.send(event);
         }
     }
 
-    /** Takes the next step after a poll, unless its majority is outdated. */
-    private void goOn(Poll asked, EventContext event, Runnable step) {
-        if (asked.majority().isOutdated(event.cluster().view())) {
-            poll = null;
-            againNanos = event.nanos();
-        } else {
-            step.run();
-        }
+    private void pause(long millis, EventContext event) {
+        poll = null;
+        againNanos = event.nanosIn(millis);
     }
 
     /** Pauses for a time that differs among proposers, and grows while they keep getting in each other's way. */
@@ -295,13 +298,10 @@ final class Round extends Operation {
         if (over || endIfUnwanted(event)) {
             return;
         }
-        Poll asked = poll;
         if (event.nanos() >= againNanos) {
             begin(event);
-        } else if (asked != null && event.nanos() >= repeatNanos) {
-            repeatMillis = Math.min(2 * repeatMillis, context.limits().replicaTimeoutMillis());
-            repeatNanos = event.nanosIn(repeatMillis);
-            goOn(asked, event, () -> asked.send(event));
+        } else if (poll != null) {
+            advance(event);
         }
     }
 

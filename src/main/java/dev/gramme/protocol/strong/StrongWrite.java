@@ -6,6 +6,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
+import dev.gramme.protocol.coordinator.Proposer;
 import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.coordinator.ReplyTarget;
 import dev.gramme.protocol.core.EventContext;
@@ -18,6 +19,7 @@ final class StrongWrite extends Operation {
     private final PutRequest request;
     private final PutCommand command;
     private final CoordinatorContext context;
+    private final long lateNanos;
     /** Whether some owner may hold a state with this write, or may still propose one. */
     private boolean mayHaveActed;
 
@@ -32,10 +34,15 @@ final class StrongWrite extends Operation {
         this.command = context.local().withRequestTime((PutCommand) request.write(), event);
         this.mayHaveActed = mayHaveActed;
         this.context = context;
+        this.lateNanos = event.nanosIn(Proposer.FRESH_MILLIS);
     }
 
     PutCommand command() {
         return command;
+    }
+
+    PutOutcome carryOut(Decision decision, EventContext event) {
+        return event.nanos() < lateNanos ? decision.carryOut(command) : decision.carryOutLate(command);
     }
 
     /** See {@link ReplyTarget#getsOthersNext}. */

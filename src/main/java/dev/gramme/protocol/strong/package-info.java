@@ -29,6 +29,10 @@
  * <p>The state remembers its {@linkplain RecentRequests recent requests}, also those that it has
  * refused. So a request that two owners carry out, or that a client repeats, has one result.
  *
+ * <p>A busy key remembers a request for 15 seconds, but deadlines are longer and processes pause. So a node sends a
+ * write to no further proposer after 5 seconds, and a proposer that has held one for 5 seconds applies it only if the
+ * key can't have forgotten anything. That leaves 5 seconds for the network and for clocks that differ.
+ *
  * <h2>Copies</h2>
  *
  * <p>The {@linkplain dev.gramme.model.version.Register ballots} are part of a key's state. Exchanges, transfers and
@@ -73,6 +77,8 @@
  * <ul>
  *   <li>A disk that is put back to a snapshot of a running node. The node takes that for a crash, and has forgotten
  *       votes without knowing it.
+ *   <li>A copy of a write to a busy key that is delayed for longer than the key remembers, where no node can notice it:
+ *       in the network, or in a suspended machine whose monotonic clock stands still.
  *   <li>Two owners of a key that lose their data at the same time or during one change of the ring, or that
  *        are removed by force together.
  * </ul>

@@ -144,7 +144,7 @@ final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, Afte
     /** Connects the beans as CDI does in a server. */
     private Endpoint endpoint(NodeConfig config, MeterRegistry meters) {
         IdempotencyKeys idempotencyKeys = new IdempotencyKeys();
-        ItemStore items = new ItemStore(node.coordinator());
+        ItemStore items = new ItemStore(node.coordinator(), node.ring());
         IndexBuilds builds = new IndexBuilds(node.coordinator(), node.buckets());
         tables = new Tables(node.buckets(), node.accessKeys(), auditLog);
         upkeep = new TableUpkeep(

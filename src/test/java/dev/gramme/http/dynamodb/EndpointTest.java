@@ -1,8 +1,11 @@
 package dev.gramme.http.dynamodb;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gramme.model.item.ItemCall;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.runtime.beans.NotReadyException;
 import java.net.URI;
@@ -55,9 +58,10 @@ class EndpointTest {
 
     @Test
     void failures_of_the_node_become_errors_that_sdks_retry() {
-        assertThat(Replies.refusalOf(Failure.OVERLOADED, "busy").kind()).isEqualTo(Refusal.Kind.THROTTLING);
-        assertThat(Replies.refusalOf(Failure.UNAVAILABLE, "too few owners").kind().status)
-                .isEqualTo(503);
+        assertThatThrownBy(() -> ItemCall.readOf(new GetOutcome.Failed(Failure.OVERLOADED, "busy")))
+                .hasFieldOrPropertyWithValue("kind", Refusal.Kind.THROTTLING);
+        assertThatThrownBy(() -> ItemCall.readOf(new GetOutcome.Failed(Failure.UNAVAILABLE, "too few owners")))
+                .hasFieldOrPropertyWithValue("kind.status", 503);
         assertThat(Replies.refusalOf(new NotReadyException("starting")).kind().status)
                 .isEqualTo(503);
     }

@@ -108,15 +108,14 @@ class LargeRequestsTest {
 
     @Test
     void writes_that_must_read_large_items_come_back_unprocessed_as_they_were_sent() {
-        putBatch(3, LIST).isOk();
-        String puts = joined(
-                3,
-                i -> "{PutRequest:{Item:{%s, l:%s}}}"
-                        .formatted(key(i), "{L:[" + joined(50_000, n -> "{N:'1'}") + "]}"));
+        dynamo.create(table("merged", "id:S", "nr:N").kind(TableKind.ALWAYS_WRITABLE));
+        String item = "{%s, s:{S:'" + "x".repeat(300_000) + "'}}";
+        IntStream.range(0, 3).forEach(i -> dynamo.put("merged", item.formatted(key(i))));
+        String puts =
+                joined(3, i -> "{PutRequest:{Item:" + item.replace('x', 'y').formatted(key(i)) + "}}");
 
-        JsonNode left = dynamo.send(
-                        "BatchWriteItem", "{RequestItems:{shop:[%s]}, ReturnConsumedCapacity:'TOTAL'}", puts)
-                .at("/UnprocessedItems/shop");
+        JsonNode left = dynamo.send("BatchWriteItem", "{RequestItems:{merged:[%s]}}", puts)
+                .at("/UnprocessedItems/merged");
 
         assertThat(left.size()).isEqualTo(2);
         assertThat(left.valueStream().toList())

@@ -61,7 +61,8 @@ class TableUpkeepTest {
         StoredTable stored = dynamo.stored("doomed");
         Key key = stored.keyOf(WireItems.item(Answer.parse("{id:{S:'ann'}}")));
         dynamo.send("DeleteTable", "{TableName:'doomed'}").isOk();
-        ItemStore items = new ItemStore(dynamo.node().coordinator());
+        ItemStore items =
+                new ItemStore(dynamo.node().coordinator(), dynamo.node().ring());
         assertThat(DynamoDbServer.await(items.get(stored, key, true))).isPresent();
 
         eventually(() -> {

@@ -345,6 +345,11 @@ public final class MiniCluster {
         }
     }
 
+    /** Advances the clock without ticks, as if all processes were paused. */
+    public void pause(long millis) {
+        nanos += millis * 1_000_000L;
+    }
+
     public long wallMillis() {
         return 1_700_000_000_000L + nanos / 1_000_000;
     }

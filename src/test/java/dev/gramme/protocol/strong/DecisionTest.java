@@ -2,8 +2,10 @@ package dev.gramme.protocol.strong;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.document.Change;
+import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
@@ -16,6 +18,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
@@ -33,16 +36,36 @@ class DecisionTest {
 
     /** Carries out the requests with these numbers in one round, and returns the outcome of the last one. */
     private PutOutcome round(long seconds, int first, int last) {
-        Decision decision =
-                new Decision(state, new NodeId("n1"), 2, () -> new Dot(7, ++counter), START_MILLIS + 1_000 * seconds);
+        Decision decision = decision(seconds);
         PutOutcome outcome = null;
         for (int number = first; number <= last; number++) {
-            Action patch = ONE_MORE.asPatch(Bytes.utf8("request " + number));
-            outcome = decision.carryOut(
-                    new PutCommand(KEY, CausalContext.EMPTY, 0, patch, RequestOptions.DEFAULT).withMode(Terms.NONE));
+            outcome = decision.carryOut(increment(number));
         }
         state = decision.proposal(new Ballot(1, 7, counter));
         return outcome;
+    }
+
+    private Decision decision(long seconds) {
+        return new Decision(state, new NodeId("n1"), 2, () -> new Dot(7, ++counter), START_MILLIS + 1_000 * seconds);
+    }
+
+    private static PutCommand increment(int number) {
+        return command(ONE_MORE.asPatch(Bytes.utf8("request " + number)));
+    }
+
+    private static PutCommand command(Action action) {
+        return new PutCommand(KEY, CausalContext.EMPTY, 0, action, RequestOptions.DEFAULT).withMode(Terms.NONE);
+    }
+
+    /** Puts a value that lives for three seconds from now, and returns the expiry in the answer. */
+    private long lease(long seconds, int number) {
+        Content lease = Content.value(Bytes.utf8("worker " + number), "text/plain")
+                .withIdempotencyKey(Bytes.utf8("lease " + number))
+                .withExpiry(START_MILLIS + 1_000 * (seconds + 3));
+        Decision decision = decision(seconds);
+        PutOutcome outcome = decision.carryOut(command(new Action.Put(lease)));
+        state = decision.proposal(new Ballot(1, 7, counter));
+        return ((PutOutcome.Written) outcome).expiresMillis();
     }
 
     private String value() {
@@ -78,6 +101,45 @@ class DecisionTest {
 
         assertEquals(Failure.OVERLOADED, ((PutOutcome.Failed) round(1, 2, 2)).failure());
         assertInstanceOf(PutOutcome.Written.class, round(RecentRequests.ALL_SECONDS + 1, 2, 2));
+    }
+
+    @Test
+    void a_late_command_does_nothing_if_the_key_may_have_forgotten_it() {
+        round(0, 1, 1_000);
+
+        assertInstanceOf(PutOutcome.Indeterminate.class, decision(25).carryOutLate(increment(1)));
+        assertInstanceOf(PutOutcome.Written.class, decision(25).carryOutLate(increment(1_000)));
+    }
+
+    @Test
+    void a_late_command_acts_on_a_key_that_has_forgotten_nothing() {
+        round(0, 1, RecentRequests.LASTING - 1);
+
+        assertInstanceOf(PutOutcome.Written.class, decision(25).carryOutLate(increment(1_000)));
+    }
+
+    @Test
+    void the_retry_of_a_replaced_lease_gets_its_first_expiry_or_none() {
+        lease(0, 1);
+        lease(5, 2);
+        assertEquals(START_MILLIS + 3_000, lease(6, 1));
+
+        lease(RecentRequests.ALL_SECONDS + 1, 3);
+        assertEquals(0, lease(RecentRequests.ALL_SECONDS + 2, 1));
+    }
+
+    @Test
+    void remembered_answers_are_bounded_and_look_like_requests_from_1970() {
+        IntStream.rangeClosed(1, 1_000).forEach(number -> lease(0, number));
+
+        ByteReader rows = new ByteReader(Register.of(state).requests());
+        int answerRows = rows.remaining() / 16 - 1_000;
+        assertTrue(answerRows > 0 && answerRows * 12 <= RecentAnswers.MAX_BYTES + 12, answerRows + " rows");
+        for (int row = 0; rows.remaining() > 0; row++) {
+            rows.int64("hash");
+            assertEquals(row < answerRows ? 0 : START_MILLIS / 1_000, rows.int32("time"));
+            rows.int32("rest");
+        }
     }
 
     @Test

@@ -11,6 +11,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
@@ -22,6 +23,7 @@ import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.Workload;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Read;
 import dev.gramme.sim.history.StrongOperation;
@@ -55,6 +57,10 @@ public final class StrongClient {
     private final String name;
     private final RequestOptions options;
     private final long thinkNanos;
+    private final int patienceMillis;
+    /** Requests then have the longest timeout, but the client gives up early and avoids a paused node. */
+    private final boolean hasLongPauses;
+
     private final SortedMap<Key, Known> known = new TreeMap<>();
     private int operations;
     private boolean finished;
@@ -65,7 +71,10 @@ public final class StrongClient {
         this.name = name;
         this.random = cluster.random().fork(name);
         this.thinkNanos = thinkNanos;
-        this.options = RequestOptions.DEFAULT.withTimeoutMillis(random.chance(0.5) ? 700 : LONG_TIMEOUT_MILLIS);
+        this.patienceMillis = random.chance(0.5) ? 700 : LONG_TIMEOUT_MILLIS;
+        this.hasLongPauses = cluster.scenario().faults().contains(Fault.LONG_PAUSE);
+        this.options = RequestOptions.DEFAULT.withTimeoutMillis(
+                hasLongPauses ? RequestOptions.MAX_TIMEOUT_MILLIS : patienceMillis);
     }
 
     /** Returns the clients of a simulation. */
@@ -112,6 +121,8 @@ public final class StrongClient {
     private List<NodeProcess> serving() {
         return cluster.serving().stream()
                 .filter(process -> cluster.node(process.node()).buckets().containsKey(Bucket.STRONG))
+                .filter(process ->
+                        !hasLongPauses || !cluster.node(process.node()).isPaused())
                 .toList();
     }
 
@@ -250,7 +261,7 @@ public final class StrongClient {
     }
 
     private long patienceNanos() {
-        return (options.timeoutMillis() + 1_000) * Timeline.MILLI;
+        return (patienceMillis + 1_000) * Timeline.MILLI;
     }
 
     private static StrongOperation.Result resultOf(@Nullable PutOutcome outcome) {
@@ -273,6 +284,9 @@ public final class StrongClient {
             return Set.of();
         }
         JsonObject json = new JsonObject(content.value().text());
+        if (json.containsKey("id")) {
+            return ItemClient.namesIn(StoredItems.decode(content.value()));
+        }
         Set<String> names = new TreeSet<>();
         json.getJsonArray("names").forEach(each -> names.add((String) each));
         if (json.getInteger("count") != names.size()) {
@@ -284,7 +298,7 @@ public final class StrongClient {
 
     private void unanswered(
             NodeProcess process, Key key, StrongOperation operation, @Nullable Object outcome, long askedNanos) {
-        if (options.timeoutMillis() == LONG_TIMEOUT_MILLIS) {
+        if (patienceMillis == LONG_TIMEOUT_MILLIS) {
             cluster.strongMajorities().unanswered(process.node(), key, operation + " got " + outcome, askedNanos);
         }
     }

@@ -33,6 +33,11 @@ public final class SimClock {
         monotonicOffsetNanos = offsetNanos;
     }
 
+    /** Sets the monotonic clock back. */
+    public void miss(long nanos) {
+        monotonicOffsetNanos -= nanos;
+    }
+
     public void skew(long offsetMillis, double rate) {
         wallOffsetMillis = offsetMillis;
         wallRate = rate;

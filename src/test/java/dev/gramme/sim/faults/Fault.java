@@ -109,7 +109,9 @@ public enum Fault {
      */
     RETURN_AFTER_REMOVAL,
     /** Some nodes begin with a released program and are upgraded one after another. Named scenarios only. */
-    ROLLING_UPGRADE;
+    ROLLING_UPGRADE,
+    /** A proposer pauses for nearly the whole run, while a forwarded write waits there. Named scenarios only. */
+    LONG_PAUSE;
 
     private final String stream;
 

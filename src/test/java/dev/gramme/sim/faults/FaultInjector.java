@@ -70,6 +70,8 @@ public final class FaultInjector {
                 wipeWhileOthersJoin(cluster.nodes().getFirst(), dice);
             } else if (fault == Fault.SECOND_FOUNDING) {
                 wipeAndFoundAgain(cluster.nodes().getFirst(), dice);
+            } else if (fault == Fault.LONG_PAUSE) {
+                timeline.after(Timeline.SECOND, () -> cluster.whenStrongWriteWaits(this::pauseForLong));
             } else if (fault == Fault.RETURN_AFTER_REMOVAL) {
                 new ReturningMembers(cluster, () -> healed).begin(dice);
             } else {
@@ -84,6 +86,16 @@ public final class FaultInjector {
         ringChanges.whenChanging(() -> timeline.after(
                 dice.exponential(100 * Timeline.MILLI),
                 () -> applyFor(dice.exponential(Timeline.SECOND), founder::wipeDisk, founder::start)));
+    }
+
+    private void pauseForLong(SimNode proposer) {
+        if (!healed) {
+            long nanos = (cluster.scenario().faultSeconds() - 4) * Timeline.SECOND;
+            applyFor(nanos, proposer::pause, () -> {
+                proposer.clock().miss(cluster.tampering().unnoticedNanos(nanos));
+                proposer.resume();
+            });
+        }
     }
 
     private void wipeAndFoundAgain(SimNode founder, Randomness dice) {
@@ -133,6 +145,7 @@ public final class FaultInjector {
                     FLAPPING,
                     WIPE_FOUNDER,
                     SECOND_FOUNDING,
+                    LONG_PAUSE,
                     RETURN_AFTER_REMOVAL -> {}
             case SPLIT -> split(new NetworkSplit(pickNodes(dice, cluster.nodes().size() / 2), false), nanos);
             case ISOLATE_ONE -> split(new NetworkSplit(pickNodes(dice, 1), false), nanos);

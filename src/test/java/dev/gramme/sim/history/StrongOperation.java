@@ -96,11 +96,11 @@ public final class StrongOperation {
         }
     }
 
-    boolean isDecided() {
+    public boolean isDecided() {
         return result.compareTo(Result.DONE) >= 0;
     }
 
-    boolean mayHaveActed() {
+    public boolean mayHaveActed() {
         return isDecided() || (kind != Kind.READ && (result == Result.UNKNOWN || attemptsUnderWay > 0));
     }
 

@@ -213,6 +213,12 @@ enum Mutant {
             "strong keys beside isolated nodes", StrongKeysAreLinearizable.class, StrongMutants.ForgetsBallots::new),
     FORGETS_STRONG_REQUESTS(
             "strong keys beside crashes", StrongKeysAreLinearizable.class, StrongMutants.ForgetsRequests::new),
+    OVERLOOKS_LONG_PAUSES(
+            "strong keys during pauses longer than their memory",
+            StrongKeysAreLinearizable.class,
+            StrongMutants.OverlooksLongPauses::new),
+    DECIDES_ITEMS_AT_ANY_NODE(
+            "items during crashes", StrongKeysAreLinearizable.class, StrongMutants.DecidesItemsAtAnyNode::new),
     READS_ONE_OWNER(
             "strong keys beside isolated nodes", StrongKeysAreLinearizable.class, StrongMutants.ReadsOneOwner::new),
     IGNORES_ACCEPTED_STATES(

@@ -10,6 +10,7 @@ import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.sim.Tampering;
+import dev.gramme.sim.engine.Timeline;
 import java.util.function.UnaryOperator;
 
 /** Mutants that break the rules of strong buckets. The model in {@code strong.model} breaks those of rarer races. */
@@ -56,6 +57,22 @@ final class StrongMutants {
                     ? new Event.Received(
                             from, new Vote(vote.id(), vote.status(), true, vote.ballot(), true, VersionSet.EMPTY))
                     : event;
+        }
+    }
+
+    /** After a long pause, a node refuses new requests for a moment, but takes those that it holds for fresh. */
+    static final class OverlooksLongPauses implements Tampering {
+        @Override
+        public long unnoticedNanos(long pauseNanos) {
+            return pauseNanos - 2 * Timeline.SECOND;
+        }
+    }
+
+    /** The node that a client asks tests the condition of an item, so the key does not remember a refusal. */
+    static final class DecidesItemsAtAnyNode implements Tampering {
+        @Override
+        public boolean writesItemsWithReads() {
+            return true;
         }
     }
 

@@ -8,6 +8,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.CoordinatorLimits;
 import dev.gramme.protocol.coordinator.Operation;
+import dev.gramme.protocol.coordinator.Proposer;
 import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
@@ -36,6 +37,8 @@ public final class ForwardedPut extends Operation {
     /** Candidates that have the put and have not answered. */
     private final List<NodeId> silent = new ArrayList<>(2);
 
+    private final long lateNanos;
+
     private int next;
     private long retryNanos = NEVER;
     private PutOutcome.Failed refusal;
@@ -43,13 +46,16 @@ public final class ForwardedPut extends Operation {
     private boolean answered;
 
     private ForwardedPut(
-            long id,
             PutRequest request,
             List<NodeId> candidates,
             PutOutcome.Failed refusal,
-            long fence,
+            EventContext event,
             CoordinatorContext context) {
-        super(id, request.partition(), fence);
+        super(
+                event.out().nextId(RequestOrigin.COORDINATOR),
+                request.partition(),
+                event.cluster().purgeFences().fence(request.partition()));
+        this.lateNanos = request.isStrong() && !request.isRead() ? event.nanosIn(Proposer.FRESH_MILLIS) : NEVER;
         this.request = request;
         this.command = (PutCommand) request.write();
         this.candidates = candidates;
@@ -68,9 +74,7 @@ public final class ForwardedPut extends Operation {
             PutOutcome.Failed refusal,
             EventContext event,
             CoordinatorContext context) {
-        long fence = event.cluster().purgeFences().fence(request.partition());
-        ForwardedPut put = new ForwardedPut(
-                event.out().nextId(RequestOrigin.COORDINATOR), request, candidates, refusal, fence, context);
+        ForwardedPut put = new ForwardedPut(request, candidates, refusal, event, context);
         context.operations().add(put);
         put.tryNext(event);
         context.operations().stepped(put);
@@ -83,7 +87,8 @@ public final class ForwardedPut extends Operation {
 
     private void tryNext(EventContext event) {
         retryNanos = NEVER;
-        while (next < candidates.size()) {
+        // After a pause of this node, a strong key may have forgotten that it has applied an earlier copy.
+        while (next < candidates.size() && event.nanos() < lateNanos) {
             NodeId candidate = candidates.get(next++);
             if (candidate.equals(context.self())) {
                 PutOutcome.Failed refused = context.operations().startInPlaceOf(this, () -> startHere(event));

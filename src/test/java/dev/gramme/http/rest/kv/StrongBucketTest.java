@@ -10,6 +10,7 @@ import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -267,6 +268,19 @@ class StrongBucketTest {
                 put(last, "3", "Gramme-Context", header(retry, "Gramme-Context"))
                         .status());
         assertEquals("2", text(get(first)));
+    }
+
+    @Test
+    void after_a_long_pause_a_write_is_sent_to_no_further_owner() {
+        five.lost = flight -> flight.to().equals(first);
+        PutCommand put = five.command(KEY, CausalContext.EMPTY, "1").withTimeoutMillis(30_000);
+        long request = five.send(outsider, put);
+
+        five.pause(20_000);
+        five.pass(10_010);
+
+        assertThat(five.puts.get(request)).isInstanceOf(PutOutcome.Indeterminate.class);
+        assertEquals(404, get(second).status());
     }
 
     @Test

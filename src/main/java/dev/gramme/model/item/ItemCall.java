@@ -1,0 +1,50 @@
+package dev.gramme.model.item;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt of a client's write.
+ *
+ * @param key of the item in the table's bucket
+ * @param idempotencyKey the same in all attempts of a call, and in no other write of this key
+ * @param mayBeRetry whether an earlier attempt may have been carried out, or may still be
+ */
+public record ItemCall(Key key, ItemWrite write, Bytes idempotencyKey, boolean mayBeRetry) {
+    /** @param hasOlderOwners whether an owner of the key runs a version that can't propose writes of items */
+    public ItemStep begin(boolean hasOlderOwners) {
+        return write.table().isAlwaysWritable()
+                ? new MergedItemWrite(this).begin()
+                : new StrongItemWrite(this).begin(hasOlderOwners);
+    }
+
+    /** @param item null for a delete */
+    static Content contentOf(@Nullable Item item, Bytes idempotencyKey) {
+        return (item == null ? Content.delete() : Content.value(StoredItems.encode(item), StoredItems.CONTENT_TYPE))
+                .withIdempotencyKey(idempotencyKey);
+    }
+
+    /** @throws Refusal if the read has failed */
+    public static GetOutcome.Read readOf(GetOutcome outcome) {
+        return switch (outcome) {
+            case GetOutcome.Read read -> read;
+            case GetOutcome.Failed failed -> throw refusalOf(failed.failure(), failed.detail());
+        };
+    }
+
+    /** Refuses a request that has had no effect, with an error that SDKs retry. */
+    static Refusal refusalOf(Failure failure, String detail) {
+        return new Refusal(failure == Failure.OVERLOADED ? Refusal.Kind.THROTTLING : Refusal.Kind.UNAVAILABLE, detail);
+    }
+
+    static Refusal unknown(String detail) {
+        return new Refusal(Refusal.Kind.INTERNAL, "The write may have been carried out: " + detail);
+    }
+}

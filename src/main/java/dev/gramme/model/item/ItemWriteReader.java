@@ -1,0 +1,125 @@
+package dev.gramme.model.item;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.expression.Condition;
+import dev.gramme.model.expression.Operand;
+import dev.gramme.model.expression.Path;
+import dev.gramme.model.expression.Update;
+import dev.gramme.model.table.KeySchema;
+import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.table.TableIndex;
+import dev.gramme.model.table.Value;
+import dev.gramme.model.version.Bytes;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/** Reads what {@link ItemWriteWriter} has written. The table of the result has only its keys and indexes. */
+final class ItemWriteReader {
+    private final ByteReader in;
+    private final List<String> names = new ArrayList<>();
+    private final List<Value> values = new ArrayList<>();
+
+    private ItemWriteReader(Bytes bytes) {
+        this.in = new ByteReader(bytes);
+    }
+
+    static ItemWrite decode(Bytes bytes) {
+        return new ItemWriteReader(bytes).write();
+    }
+
+    private ItemWrite write() {
+        return new ItemWrite(
+                new Table("", key(), list(in, this::index), JsonNodeFactory.instance.objectNode()),
+                StoredItems.decode(in.bytes("an item")),
+                in.flag("delete"),
+                in.flag("update") ? new Update(list(in, this::action), in.flag("expression")) : null,
+                in.flag("condition") ? condition() : null,
+                new ItemWrite.Shown(constant(ItemWrite.Returned.values()), in.flag("on failure"), in.flag("capacity")));
+    }
+
+    private KeySchema key() {
+        List<KeySchema.Attribute> all = list(in, () -> new KeySchema.Attribute(name(), constant(Value.Type.values())));
+        return new KeySchema(all.getFirst(), all.size() > 1 ? all.getLast() : null);
+    }
+
+    private TableIndex index() {
+        return new TableIndex(
+                in.text("an index"),
+                in.flag("global"),
+                key(),
+                in.flag("projection") ? new LinkedHashSet<>(list(in, this::name)) : null);
+    }
+
+    private Update.Action action() {
+        return new Update.Action(constant(Update.Kind.values()), path(), operand());
+    }
+
+    private Condition condition() {
+        Condition.Operator[] operators = Condition.Operator.values();
+        int tag = in.count("a condition", 2 + operators.length);
+        return switch (tag) {
+            case 0 -> new Condition.All(list(in, this::condition));
+            case 1 -> new Condition.Any(list(in, this::condition));
+            case 2 -> new Condition.Not(list(in, this::condition).getFirst());
+            default -> new Condition.Test(operators[tag - 3], list(in, this::operand));
+        };
+    }
+
+    private Operand operand() {
+        int tag = in.count("an operand", 6);
+        if (tag < 2) {
+            return tag == 0 ? path() : new Operand.Literal(list(in, this::value).getFirst());
+        }
+        List<Operand> parts = list(in, this::operand);
+        return switch (tag) {
+            case 2 -> new Operand.Size(parts.getFirst());
+            case 3 -> new Operand.IfNotExists(parts.getFirst(), parts.getLast());
+            case 4 -> new Operand.ListAppend(parts.getFirst(), parts.getLast());
+            default -> new Operand.Sum(parts.getFirst(), parts.getLast(), tag == 6);
+        };
+    }
+
+    private Path path() {
+        return new Path(list(in, this::step));
+    }
+
+    private Path.Step step() {
+        return in.flag("name") ? new Path.Name(name()) : new Path.Position(in.count("a position", Integer.MAX_VALUE));
+    }
+
+    private String name() {
+        return numbered(names, () -> in.text("a name"));
+    }
+
+    private Value value() {
+        return numbered(
+                values,
+                () -> Objects.requireNonNull(
+                        StoredItems.decode(in.bytes("a value")).get("")));
+    }
+
+    private <T> T numbered(List<T> known, Supplier<T> reading) {
+        int number = in.count("the number of a name or value", known.size());
+        if (number == known.size()) {
+            known.add(reading.get());
+        }
+        return known.get(number);
+    }
+
+    private <T> T constant(T[] all) {
+        return all[in.count("a constant", all.length - 1)];
+    }
+
+    static <T> List<T> list(ByteReader in, Supplier<T> reading) {
+        List<T> all = new ArrayList<>();
+        for (int left = in.items("parts", 1); left > 0; left--) {
+            all.add(reading.get());
+        }
+        return all;
+    }
+}

@@ -1,0 +1,145 @@
+package dev.gramme.model.item;
+
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.expression.Condition;
+import dev.gramme.model.expression.Operand;
+import dev.gramme.model.expression.Path;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.KeySchema;
+import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.table.TableIndex;
+import dev.gramme.model.table.Value;
+import dev.gramme.model.version.Bytes;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes a write for its proposer, with the keys of its table. The bytes, and so the order of the constants of the
+ * enums in them, are part of the wire format.
+ *
+ * <p>Expressions can use one long name or value a thousand times. So each has a number, and is written only once.
+ */
+final class ItemWriteWriter {
+    /** Leaves room in a message. */
+    private static final int MAX_BYTES = 8 << 20;
+
+    private final ByteWriter out = new ByteWriter(256);
+    private final Map<String, Integer> names = new HashMap<>();
+    private final IdentityHashMap<Value, Integer> values = new IdentityHashMap<>();
+
+    private ItemWriteWriter() {}
+
+    /** @throws Refusal if the item or the values of the expressions are too long as JSON */
+    static Bytes encode(ItemWrite write) {
+        ItemWriteWriter writer = new ItemWriteWriter();
+        writer.write(write);
+        return writer.out.toBytes();
+    }
+
+    private void write(ItemWrite write) {
+        key(write.table().key());
+        list(write.table().indexes(), this::index);
+        out.bytes(StoredItems.encode(write.item())).flag(write.isDelete());
+        optional(write.update(), update -> {
+            list(update.actions(), action -> {
+                out.u8(action.kind().ordinal());
+                path(action.path());
+                operand(action.operand());
+            });
+            out.flag(update.isExpression());
+        });
+        optional(write.condition(), this::condition);
+        ItemWrite.Shown shown = write.shown();
+        out.u8(shown.returned().ordinal()).flag(shown.onFailure()).flag(shown.capacity());
+    }
+
+    private void key(KeySchema key) {
+        list(key.attributes(), attribute -> {
+            name(attribute.name());
+            out.u8(attribute.type().ordinal());
+        });
+    }
+
+    private void index(TableIndex index) {
+        out.text(index.name()).flag(index.isGlobal());
+        key(index.key());
+        optional(index.projected(), projected -> list(List.copyOf(projected), this::name));
+    }
+
+    private void condition(Condition condition) {
+        switch (condition) {
+            case Condition.All all -> tagged(0, all.parts(), this::condition);
+            case Condition.Any any -> tagged(1, any.parts(), this::condition);
+            case Condition.Not not -> tagged(2, List.of(not.part()), this::condition);
+            case Condition.Test test -> tagged(3 + test.operator().ordinal(), test.operands(), this::operand);
+        }
+    }
+
+    private void operand(Operand operand) {
+        switch (operand) {
+            case Path path -> tagged(0, path.steps(), this::step);
+            case Operand.Literal literal -> tagged(1, List.of(literal.value()), this::value);
+            case Operand.Size size -> tagged(2, List.of(size.of()), this::operand);
+            case Operand.IfNotExists call -> tagged(3, List.of(call.path(), call.otherwise()), this::operand);
+            case Operand.ListAppend call -> tagged(4, List.of(call.first(), call.second()), this::operand);
+            case Operand.Sum sum -> tagged(sum.subtracts() ? 6 : 5, List.of(sum.first(), sum.second()), this::operand);
+        }
+    }
+
+    private void path(Path path) {
+        list(path.steps(), this::step);
+    }
+
+    private void step(Path.Step step) {
+        out.flag(step instanceof Path.Name);
+        switch (step) {
+            case Path.Name(String name) -> name(name);
+            case Path.Position(int index) -> out.count(index);
+        }
+    }
+
+    private void name(String name) {
+        if (isFirstUse(name, names)) {
+            out.text(name);
+        }
+    }
+
+    private void value(Value value) {
+        if (isFirstUse(value, values)) {
+            out.bytes(StoredItems.encode(new Item(Map.of("", value))));
+        }
+        if (out.size() > MAX_BYTES) {
+            throw Refusal.invalid("ExpressionAttributeValues exceeds max size");
+        }
+    }
+
+    /** Writes the number of a name or a value. */
+    private <T> boolean isFirstUse(T used, Map<T, Integer> numbers) {
+        int next = numbers.size();
+        Integer known = numbers.putIfAbsent(used, next);
+        out.count(known == null ? next : known);
+        return known == null;
+    }
+
+    private <T> void tagged(int tag, List<T> parts, Consumer<T> each) {
+        out.u8(tag);
+        list(parts, each);
+    }
+
+    private <T> void list(List<T> all, Consumer<T> each) {
+        out.count(all.size());
+        all.forEach(each);
+    }
+
+    private <T> void optional(@Nullable T value, Consumer<T> writing) {
+        out.flag(value != null);
+        if (value != null) {
+            writing.accept(value);
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package dev.gramme.model.item;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.model.document.Change;
+import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.document.RefusedChangeException;
+import dev.gramme.model.expression.Path;
+import dev.gramme.model.expression.Update;
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.table.Value;
+import dev.gramme.model.version.VersionSet;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The steps of a write in an always-writable table: a read, and a change of a document. Its condition is about what the
+ * read finds, which may lack concurrent writes.
+ *
+ * <p>A retry that is refused, or finds nothing to delete, stores an empty change all the same. The document remembers
+ * it, so that a delayed earlier attempt does not act after the client has its answer.
+ */
+public final class MergedItemWrite {
+    /** Short, because the network may just have split, and then the attempt with a single node is what counts. */
+    private static final int MAJORITY_MILLIS = 1_000;
+
+    public static final RequestOptions MAJORITY = RequestOptions.DEFAULT.withTimeoutMillis(MAJORITY_MILLIS);
+    public static final RequestOptions ANY_NODE =
+            new RequestOptions(1, 1, false, RequestOptions.DEFAULT_TIMEOUT_MILLIS, null);
+
+    private final ItemCall call;
+    private final ItemWrite write;
+
+    MergedItemWrite(ItemCall call) {
+        this.call = call;
+        this.write = call.write();
+    }
+
+    ItemStep begin() {
+        return new ItemStep.Get(
+                new GetCommand(call.key(), MAJORITY),
+                first -> first instanceof GetOutcome.Read read
+                        ? decide(read)
+                        : new ItemStep.Get(new GetCommand(call.key(), ANY_NODE), any -> decide(ItemCall.readOf(any))));
+    }
+
+    private ItemStep decide(GetOutcome.Read read) {
+        Item before = write.table().itemIn(read.latestValue());
+        Action delete = new Action.Put(ItemCall.contentOf(null, call.idempotencyKey()));
+        if (DocumentState.remembers(read.replicaState(), delete)) {
+            // Concurrent clients of such a table may be shown the same item anyway.
+            return new ItemStep.Done(ItemResult.of(write, before, before));
+        }
+        // Under another idempotency key, because the call's own one means that it was carried out.
+        Action refused = Change.RENEWAL.asPatch(call.idempotencyKey().sha256());
+        if (write.condition() != null && DocumentState.remembers(read.replicaState(), refused)) {
+            throw write.conditionFailed(before);
+        }
+        Item after;
+        try {
+            after = write.appliedTo(before);
+        } catch (Refusal refusal) {
+            if (!call.mayBeRetry() || refusal.kind() != Refusal.Kind.CONDITION_FAILED) {
+                throw refusal;
+            }
+            return store(refused, read, () -> {
+                throw refusal;
+            });
+        }
+        ItemStep done = new ItemStep.Done(ItemResult.of(write, before, after));
+        if (after == null) {
+            return before == null && !call.mayBeRetry() ? done : store(delete, read, () -> done);
+        }
+        Change change = Change.patch(StoredItems.bytes(operations(before, after)));
+        return store(change.asPatch(call.idempotencyKey()), read, () -> done);
+    }
+
+    /** Writes to a majority if it can, and otherwise to any node. */
+    private ItemStep store(Action action, GetOutcome.Read read, Supplier<ItemStep> then) {
+        VersionSet seen = read.versions();
+        PutCommand command =
+                new PutCommand(call.key(), seen.context(), seen.latestTime(), action, MAJORITY).withFound(read);
+        return new ItemStep.Put(
+                command,
+                first -> isDone(first)
+                        ? then.get()
+                        : new ItemStep.Put(command.withOptions(ANY_NODE), second -> {
+                            check(first, second);
+                            return then.get();
+                        }));
+    }
+
+    private static boolean isDone(PutOutcome outcome) {
+        return outcome instanceof PutOutcome.Written
+                || (outcome instanceof PutOutcome.Failed failed && failed.failure() == Failure.IDEMPOTENCY_KEY_REUSED);
+    }
+
+    /** @throws RefusedChangeException if the item would go beyond the limits of documents */
+    private static void check(PutOutcome first, PutOutcome second) {
+        if (isDone(second)) {
+            return;
+        }
+        if (first instanceof PutOutcome.Failed && second instanceof PutOutcome.Failed(Failure why, String detail)) {
+            throw why == Failure.CHANGE_REFUSED ? new RefusedChangeException(detail) : ItemCall.refusalOf(why, detail);
+        }
+        throw ItemCall.unknown("no node has confirmed it");
+    }
+
+    /** Returns the operations of documents that make {@code after} of {@code before}. */
+    private ObjectNode operations(@Nullable Item before, Item after) {
+        ObjectNode operations = JsonNodeFactory.instance.objectNode();
+        Update update = write.update();
+        if (update == null) {
+            operations.putObject("set").set("", StoredItems.plain(after));
+            return operations;
+        }
+        // The key too: a concurrent delete removes all that this change does not write.
+        write.item()
+                .attributes()
+                .forEach((name, value) ->
+                        operations.withObjectProperty("set").set(StoredItems.pointer(name), StoredItems.typed(value)));
+        for (Update.Action action : update.actions()) {
+            add(action, before == null ? Item.EMPTY : before, after, operations);
+        }
+        return operations;
+    }
+
+    private static void add(Update.Action action, Item before, Item after, ObjectNode operations) {
+        // A list is one value.
+        Path path = action.path().first((int) action.path().steps().stream()
+                .takeWhile(Path.Name.class::isInstance)
+                .count());
+        String pointer = path.steps().stream()
+                .map(step -> StoredItems.pointer(step.toString()))
+                .collect(Collectors.joining("/M"));
+        boolean isMerged =
+                path.equals(action.path()) && (action.kind() == Update.Kind.ADD || action.kind() == Update.Kind.DELETE);
+        Value given = isMerged ? action.operand().in(before) : null;
+        Value result = path.in(after);
+        if (given instanceof Value.SetOf set) {
+            operations
+                    .withObjectProperty(action.kind() == Update.Kind.ADD ? "add" : "discard")
+                    .set(pointer + '/' + set.type(), StoredItems.plain(set));
+        } else if (given instanceof Value.Decimal amount) {
+            operations.withObjectProperty("increment").set(pointer + '/' + amount.type(), StoredItems.plain(amount));
+        } else if (result != null) {
+            operations.withObjectProperty("set").set(pointer, StoredItems.typed(result));
+        } else {
+            operations.withArrayProperty("remove").add(pointer);
+        }
+    }
+}

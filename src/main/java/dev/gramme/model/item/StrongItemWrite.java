@@ -1,0 +1,100 @@
+package dev.gramme.model.item;
+
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Terms;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.Refusal;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Version;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The steps of a write in a strong table. */
+record StrongItemWrite(ItemCall call) {
+    /** No version meets these terms. */
+    private static final Terms IMPOSSIBLE = new Terms(false, new Terms.Tags(false, List.of()), null);
+
+    private static final int MAX_READS = 20;
+
+    ItemStep begin(boolean hasOlderOwners) {
+        ItemWrite write = call.write();
+        if (write.isBlind()) {
+            return put(write.put(), CausalContext.EMPTY, Terms.NONE, outcome -> done(outcome, null, write.put()));
+        }
+        if (hasOlderOwners) {
+            return readAndCompare(MAX_READS);
+        }
+        Action change = new Action.ItemChange(ItemWriteWriter.encode(write), call.idempotencyKey());
+        return new ItemStep.Put(
+                new PutCommand(call.key(), CausalContext.EMPTY, 0, change, RequestOptions.DEFAULT).withMode(Terms.NONE),
+                outcome -> new ItemStep.Done(ProposedItemWrite.resultOf(write, outcome)));
+    }
+
+    /**
+     * For older owners: reads the item, and writes the result unless another write came between. Such a call acts only
+     * once too, but a delayed attempt can still act after a retry was refused.
+     */
+    private ItemStep readAndCompare(int readsLeft) {
+        if (readsLeft == 0) {
+            throw new Refusal(Refusal.Kind.THROTTLING, "Too many other writes of this item came first");
+        }
+        return new ItemStep.Get(
+                new GetCommand(call.key(), RequestOptions.DEFAULT), read -> compare(ItemCall.readOf(read), readsLeft));
+    }
+
+    private ItemStep compare(GetOutcome.Read read, int readsLeft) {
+        Item before = call.write().table().itemIn(read.latestValue());
+        if (read.versions().find(call.idempotencyKey()) != null) {
+            return new ItemStep.Done(ItemResult.repeated(call.write(), before));
+        }
+        Item after;
+        try {
+            after = call.write().appliedTo(before);
+        } catch (Refusal refusal) {
+            // An earlier attempt may be the reason. The key remembers it, and says so to any write.
+            return put(null, CausalContext.EMPTY, IMPOSSIBLE, outcome -> {
+                if (isRefused(outcome)) {
+                    throw refusal;
+                }
+                return done(outcome, null, null);
+            });
+        }
+        // With the context too, so that this is not taken for an earlier attempt that found no item and was refused.
+        Version present = read.visible().latestValue();
+        Terms unchanged = present == null
+                ? new Terms(true, null, Terms.Tags.ANY)
+                : new Terms(true, new Terms.Tags(false, List.of(present.dot())), null);
+        return put(
+                after,
+                read.versions().context(),
+                unchanged,
+                outcome -> isRefused(outcome) ? readAndCompare(readsLeft - 1) : done(outcome, before, after));
+    }
+
+    private static boolean isRefused(PutOutcome outcome) {
+        return outcome instanceof PutOutcome.Failed failed && failed.failure() == Failure.CONDITION_FAILED;
+    }
+
+    /** @param item null to delete it */
+    private ItemStep put(@Nullable Item item, CausalContext seen, Terms terms, Function<PutOutcome, ItemStep> then) {
+        Content content = ItemCall.contentOf(item, call.idempotencyKey());
+        return new ItemStep.Put(
+                new PutCommand(call.key(), seen, 0, content, RequestOptions.DEFAULT).withMode(terms), then);
+    }
+
+    /** A write shows no version if it was blind, or if an earlier attempt has carried it out. */
+    private ItemStep done(PutOutcome outcome, @Nullable Item before, @Nullable Item after) {
+        return new ItemStep.Done(
+                ProposedItemWrite.shownBy(outcome) == null
+                        ? ItemResult.repeated(call.write(), null)
+                        : ItemResult.of(call.write(), before, after));
+    }
+}

@@ -1,0 +1,98 @@
+package dev.gramme.protocol.strong;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.version.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The parts of recent answers that a strong key can't tell from its present value, such as the item that a delete has
+ * returned. It keeps the latest {@value #MAX_BYTES} bytes. Each request drops those that are older than {@value
+ * RecentRequests#ALL_SECONDS} seconds.
+ *
+ * <p>They are stored in front of the {@link RecentRequests}, in rows of 12 bytes that look like requests from 1970. So
+ * a proposer with an older version drops them, and keeps all requests.
+ */
+final class RecentAnswers {
+    static final int MAX_BYTES = 4_096;
+
+    private static final int ROW_BYTES = 16;
+    private static final int ROW_CONTENT_BYTES = 12;
+
+    /** A hash, a time and a length. */
+    private static final int HEAD_BYTES = 14;
+
+    private record Answer(long keyHash, int seconds, Bytes bytes) {}
+
+    /** The oldest comes first. */
+    private final List<Answer> answers = new ArrayList<>();
+
+    RecentAnswers(byte[] encoded, int rows) {
+        ByteWriter content = new ByteWriter(rows * ROW_CONTENT_BYTES);
+        for (int at = 0; at < rows * ROW_BYTES; at += ROW_BYTES) {
+            content.raw(encoded, at, Long.BYTES).raw(encoded, at + ROW_CONTENT_BYTES, Integer.BYTES);
+        }
+        ByteReader in = new ByteReader(content.array(), 0, content.size());
+        try {
+            // The rest is padding.
+            while (in.remaining() >= ROW_CONTENT_BYTES) {
+                answers.add(new Answer(in.int64("hash"), in.int32("time"), in.bytes("answer")));
+            }
+        } catch (MalformedException alteredByFault) {
+            // The key stays usable: its requests still act once.
+            answers.clear();
+        }
+    }
+
+    static int rowsIn(byte[] encoded) {
+        int rows = 0;
+        while ((rows + 1) * ROW_BYTES <= encoded.length
+                && new ByteReader(encoded, rows * ROW_BYTES + Long.BYTES, Integer.BYTES).int32("time") == 0) {
+            rows++;
+        }
+        return rows;
+    }
+
+    boolean isEmpty() {
+        return answers.isEmpty();
+    }
+
+    /** Returns empty bytes if there is no answer. */
+    Bytes of(long keyHash) {
+        return answers.stream()
+                .filter(answer -> answer.keyHash == keyHash)
+                .map(Answer::bytes)
+                .findFirst()
+                .orElse(Bytes.EMPTY);
+    }
+
+    void add(long keyHash, int nowSeconds, Bytes bytes) {
+        answers.removeIf(
+                old -> old.keyHash == keyHash || Math.abs(nowSeconds - old.seconds) > RecentRequests.ALL_SECONDS);
+        if (!bytes.isEmpty() && HEAD_BYTES + bytes.size() <= MAX_BYTES) {
+            answers.add(new Answer(keyHash, nowSeconds, bytes));
+            int size = answers.stream()
+                    .mapToInt(each -> HEAD_BYTES + each.bytes.size())
+                    .sum();
+            while (size > MAX_BYTES) {
+                size -= HEAD_BYTES + answers.removeFirst().bytes.size();
+            }
+        }
+    }
+
+    ByteWriter encode() {
+        ByteWriter content = new ByteWriter(256);
+        answers.forEach(
+                answer -> content.int64(answer.keyHash).int32(answer.seconds).bytes(answer.bytes));
+        while (content.size() % ROW_CONTENT_BYTES != 0) {
+            content.u8(0);
+        }
+        ByteWriter rows = new ByteWriter(2 * content.size());
+        for (int at = 0; at < content.size(); at += ROW_CONTENT_BYTES) {
+            rows.raw(content.array(), at, Long.BYTES).int32(0).raw(content.array(), at + Long.BYTES, Integer.BYTES);
+        }
+        return rows;
+    }
+}

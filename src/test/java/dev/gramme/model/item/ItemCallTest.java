@@ -1,0 +1,222 @@
+package dev.gramme.model.item;
+
+import static dev.gramme.model.item.ItemWrites.number;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.gramme.model.item.ItemWrite.Returned;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.table.Value;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.Vote;
+import dev.gramme.protocol.node.MiniCluster;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Attempts of the same call at several nodes, each with the planes of production. */
+class ItemCallTest {
+    private static final Key KEY = Key.of("shop", "ann");
+    private static final String IF_ABSENT = "attribute_not_exists(id)";
+    private static final String ADD = "ADD n :n";
+    private static final String CONDITION_FAILED = "The conditional request failed";
+
+    private final MiniCluster five = new MiniCluster(5, 3);
+    private final NodeId outsider = five.nonOwner(KEY);
+    private Table table;
+    private boolean hasOlderOwners;
+    private Runnable afterNextRead = () -> {};
+    private int calls;
+
+    @BeforeEach
+    void makeStrong() {
+        use(ConflictPolicy.STRONG);
+    }
+
+    private void use(ConflictPolicy policy) {
+        table = policy == ConflictPolicy.STRONG ? ItemWrites.STRONG : ItemWrites.ALWAYS_WRITABLE;
+        five.bucket("shop", policy);
+    }
+
+    private ItemCall call(String what, String condition, Returned returned, Value n) {
+        ItemWrite write = ItemWrites.of(table, what, condition, returned, Map.of("n", n));
+        return new ItemCall(KEY, write, Bytes.utf8("call " + ++calls), true);
+    }
+
+    private ItemCall call(String what, String condition, Returned returned) {
+        return call(what, condition, returned, number(1));
+    }
+
+    private void other(String what) {
+        run(call(what, "", Returned.NONE));
+    }
+
+    /** Returns the attribute {@code n} of the answer. */
+    private @Nullable Value run(ItemCall call) {
+        ItemStep step = call.begin(hasOlderOwners);
+        while (true) {
+            switch (step) {
+                case ItemStep.Get get -> {
+                    GetOutcome outcome = five.gets.get(five.send(outsider, get.command()));
+                    Runnable meanwhile = afterNextRead;
+                    afterNextRead = () -> {};
+                    meanwhile.run();
+                    step = get.then().apply(outcome);
+                }
+                case ItemStep.Put put -> step = put.then().apply(five.puts.get(five.send(outsider, put.command())));
+                case ItemStep.Done done -> {
+                    return ItemWrites.returnedBy(done.result()).get("n");
+                }
+            }
+        }
+    }
+
+    private @Nullable Value stored() {
+        return StoredItems.decode(five.get(outsider, KEY).latestValue()).get("n");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STRONG", "MERGE"})
+    void a_refused_put_does_not_take_the_lock_with_a_delayed_attempt(ConflictPolicy policy) {
+        use(policy);
+        other("PUT");
+        ItemCall take = call("PUT", IF_ABSENT, Returned.NONE);
+        assertThatThrownBy(() -> run(take)).hasMessage(CONDITION_FAILED);
+        assertThat(stored()).isEqualTo(number(1));
+        other("DELETE");
+
+        assertThatThrownBy(() -> run(take)).hasMessage(CONDITION_FAILED);
+
+        assertThat(stored()).isNull();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"STRONG", "MERGE"})
+    void a_delete_of_nothing_deletes_no_later_item_with_a_delayed_attempt(ConflictPolicy policy) {
+        use(policy);
+        ItemCall delete = call("DELETE", "", Returned.ALL_OLD);
+        run(delete);
+        other("PUT");
+
+        run(delete);
+
+        assertThat(stored()).isEqualTo(number(1));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ALL_OLD", "UPDATED_OLD", "ALL_NEW", "UPDATED_NEW"})
+    void a_retry_gets_the_answer_of_the_first_attempt_after_other_writes(Returned returned) {
+        other("PUT");
+        ItemCall add = call(ADD, "", returned);
+        Value first = run(add);
+        other(ADD);
+
+        assertThat(run(add)).isEqualTo(first).isEqualTo(number(returned.isNew() ? 2 : 1));
+        assertThat(stored()).isEqualTo(number(3));
+    }
+
+    @Test
+    void a_retry_gets_a_large_new_item_only_while_it_is_unchanged() {
+        Value large = new Value.Text("x".repeat(5_000));
+        ItemCall set = call("SET n = :n", "", Returned.ALL_NEW, large);
+        run(set);
+        assertThat(run(set)).isEqualTo(large);
+        other("PUT");
+
+        assertThatThrownBy(() -> run(set)).hasMessageContaining("was carried out");
+
+        assertThat(stored()).isEqualTo(number(1));
+    }
+
+    @Test
+    void an_invalid_update_stays_invalid_for_the_same_reason() {
+        ItemCall copy = call("SET m = n", "", Returned.NONE);
+        assertThatThrownBy(() -> run(copy)).hasMessageContaining("does not exist");
+        other("PUT");
+
+        assertThatThrownBy(() -> run(copy)).hasMessageContaining("does not exist");
+    }
+
+    @Test
+    void an_attempt_that_reaches_its_node_soon_after_a_long_pause_is_refused() {
+        five.pause(20_000);
+        five.pass(2_000);
+        assertThatThrownBy(() -> other(ADD)).hasMessageContaining("was paused");
+
+        five.pass(1_100);
+        other(ADD);
+
+        assertThat(stored()).isEqualTo(number(1));
+    }
+
+    @Test
+    void an_update_sends_no_read() {
+        afterNextRead = () -> other("DELETE");
+        other("PUT");
+
+        assertThat(run(call(ADD, "n = :n", Returned.UPDATED_NEW))).isEqualTo(number(2));
+    }
+
+    @Test
+    void writes_of_a_large_item_that_wait_for_one_key_do_not_all_share_a_round() {
+        run(call("SET padding = :n", "", Returned.NONE, new Value.Text("x".repeat(300_000))));
+        long before = five.count(MetricEvent.STRONG_PROPOSED);
+        five.lost = flight -> flight.message() instanceof Vote;
+        for (int i = 0; i < 9; i++) {
+            five.send(outsider, ((ItemStep.Put) call(ADD, "", Returned.NONE).begin(false)).command());
+        }
+
+        five.heal();
+        five.pass(200);
+
+        assertThat(five.count(MetricEvent.STRONG_PROPOSED) - before).isEqualTo(3);
+        assertThat(stored()).isEqualTo(number(9));
+    }
+
+    @Test
+    void the_command_needs_the_new_format_and_arrives_unchanged() {
+        Message message = new Message.CoordinatePut(
+                7, ((ItemStep.Put) call(ADD, "", Returned.NONE).begin(false)).command(), 0, 0);
+
+        assertThat(MessageCodec.formatOf(message)).isEqualTo(MessageCodec.FORMAT_OF_ITEM_CHANGES);
+        assertThat(MessageCodec.decode(MessageCodec.encode(message))).isEqualTo(message);
+    }
+
+    @Test
+    void older_owners_get_only_messages_that_they_understand() {
+        hasOlderOwners = true;
+        five.refused = flight -> MessageCodec.formatOf(flight.message()) >= MessageCodec.FORMAT_OF_ITEM_CHANGES;
+        other("PUT");
+        afterNextRead = () -> other(ADD);
+
+        assertThat(run(call(ADD, "", Returned.UPDATED_NEW))).isEqualTo(number(3));
+        assertThatThrownBy(() -> run(call("PUT", IF_ABSENT, Returned.NONE))).hasMessage(CONDITION_FAILED);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true"})
+    void a_call_acts_once_during_an_upgrade_and_does_not_fail_on_its_own_result(boolean first, boolean second) {
+        List<ItemCall> both = List.of(call(ADD, IF_ABSENT, Returned.NONE), call(ADD, "", Returned.NONE));
+        hasOlderOwners = first;
+        both.forEach(this::run);
+        other(ADD);
+        hasOlderOwners = second;
+
+        both.forEach(this::run);
+
+        assertThat(stored()).isEqualTo(number(3));
+    }
+}
