@@ -8,7 +8,9 @@ import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.core.PageFences;
 import dev.gramme.protocol.message.Message;
+import java.net.http.HttpHeaders;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
@@ -207,7 +209,7 @@ final class BackupSource {
     /** Asks for the leaves of the partition's Merkle tree. */
     long[] leaves(int partition) throws UnavailableException {
         PageClient.Answer answer = fetch(PageRequest.of(partition, "leaves"));
-        noteFences(partition, PageFences.of(answer.headers()));
+        noteFences(partition, fencesIn(answer.headers()));
         long[] leaves = new long[MerkleTree.LEAVES];
         if (answer.body().length == leaves.length * Long.BYTES) {
             ByteBuffer.wrap(answer.body()).asLongBuffer().get(leaves);
@@ -283,12 +285,19 @@ final class BackupSource {
         }
     }
 
+    private static PageFences fencesIn(HttpHeaders answer) {
+        return new PageFences(
+                answer.firstValueAsLong("Gramme-Stamp").orElse(0),
+                answer.firstValueAsLong("Gramme-Epoch").orElse(0),
+                answer.firstValueAsLong("Gramme-Dated").orElse(0));
+    }
+
     private void noteFences(int partition, PageFences ofAnswer) {
         fences.merge(partition, ofAnswer, PageFences::with);
     }
 
     private BackupPage page(int partition, PageClient.Answer answer) throws UnavailableException {
-        noteFences(partition, PageFences.of(answer.headers()));
+        noteFences(partition, fencesIn(answer.headers()));
         try {
             return BackupPage.decode(answer.body());
         } catch (MalformedException e) {

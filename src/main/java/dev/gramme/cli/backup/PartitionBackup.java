@@ -5,6 +5,7 @@ import dev.gramme.cli.backup.BackupSource.UnavailableException;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.core.PageFences;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,6 +6,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.FenceTimestamps;
+import dev.gramme.protocol.core.PageFences;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.admin.BackupReply;
@@ -49,17 +50,13 @@ public final class SimBackup {
     /** The backup of one partition. */
     private static final class PartitionBackup {
         final SortedMap<Key, VersionSet> states = new TreeMap<>();
-        long fence = Long.MAX_VALUE;
-        long purgedFence;
-        long snapshotFence = Long.MAX_VALUE;
+        PageFences fences = PageFences.NONE;
         int unanswered;
         /** Whether all members have sent everything, hints first. */
         boolean isComplete;
 
         void add(BackupReply answer) {
-            fence = Math.min(fence, answer.fence());
-            purgedFence = Math.max(purgedFence, answer.purgedFence());
-            snapshotFence = Math.min(snapshotFence, answer.dated());
+            fences = fences.with(new PageFences(answer.fence(), answer.purgedFence(), answer.dated()));
             answer.page()
                     .records()
                     .forEach(record -> states.merge(record.key(), record.state(), VersionSet::mergeAndRemember));
@@ -68,9 +65,9 @@ public final class SimBackup {
         boolean hasSnapshotFence() {
             return isComplete
                     && unanswered == 0
-                    && fence >= purgedFence
-                    && snapshotFence > 0
-                    && snapshotFence < Long.MAX_VALUE;
+                    && !fences.isTorn()
+                    && fences.dateFence() > 0
+                    && fences.dateFence() < Long.MAX_VALUE;
         }
     }
 
@@ -142,9 +139,9 @@ public final class SimBackup {
             backup.states.forEach((key, state) -> records.add(new Message.KeyState(key, StateDigest.of(state), state)));
             if (!records.isEmpty()) {
                 long snapshotFence = backup.hasSnapshotFence()
-                        ? cluster.tampering().backupFence(backup.snapshotFence + SHORTER_MARGIN)
+                        ? cluster.tampering().backupFence(backup.fences.dateFence() + SHORTER_MARGIN)
                         : 0;
-                restore(partition, records, backup.fence, snapshotFence);
+                restore(partition, records, backup.fences.fence(), snapshotFence);
             }
         });
     }
@@ -176,7 +173,7 @@ public final class SimBackup {
     /** Returns whether this is the snapshot fence and not the older one of the pages. */
     private boolean isAfterPurge(int partition, long fence) {
         PartitionBackup backup = backups.get(partition);
-        return backup != null && fence > backup.fence;
+        return backup != null && fence > backup.fences.fence();
     }
 
     private void countRareCases(Message.KeyState record) {

@@ -3,9 +3,11 @@ package dev.gramme.http.rest.kv;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
 import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.RetriedWrite;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.VersionSet;
@@ -59,10 +61,18 @@ record ConditionalWrite(
         if (buckets.properties(command.key().bucket()).policy() == ConflictPolicy.MERGE) {
             return checkDocument(command, read, write);
         }
+        if (RetriedWrite.isKeyReused(command, read.versions())) {
+            throw ProblemReply.of(
+                            Failure.IDEMPOTENCY_KEY_REUSED,
+                            "this idempotency key was used for another write to " + command.key())
+                    .toException();
+        }
         RetriedWrite retried = RetriedWrite.find(command, read.versions());
         if (retried != null) {
-            return retried.keep(coordinator, buckets, read)
-                    .map(outcome -> KvReplies.of(outcome, command, uri, contexts, done));
+            int w = buckets.properties(command.key().bucket()).w();
+            return coordinator
+                    .renew(retried.keeping(read))
+                    .map(kept -> KvReplies.of(retried.outcome(kept, w), command, uri, contexts, done));
         }
         conditions.check(read.visible().values());
         return write.apply(withSeen(command, read.versions()));

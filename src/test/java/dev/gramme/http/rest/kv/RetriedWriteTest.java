@@ -3,15 +3,15 @@ package dev.gramme.http.rest.kv;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.http.MemoryNode;
-import dev.gramme.http.ProblemException;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.RetriedWrite;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
@@ -49,7 +49,7 @@ class RetriedWriteTest {
     void another_value_under_the_same_idempotency_key_is_refused() {
         written(mine);
         PutCommand other = command("once", "other", CausalContext.EMPTY, RequestOptions.DEFAULT);
-        assertThrows(ProblemException.class, () -> RetriedWrite.find(other, node.stored(KEY)));
+        assertTrue(RetriedWrite.isKeyReused(other, node.stored(KEY)));
         PutCommand fresh = command("new", "mine", CausalContext.EMPTY, RequestOptions.DEFAULT);
         assertNull(RetriedWrite.find(fresh, node.stored(KEY)));
     }
@@ -64,7 +64,7 @@ class RetriedWriteTest {
         GetOutcome.Read read = (GetOutcome.Read) await(node.get(new GetCommand(KEY, command.options())));
         RetriedWrite found = RetriedWrite.find(command, read.versions());
         assertNotNull(found);
-        return (PutOutcome.Written) await(found.keep(node, node, read));
+        return (PutOutcome.Written) found.outcome(await(node.renew(found.keeping(read))), 2);
     }
 
     private PutOutcome.Written written(PutCommand command) {

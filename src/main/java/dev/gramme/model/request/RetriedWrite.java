@@ -1,21 +1,11 @@
-package dev.gramme.http.rest.kv;
+package dev.gramme.model.request;
 
-import dev.gramme.http.ProblemReply;
-import dev.gramme.model.request.Action;
-import dev.gramme.model.request.Failure;
-import dev.gramme.model.request.GetOutcome;
-import dev.gramme.model.request.PutCommand;
-import dev.gramme.model.request.PutOutcome;
-import dev.gramme.model.request.Renewal;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.RequestCoordinator;
-import io.smallrye.mutiny.Uni;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,20 +23,18 @@ import org.jspecify.annotations.Nullable;
  * @param context the causal context of the client after the answer
  * @param expiresMillis when the version expires; 0 if it never does, or if that is no longer known
  */
-record RetriedWrite(PutCommand command, Dot dot, long time, CausalContext context, long expiresMillis) {
+public record RetriedWrite(PutCommand command, Dot dot, long time, CausalContext context, long expiresMillis) {
+    /** Whether the command's idempotency key belongs to another write. */
+    public static boolean isKeyReused(PutCommand command, VersionSet versions) {
+        return command.action() instanceof Action.Put put && versions.isKeyReused(put.content());
+    }
+
     /**
-     * Looks for an earlier attempt of the write.
+     * Looks for an earlier attempt of a write whose key {@linkplain #isKeyReused is its own}.
      *
      * @return null if there is none
-     * @throws dev.gramme.http.ProblemException if the idempotency key belongs to another write
      */
-    static @Nullable RetriedWrite find(PutCommand command, VersionSet versions) {
-        if (command.action() instanceof Action.Put put && versions.isKeyReused(put.content())) {
-            throw ProblemReply.of(
-                            Failure.IDEMPOTENCY_KEY_REUSED,
-                            "this idempotency key was used for another write to " + command.key())
-                    .toException();
-        }
+    public static @Nullable RetriedWrite find(PutCommand command, VersionSet versions) {
         Bytes key = command.action().idempotencyKey();
         Version existing = versions.find(key);
         if (existing != null) {
@@ -62,21 +50,26 @@ record RetriedWrite(PutCommand command, Dot dot, long time, CausalContext contex
         return new RetriedWrite(command, replaced.dot(), Math.max(command.seenTime(), replaced.time()), context, 0);
     }
 
-    /** Stores what the read found at W nodes: this write, or the writes that have replaced it since. */
-    Uni<PutOutcome> keep(RequestCoordinator coordinator, Buckets buckets, GetOutcome.Read read) {
-        Renewal renewal = Renewal.replicateOnly(command.key(), read, command.options());
-        return coordinator.renew(renewal).map(outcome -> switch (outcome) {
+    /** Returns the command that stores what the read found: this write, or those that have replaced it since. */
+    public Renewal keeping(GetOutcome.Read read) {
+        return Renewal.replicateOnly(command.key(), read, command.options());
+    }
+
+    /**
+     * Returns the client's outcome.
+     *
+     * @param kept the outcome of {@link #keeping}
+     * @param bucketW counts if the command names no W
+     */
+    public PutOutcome outcome(PutOutcome kept, int bucketW) {
+        int needed = command.options().w() == 0 ? bucketW : command.options().w();
+        return switch (kept) {
             case PutOutcome.Written w ->
                 new PutOutcome.Written(
                         dot, time, context, w.coordinator(), w.acks(), w.hints(), w.siblings(), expiresMillis);
             // The write exists on at least one node, so it has not failed.
-            case PutOutcome.Failed failed -> new PutOutcome.Indeterminate(1, needed(buckets), failed.detail());
+            case PutOutcome.Failed failed -> new PutOutcome.Indeterminate(1, needed, failed.detail());
             case PutOutcome.Indeterminate unknown -> unknown;
-        });
-    }
-
-    private int needed(Buckets buckets) {
-        int w = command.options().w();
-        return w == 0 ? buckets.properties(command.key().bucket()).w() : w;
+        };
     }
 }

@@ -1,30 +1,19 @@
-package dev.gramme.cli.backup;
-
-import java.net.http.HttpHeaders;
+package dev.gramme.protocol.core;
 
 /**
- * How old the pages of a backup may be, measured by the purges of tombstones ({@link
- * dev.gramme.protocol.core.PurgeFences}). If a node does not report a fence, the pages may be older than any purge.
+ * How old the pages of a backup may be, measured by the purges of tombstones ({@link PurgeFences}). If a node
+ * does not report a fence, the pages may be older than any purge.
  *
  * @param fence nothing on the pages is older
  * @param purgedFence the highest purged fence that a node reported with its pages
  * @param dateFence the fence that follows from the date of the pages; it holds only if all members delivered all they
- *     had ({@link dev.gramme.protocol.core.FenceTimestamps#ofBackup})
+ *     had ({@link FenceTimestamps#ofBackup})
  */
-record PageFences(long fence, long purgedFence, long dateFence) {
+public record PageFences(long fence, long purgedFence, long dateFence) {
     /** The fences of no pages at all. */
-    static final PageFences NONE = new PageFences(Long.MAX_VALUE, 0, Long.MAX_VALUE);
+    public static final PageFences NONE = new PageFences(Long.MAX_VALUE, 0, Long.MAX_VALUE);
 
-    static PageFences of(HttpHeaders answer) {
-        return new PageFences(
-                header(answer, "Gramme-Stamp"), header(answer, "Gramme-Epoch"), header(answer, "Gramme-Dated"));
-    }
-
-    private static long header(HttpHeaders answer, String name) {
-        return answer.firstValueAsLong(name).orElse(0);
-    }
-
-    PageFences with(PageFences other) {
+    public PageFences with(PageFences other) {
         return new PageFences(
                 Math.min(fence, other.fence),
                 Math.max(purgedFence, other.purgedFence),
@@ -35,7 +24,7 @@ record PageFences(long fence, long purgedFence, long dateFence) {
      * Whether a node had purged tombstones that another one still had. Either a purge ran during the read, or a node
      * runs on an older copy of its disk.
      */
-    boolean isTorn() {
+    public boolean isTorn() {
         return fence < purgedFence;
     }
 
@@ -44,7 +33,7 @@ record PageFences(long fence, long purgedFence, long dateFence) {
      *
      * @param complete whether all members delivered all they had
      */
-    long fence(boolean complete) {
+    public long fence(boolean complete) {
         return complete && !isTorn() ? Math.max(fence, dateFence) : fence;
     }
 }
