@@ -76,7 +76,9 @@ class OpenApiTest {
         Set<String> today =
                 PublishedNames.ofDocument(Json.tree(document().toBuffer().getBytes()));
         released.removeAll(today);
-        assertEquals(Set.of(), released);
+        // OpenAPI allows one id for each method of a path, and the releases disagree: see docs/upgrade.md.
+        assertEquals(
+                release == Release.SECOND ? Set.of("patch /v1/kv/{bucket}/{key} is called renew") : Set.of(), released);
     }
 
     @Test

@@ -3,6 +3,8 @@ package dev.gramme.project.released;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -25,7 +27,10 @@ public final class PublishedNames {
         return ofDocument(new YAMLMapper().readTree(release.text("openapi.yaml")));
     }
 
-    /** The operations of an OpenAPI document, with their parameters, statuses, headers and JSON fields. */
+    /**
+     * The operations of an OpenAPI document, with their ids, tags, parameters, statuses, headers and media types, and
+     * its schemas with their fields, types and values. Generated clients name their methods and classes after these.
+     */
     public static Set<String> ofDocument(JsonNode document) {
         PublishedNames found = new PublishedNames(document);
         document.path("paths").properties().forEach(path -> {
@@ -37,6 +42,9 @@ public final class PublishedNames {
                 }
             });
         });
+        document.at("/components/schemas")
+                .properties()
+                .forEach(schema -> found.addSchema("schema " + schema.getKey(), schema.getValue()));
         return found.names;
     }
 
@@ -56,13 +64,19 @@ public final class PublishedNames {
 
     private void addOperation(String name, JsonNode operation) {
         names.add(name);
+        names.add(name + " is called " + operation.path("operationId").asText());
+        operation.path("tags").forEach(tag -> names.add(name + " is tagged " + tag.asText()));
         addParameters(name, operation);
-        addFields(name + " takes ", operation.path("requestBody"));
+        addFields(name + " takes ", resolved(operation.path("requestBody")));
         operation.path("responses").properties().forEach(response -> {
             String answer = name + " " + response.getKey();
             names.add(answer);
             JsonNode resolved = resolved(response.getValue());
-            resolved.path("headers").fieldNames().forEachRemaining(header -> add(answer + " with ", header));
+            resolved.path("headers")
+                    .propertyStream()
+                    .map(Map.Entry::getKey)
+                    .filter(PublishedNames::isName)
+                    .forEach(header -> names.add(answer + " with " + header));
             addFields(answer + " has ", resolved);
         });
     }
@@ -70,22 +84,51 @@ public final class PublishedNames {
     private void addParameters(String where, JsonNode owner) {
         for (JsonNode parameter : owner.path("parameters")) {
             JsonNode resolved = resolved(parameter);
-            add(
-                    where + " with " + resolved.path("in").asText() + " ",
-                    resolved.path("name").asText());
+            String name = resolved.path("name").asText();
+            if (isName(name)) {
+                String with = where + " with " + resolved.path("in").asText() + " " + name;
+                addSchema(with, resolved.path("schema"));
+                if (!resolved.path("required").asBoolean()) {
+                    names.add(with + " is optional");
+                }
+            }
         }
     }
 
-    /** Leaves out {@code Gramme-Meta-*}, under which the first release documented several headers: it is no name. */
-    private void add(String where, String name) {
-        if (!name.contains("*")) {
-            names.add(where + name);
+    /** The first release documented several headers as {@code Gramme-Meta-*}. */
+    private static boolean isName(String name) {
+        return !name.contains("*");
+    }
+
+    /** Does not follow references, because each schema is also added under its own name. */
+    private void addSchema(String where, JsonNode schema) {
+        names.add(where);
+        if (schema.has("$ref")) {
+            names.add(where + " is " + schema.path("$ref").asText());
+        }
+        JsonNode types = schema.path("type");
+        (types.isTextual() ? List.of(types) : types).forEach(type -> names.add(where + " is " + type.asText()));
+        schema.path("enum").forEach(value -> names.add(where + " may be " + value));
+        schema.path("properties")
+                .properties()
+                .forEach(field -> addSchema(where + "." + field.getKey(), field.getValue()));
+        for (String nested : List.of("items", "additionalProperties")) {
+            if (schema.path(nested).isObject()) {
+                addSchema(where + "[]", schema.path(nested));
+            }
+        }
+        for (String choice : List.of("allOf", "anyOf", "oneOf")) {
+            schema.path(choice).forEach(one -> addSchema(where, one));
         }
     }
 
     /** The first release showed most fields only in examples. */
     private void addFields(String where, JsonNode body) {
+        body.path("content").fieldNames().forEachRemaining(type -> names.add(where + "the type " + type));
         JsonNode json = body.path("content").path("application/json");
+        if (json.path("schema").has("$ref")) {
+            addSchema(where + "JSON that", json.path("schema"));
+        }
         JsonNode schema = resolved(json.path("schema"));
         schema.path("properties").fieldNames().forEachRemaining(field -> names.add(where + field));
         addExample(where, json.path("example"));
