@@ -354,7 +354,7 @@ public class MemoryNode
         } catch (RefusedChangeException e) {
             return new PutOutcome.Failed(e.failure(), String.valueOf(e.getMessage()));
         }
-        CausalContext replaced = document.replacedBy(command.action(), command.seen(), before, now);
+        CausalContext replaced = document.replacedBy(command.action(), command.seen(), now);
         store.put(command.key(), before.put(replaced, new Version(dot, time, content)));
         return new PutOutcome.Written(dot, time, command.seen().withDot(dot), id(), 2, 0, 1, content.expiresMillis());
     }

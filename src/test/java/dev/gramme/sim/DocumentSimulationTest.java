@@ -24,6 +24,7 @@ class DocumentSimulationTest {
                 "documents beside wiped disks",
                 "documents in a restored backup",
                 "documents while nodes join and leave",
+                "documents expire during network partitions",
                 "lists during crashes, with wrong clocks",
                 "lists with isolated nodes",
                 "lists in a restored backup",

@@ -58,6 +58,8 @@ final class FeatureScenarios {
                     .with(Workload.DOCUMENTS),
             changing("documents while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.CRASH)
                     .with(Workload.DOCUMENTS),
+            of("documents expire during network partitions", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.DROP)
+                    .with(Workload.EXPIRING_DOCUMENTS),
             of("lists during crashes, with wrong clocks", Fault.CRASH, Fault.DUPLICATE, Fault.DELAY, Fault.CLOCK_SKEW)
                     .with(Workload.LISTS),
             of("lists with isolated nodes", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.DROP)

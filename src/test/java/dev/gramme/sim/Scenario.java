@@ -191,6 +191,7 @@ public record Scenario(
         return hasMoreClients()
                 || workloads.contains(Workload.DOCUMENTS)
                 || workloads.contains(Workload.LISTS)
+                || workloads.contains(Workload.EXPIRING_DOCUMENTS)
                 || hasItems()
                 || faults.contains(Fault.ROLLING_UPGRADE);
     }

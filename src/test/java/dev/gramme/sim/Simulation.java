@@ -16,6 +16,7 @@ import dev.gramme.sim.clients.Batcher;
 import dev.gramme.sim.clients.BulkDeleter;
 import dev.gramme.sim.clients.Client;
 import dev.gramme.sim.clients.DocumentClient;
+import dev.gramme.sim.clients.ExpiryClient;
 import dev.gramme.sim.clients.FinalReads;
 import dev.gramme.sim.clients.IndexedBucket;
 import dev.gramme.sim.clients.ItemClient;
@@ -148,6 +149,7 @@ public final class Simulation {
         restClients.forEach(RestClient::begin);
         List<DocumentClient> documentClients = DocumentClient.of(cluster);
         documentClients.forEach(DocumentClient::begin);
+        ExpiryClient.begin(cluster);
         List<StrongClient> strongClients = StrongClient.of(cluster);
         strongClients.forEach(StrongClient::begin);
         List<ItemClient> itemClients = ItemClient.of(cluster);

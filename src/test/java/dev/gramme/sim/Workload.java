@@ -3,6 +3,7 @@ package dev.gramme.sim;
 import dev.gramme.sim.clients.Batcher;
 import dev.gramme.sim.clients.BulkDeleter;
 import dev.gramme.sim.clients.DocumentClient;
+import dev.gramme.sim.clients.ExpiryClient;
 import dev.gramme.sim.clients.IndexedBucket;
 import dev.gramme.sim.clients.ItemClient;
 import dev.gramme.sim.clients.Lister;
@@ -71,6 +72,9 @@ public record Workload(
 
     /** Like {@link #DOCUMENTS}, but many changes also append to a list. */
     public static final Workload LISTS = new Workload(2, 1, 3, 300, 0.6, 0, 0.6, 0, 1);
+
+    /** Mostly documents that expire while other nodes change them ({@link ExpiryClient}). */
+    public static final Workload EXPIRING_DOCUMENTS = new Workload(1, 1, 7, 400, 0.6, 0, 0.6, 0, 1);
 
     /** Mostly keys of a strong bucket ({@link StrongClient}). */
     public static final Workload STRONG = new Workload(1, 1, 5, 400, 0.6, 0, 0.6, 0, 1);

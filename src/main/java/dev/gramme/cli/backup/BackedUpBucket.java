@@ -74,7 +74,7 @@ public final class BackedUpBucket {
             new BackedUpPartition(directory, manifest, file).read((page, bytes) -> {
                 for (Message.KeyState record : page.records()) {
                     if (record.key().bucket().equals(bucket)) {
-                        List<Version> siblings = DocumentState.resolve(record.state(), policy)
+                        List<Version> siblings = DocumentState.resolve(record.state(), policy, wallMillis)
                                 .unexpired(wallMillis)
                                 .values();
                         if (!siblings.isEmpty()) {

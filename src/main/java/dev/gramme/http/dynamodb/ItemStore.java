@@ -1,9 +1,12 @@
 package dev.gramme.http.dynamodb;
 
+import dev.gramme.model.expression.Condition;
+import dev.gramme.model.item.ItemExpiry;
 import dev.gramme.http.BodyMemory;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.listing.KeyListing;
 import dev.gramme.http.listing.ListPosition;
+import dev.gramme.model.document.Expiry;
 import dev.gramme.model.document.RefusedChangeException;
 import dev.gramme.model.item.ItemCall;
 import dev.gramme.model.item.ItemResult;
@@ -119,9 +122,11 @@ class ItemStore {
                                 "The write does not suit the stored item, or its result is beyond a limit. Only a key with the right read learns why"));
     }
 
-    /** Carries out a write of this node's own, which has only one attempt. */
-    Uni<ItemResult> write(StoredTable stored, ItemWrite write, Bytes idempotencyKey) {
-        return write(stored, new ItemCall(stored.keyOf(write.item()), write, idempotencyKey, false), read -> {});
+    /** Removes the item with this key if it still meets the condition of its expiry. */
+    Uni<?> expire(StoredTable stored, Item key, Condition expired, Bytes idempotencyKey) {
+        ItemWrite delete = new ItemWrite(stored.table(), key, true, null, expired, ItemWrite.Shown.NOTHING);
+        ItemCall call = new ItemCall(stored.keyOf(key), delete, idempotencyKey, false);
+        return run(ItemExpiry.begin(call, hasOlderOwners(call.key())), read -> {});
     }
 
     /** @param found is given each read before its item is decoded, and may throw */

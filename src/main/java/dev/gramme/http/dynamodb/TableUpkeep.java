@@ -5,14 +5,11 @@ import dev.gramme.http.listing.ListPosition;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.expression.Condition;
-import dev.gramme.model.expression.Operand;
-import dev.gramme.model.expression.Path;
-import dev.gramme.model.item.ItemWrite;
+import dev.gramme.model.item.ItemExpiry;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.table.Item;
-import dev.gramme.model.table.Value;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.protocol.deletion.DeleteAnswer;
 import dev.gramme.runtime.beans.Buckets;
@@ -25,7 +22,6 @@ import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
-import java.math.BigDecimal;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -53,9 +49,6 @@ class TableUpkeep {
 
     /** Leaves room among the background deletes for those of clients. */
     private static final int MAX_DELETES = 4;
-
-    /** DynamoDB takes an older time for a mistake. */
-    private static final long MAX_AGE_SECONDS = TimeUnit.DAYS.toSeconds(5 * 365);
 
     private final Vertx vertx;
     private final Buckets buckets;
@@ -177,10 +170,7 @@ class TableUpkeep {
         if (attribute == null) {
             return Uni.createFrom().voidItem();
         }
-        long now = TimeUnit.MILLISECONDS.toSeconds(System.currentTimeMillis());
-        Condition expired = new Condition.Test(
-                Condition.Operator.BETWEEN,
-                List.of(Path.of(attribute), seconds(now - MAX_AGE_SECONDS), seconds(now - 1)));
+        Condition expired = ItemExpiry.condition(attribute, System.currentTimeMillis());
         KeyRange all = KeyRange.all(stored.bucket().bucket()).in(stored.bucket());
         Walk walk = new TableWalk(
                 items,
@@ -200,17 +190,13 @@ class TableUpkeep {
                                     }
                                 })
                                 .toList(),
-                        item -> items.write(
+                        item -> items.expire(
                                 stored,
-                                new ItemWrite(stored.table(), item, true, null, expired, ItemWrite.Shown.NOTHING),
+                                item, expired,
                                 idempotencyKeys.of(null))))
                 .repeat()
                 .whilst(some -> !walk.isOver())
                 .collect()
                 .last();
-    }
-
-    private static Operand seconds(long since1970) {
-        return new Operand.Literal(new Value.Decimal(BigDecimal.valueOf(since1970)));
     }
 }

@@ -8,6 +8,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A JSON document that can be merged with other versions of itself. Immutable.
@@ -209,7 +211,11 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
             throw new RefusedChangeException(OUTDATED);
         }
         boolean isInformed = knows(read);
-        ReadDocument asRead = isWhole ? readBy(read) : asItIs();
+        // If this change has cleared expired content, its client has not left that content unchanged, but writes it
+        // anew.
+        Dot first = changed.getFirst().stamp().dot();
+        ReadDocument asRead =
+                isWhole ? readBy(isInformed && context.covers(first) ? read.withDot(first) : read) : asItIs();
         WrittenLists lists = new WrittenLists(asRead);
         List<Stamped> asked = changed.stream()
                 .map(one -> isInformed
@@ -250,6 +256,27 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
     Document cleared(Stamp stamp) {
         DocumentEditor editor = new DocumentEditor(this, asItIs());
         editor.apply(new Stamped(Change.DELETE, stamp));
-        return editor.done(context, changes);
+        return editor.done(context.withDot(stamp.dot()), changes);
+    }
+
+    /** Whether both documents show something that the same change has written. */
+    boolean sharesContentWith(Document other) {
+        Set<Part.Id> own = parts.stream().filter(Part::isLive).map(Part::id).collect(Collectors.toSet());
+        return other.parts.stream().anyMatch(part -> part.isLive() && own.contains(part.id()))
+                || tallies.stream().anyMatch(tally -> other.tallies.stream().anyMatch(tally::overlaps))
+                || wasCreatedLike(other);
+    }
+
+    /** Whether two nodes have created the documents from one change, which was retried. */
+    private boolean wasCreatedLike(Document other) {
+        return changes.union(other.changes).repeated().stream()
+                .anyMatch(dots -> wasCreatedBy(dots) && other.wasCreatedBy(dots));
+    }
+
+    private boolean wasCreatedBy(List<Dot> dots) {
+        return parts.stream()
+                .anyMatch(part -> part.isLive()
+                        && part.leaf().equals(Leaf.ROOT)
+                        && dots.contains(part.written().dot()));
     }
 }

@@ -6,6 +6,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -14,6 +15,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 public final class DocumentState {
     private static final String JSON = "application/json";
 
+    /** Stands for the change that would clear expired siblings, when a reader merges them. */
+    private static final Stamp READER = new Stamp(new Dot(0, 1), 0);
+
+    private final VersionSet state;
     private final Document document;
     private final SortedMap<String, String> metadata;
     private final long expiresMillis;
@@ -31,17 +37,20 @@ public final class DocumentState {
     private final @Nullable Bytes encoded;
 
     /**
+     * @param state from which the document was merged; empty if a change has just made it
      * @param metadata of the latest version of the document
      * @param expiresMillis the last expiry of its versions; 0 for never
      * @param plain the values that are no JSON, and so no part of the document
      * @param encoded the document's bytes; null unless a change has just made it
      */
     private DocumentState(
+            VersionSet state,
             Document document,
             SortedMap<String, String> metadata,
             long expiresMillis,
             List<Version> plain,
             @Nullable Bytes encoded) {
+        this.state = state;
         this.document = document;
         this.metadata = metadata;
         this.expiresMillis = expiresMillis;
@@ -49,13 +58,24 @@ public final class DocumentState {
         this.encoded = encoded;
     }
 
+    /** Merges all siblings, whether they have expired or not. */
     public static DocumentState of(VersionSet state) {
+        return of(state, List.of(), READER);
+    }
+
+    /** Returns the document as readers see it at this time, unless all of it has expired. */
+    public static DocumentState of(VersionSet state, long wallMillis) {
+        return of(state, Expiry.ended(state, wallMillis), READER);
+    }
+
+    /** @param ended the siblings whose content the change {@code clearing} removes */
+    private static DocumentState of(VersionSet state, List<Version> ended, Stamp clearing) {
         Document document = Document.EMPTY;
         List<Version> plain = new ArrayList<>(0);
         long expiresMillis = -1;
         for (Version sibling : state.siblings()) {
             Document one = documentOf(sibling);
-            document = document.merge(one);
+            document = document.merge(ended.contains(sibling) ? one.cleared(clearing) : one);
             if (sibling.content().tombstone()) {
                 continue;
             }
@@ -65,21 +85,19 @@ public final class DocumentState {
                 expiresMillis = later(expiresMillis, sibling.content().expiresMillis());
             }
         }
-        Version latest = latestExcept(plain, state);
+        Version latest = latest(state, value -> !plain.contains(value) && !ended.contains(value));
         return new DocumentState(
-                        document,
-                        latest == null
-                                ? Collections.emptySortedMap()
-                                : latest.content().userMetadata(),
-                        Math.max(0, expiresMillis),
-                        plain,
-                        null)
-                .knowing(state.context());
+                state,
+                document.knowing(state.context()),
+                latest == null ? Collections.emptySortedMap() : latest.content().userMetadata(),
+                Math.max(0, expiresMillis),
+                plain,
+                null);
     }
 
-    private static @Nullable Version latestExcept(List<Version> plain, VersionSet state) {
+    private static @Nullable Version latest(VersionSet state, Predicate<Version> among) {
         return state.values().stream()
-                .filter(value -> !plain.contains(value))
+                .filter(among)
                 .reduce((one, other) -> other.isLaterThan(one) ? other : one)
                 .orElse(null);
     }
@@ -92,10 +110,8 @@ public final class DocumentState {
     /**
      * Returns the siblings that the version of a change replaces. It contains the whole document. A value that is no
      * JSON is replaced only if it has expired, or if the client has read it and writes or deletes the whole key.
-     *
-     * @param state from which this document was merged
      */
-    public CausalContext replacedBy(Action action, CausalContext seen, VersionSet state, long wallMillis) {
+    public CausalContext replacedBy(Action action, CausalContext seen, long wallMillis) {
         boolean isWhole = !plain.isEmpty() && Change.of(action).isWhole();
         return CausalContext.EMPTY.withDots(state.siblings().stream()
                 .filter(sibling -> !isPlain(sibling.dot())
@@ -105,9 +121,9 @@ public final class DocumentState {
                 .toList());
     }
 
-    /** Returns the same document of a key that also knows the changes of {@code context}. */
-    public DocumentState knowing(CausalContext context) {
-        return new DocumentState(document.knowing(context), metadata, expiresMillis, plain, null);
+    /** Returns the document that a change has made, as that of a state in which its version is the only sibling. */
+    public DocumentState storedIn(VersionSet stored) {
+        return new DocumentState(stored, document.knowing(stored.context()), metadata, expiresMillis, plain, null);
     }
 
     /** @param one -1 for none, 0 for never */
@@ -116,7 +132,7 @@ public final class DocumentState {
     }
 
     /** Returns an empty document that has seen the version, if that is no JSON. */
-    private static Document documentOf(Version version) {
+    static Document documentOf(Version version) {
         Content content = version.content();
         if (content.contentType().equals(Content.DOCUMENT)) {
             return DocumentDecoder.decode(content.value());
@@ -179,8 +195,17 @@ public final class DocumentState {
      * @throws RefusedChangeException if the document does not allow one of the changes
      */
     public DocumentState with(List<Asked> asked, CausalContext seen, long time, long wallMillis) {
+        List<Version> ended = Expiry.ended(state, wallMillis);
+        DocumentState left = ended.isEmpty()
+                ? this
+                : of(state, ended, new Stamp(asked.getFirst().dot(), time));
+        return left.changedBy(asked, seen, time, wallMillis);
+    }
+
+    private DocumentState changedBy(List<Asked> asked, CausalContext seen, long time, long wallMillis) {
         Action first = asked.getFirst().action();
-        boolean isExpired = expiresMillis != 0 && expiresMillis <= wallMillis;
+        long expires = expiryBefore(first, seen);
+        boolean isExpired = expires != 0 && expires <= wallMillis;
         Document before =
                 isExpired ? document.cleared(new Stamp(asked.getFirst().dot(), time)) : document;
         List<Document.Stamped> changes = asked.stream()
@@ -198,11 +223,26 @@ public final class DocumentState {
             DocumentLimits.check(after);
         }
         if (before.isAbsent() || change.isWhole()) {
-            return new DocumentState(
-                    after.document(), metadataOf(first), first.expiresMillis(), List.of(), after.bytes());
+            return made(after, metadataOf(first), first.expiresMillis());
         }
-        long expires = change.isRenewal() ? later(expiresMillis, first.expiresMillis()) : expiresMillis;
-        return new DocumentState(after.document(), metadata, expires, List.of(), after.bytes());
+        if (Expiry.isForcedBy(first)) {
+            return made(after, metadata, Expiry.FORCED_MILLIS);
+        }
+        return made(after, metadata, change.isRenewal() ? later(expires, first.expiresMillis()) : expires);
+    }
+
+    /** A change wins over a concurrent {@linkplain Expiry#now forced expiry}, whichever of the two arrives first. */
+    private long expiryBefore(Action change, CausalContext seen) {
+        boolean wasForced = expiresMillis == Expiry.FORCED_MILLIS;
+        if (Expiry.isForcedBy(change)
+                && (wasForced || !state.siblings().stream().allMatch(sibling -> seen.covers(sibling.dot())))) {
+            throw new RefusedChangeException("the document has changed since it was found to have expired");
+        }
+        return wasForced && Expiry.isConcurrent(seen, state.values()) ? 0 : expiresMillis;
+    }
+
+    private static DocumentState made(DocumentLimits.Encoded after, SortedMap<String, String> metadata, long expires) {
+        return new DocumentState(VersionSet.EMPTY, after.document(), metadata, expires, List.of(), after.bytes());
     }
 
     private static SortedMap<String, String> metadataOf(Action action) {
@@ -239,11 +279,16 @@ public final class DocumentState {
                 : new Content(false, bytes, Content.DOCUMENT, metadata, Bytes.EMPTY, expiresMillis);
     }
 
+    /** Returns the state as readers saw it at the time of its latest write, which is the same on all nodes. */
+    public static VersionSet resolve(VersionSet state, ConflictPolicy policy) {
+        return resolve(state, policy, HybridLogicalClock.millis(state.latestTime()));
+    }
+
     /**
      * Returns the state as readers see it: a document is one version with plain JSON, and values that are no JSON are
      * its siblings. In a bucket that no longer merges documents, each version of one is a sibling.
      */
-    public static VersionSet resolve(VersionSet state, ConflictPolicy policy) {
+    public static VersionSet resolve(VersionSet state, ConflictPolicy policy, long wallMillis) {
         if (state.siblings().isEmpty()
                 || (policy != ConflictPolicy.MERGE && state.siblings().stream().noneMatch(DocumentState::isDocument))) {
             return state.resolve(policy);
@@ -255,7 +300,7 @@ public final class DocumentState {
             return new VersionSet(state.context(), List.of(shown(first)), state.replaced());
         }
         if (policy == ConflictPolicy.MERGE) {
-            return new VersionSet(state.context(), of(state).shown(state), state.replaced()).resolve(policy);
+            return new VersionSet(state.context(), of(state, wallMillis).shown(), state.replaced()).resolve(policy);
         }
         VersionSet resolved = state.resolve(policy);
         List<Version> plain = resolved.siblings().stream()
@@ -295,8 +340,8 @@ public final class DocumentState {
                                 content.expiresMillis()));
     }
 
-    private List<Version> shown(VersionSet state) {
-        Version latest = latestExcept(plain, state);
+    private List<Version> shown() {
+        Version latest = latest(state, value -> !plain.contains(value));
         if (latest == null || document.isAbsent()) {
             return plain.isEmpty() ? List.of(withContent(state.siblings().getLast(), Content.delete())) : plain;
         }

@@ -86,6 +86,13 @@ record Tally(
         return isCounted(taken(), total);
     }
 
+    /** Whether both are copies of one tally, and have an increment in common that neither has replaced or removed. */
+    boolean overlaps(Tally other) {
+        return ORDER.compare(this, other) == 0
+                && Math.max(taken().counter(), other.taken().counter())
+                        < Math.min(total.counter(), other.total.counter());
+    }
+
     private boolean isCounted(Point after, Point upTo) {
         return after.counter() < Math.min(forgotten, upTo.counter())
                 || recent.count(after.counter(), upTo.counter()) > repeated.count(after.counter(), upTo.counter());

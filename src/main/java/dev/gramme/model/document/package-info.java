@@ -41,6 +41,12 @@
  * UninformedWrite}). A list that it has written anew stays so, because {@link WrittenLists} would need the texts of
  * elements that the write has removed.
  *
+ * <h2>Expiry</h2>
+ *
+ * <p>Each sibling has one expiry, and the merged document has the latest of them. If a sibling has expired and shares
+ * no content with an unexpired one, its content is removed before the merge ({@link Expiry}). So a document that was
+ * begun anew does not bring an expired one back.
+ *
  * <h2>Repeated changes</h2>
  *
  * <p>Two nodes may both carry out a change that was retried. The versions then have other changes in them too, so

@@ -142,14 +142,13 @@ final class LocalPurgeStore implements PurgeStore {
     }
 
     /**
-     * Whether all versions are deletes made before {@code millis}, or values that had expired by then. The ballots of a
+     * Whether all versions were made before {@code millis}, and are deletes or had expired by then. The ballots of a
      * strong key must be as old.
      */
     private static boolean isPurgeable(VersionSet state, long millis) {
         for (Version version : state.siblings()) {
-            boolean over = version.content().tombstone()
-                    ? HybridLogicalClock.millis(version.time()) <= millis
-                    : version.content().isExpired(millis);
+            boolean over = HybridLogicalClock.millis(version.time()) <= millis
+                    && (version.content().tombstone() || version.content().isExpired(millis));
             if (!over) {
                 return false;
             }

@@ -85,8 +85,8 @@ final class DocumentWriter {
                 .getAsLong();
         DocumentState changed = document.with(minted, seen, time, event.now().wallMillis());
         Content content = changed.content();
-        CausalContext replaced = document.replacedBy(
-                fresh.getFirst().action(), seen, before, event.now().wallMillis());
+        CausalContext replaced =
+                document.replacedBy(fresh.getFirst().action(), seen, event.now().wallMillis());
         VersionSet after = before.put(replaced, new Version(dot, time, content));
         latest.put(dot, new Latest(content, changed));
         // The client has replaced all that it has seen beyond the vector.
@@ -101,7 +101,7 @@ final class DocumentWriter {
         Version only = before.siblings().getFirst();
         Latest known = latest.remove(only.dot());
         return known != null && only.content().equals(known.content)
-                ? known.document.knowing(before.context())
+                ? known.document.storedIn(before)
                 : DocumentState.of(before);
     }
 

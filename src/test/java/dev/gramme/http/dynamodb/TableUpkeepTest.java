@@ -5,8 +5,16 @@ import static dev.gramme.http.dynamodb.TableSpec.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.document.Change;
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.WireItems;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.runtime.beans.RequestCoordinator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -51,6 +59,45 @@ class TableUpkeepTest {
         dynamo.runUpkeep();
 
         assertThat(ids()).containsExactlyInAnyOrder("future", "text", "ancient", "endless");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void an_update_of_an_expired_item_begins_a_new_one(TableKind kind) {
+        dynamo.create(table("sessions", "id:S").kind(kind));
+        setTimeToLive(true, "ends").isOk();
+        dynamo.put("sessions", "{id:{S:'ann'}, ends:{N:'%d'}}".formatted(System.currentTimeMillis() / 1_000 - 9));
+        dynamo.runUpkeep();
+
+        dynamo.send(
+                        "UpdateItem",
+                        "{TableName:'sessions', Key:{id:{S:'ann'}}, UpdateExpression:'ADD visits :one',"
+                                + " ExpressionAttributeValues:{':one':{N:'1'}}}")
+                .isOk();
+
+        dynamo.send("GetItem", "{TableName:'sessions', Key:{id:{S:'ann'}}}")
+                .is("{Item:{id:{S:'ann'}, visits:{N:'1'}}}");
+    }
+
+    @Test
+    void an_update_that_has_read_an_always_writable_item_before_it_expired_keeps_all_of_it() {
+        dynamo.create(table("sessions", "id:S").kind(TableKind.ALWAYS_WRITABLE));
+        setTimeToLive(true, "ends").isOk();
+        dynamo.put(
+                "sessions",
+                "{id:{S:'ann'}, cart:{S:'tea'}, ends:{N:'%d'}}".formatted(System.currentTimeMillis() / 1_000 - 9));
+        Key key = dynamo.stored("sessions").keyOf(WireItems.item(Answer.parse("{id:{S:'ann'}}")));
+        RequestCoordinator coordinator = dynamo.node().coordinator();
+        var read = (GetOutcome.Read) DynamoDbServer.await(coordinator.get(new GetCommand(key, RequestOptions.DEFAULT)));
+        dynamo.runUpkeep();
+        assertThat(ids()).isEmpty();
+
+        Action update = Change.patch(Bytes.utf8("{\"remove\":[\"/ends\"]}")).asPatch(Bytes.utf8("late"));
+        DynamoDbServer.await(coordinator.put(
+                new PutCommand(key, read.versions().context(), 0, update, RequestOptions.DEFAULT).withFound(read)));
+
+        dynamo.send("GetItem", "{TableName:'sessions', Key:{id:{S:'ann'}}}")
+                .is("{Item:{id:{S:'ann'}, cart:{S:'tea'}}}");
     }
 
     @ParameterizedTest

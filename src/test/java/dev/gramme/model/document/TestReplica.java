@@ -31,7 +31,8 @@ final class TestReplica {
 
     /** Reads the document as JSON; "absent" if there is none. */
     String read() {
-        VersionSet shown = DocumentState.resolve(state, ConflictPolicy.MERGE).unexpired(time.wallMillis);
+        VersionSet shown = DocumentState.resolve(state, ConflictPolicy.MERGE, time.wallMillis)
+                .unexpired(time.wallMillis);
         return shown.values().isEmpty()
                 ? "absent"
                 : shown.values().getFirst().content().value().text();
@@ -81,7 +82,7 @@ final class TestReplica {
         long now = HybridLogicalClock.firstOf(time.wallMillis);
         Content content = before.with(List.of(new DocumentState.Asked(dot, asked)), seen, now, time.wallMillis)
                 .content();
-        CausalContext replaced = before.replacedBy(asked, seen, state, time.wallMillis);
+        CausalContext replaced = before.replacedBy(asked, seen, time.wallMillis);
         state = state.put(replaced, new Version(dot, now, content));
     }
 

@@ -177,6 +177,10 @@ public final class DocumentClient {
         SortedSet<String> kept = new TreeSet<>();
         items.forEach(item -> kept.add((String) item));
         DocumentChange change = record(key, DocumentChange.Kind.PUT, added, kept, read.past);
+        if (key.equals(BRIEF) && !kept.isEmpty()) {
+            // If the document has expired since, the put writes all of it anew.
+            cluster.history().documents().recordPartlyKnown(change);
+        }
         items.add(change.write().name());
         if (!added.isEmpty()) {
             items.add(added);

@@ -25,7 +25,9 @@ public record DocumentChange(Write write, Kind kind, String element, SortedSet<S
         /** Deletes what the client has read. */
         DELETE,
         /** Extends the expiry and nothing else. */
-        RENEW
+        RENEW,
+        /** Makes what the client has read expire, unless another change is concurrent. */
+        EXPIRE
     }
 
     private static final int MAX_AMOUNT = 7;
@@ -41,7 +43,7 @@ public record DocumentChange(Write write, Kind kind, String element, SortedSet<S
 
     /** Returns the elements that the change adds, unless its writer had seen them in the set. */
     public List<String> added() {
-        if (kind == Kind.DELETE || kind == Kind.RENEW) {
+        if (kind == Kind.DELETE || kind == Kind.RENEW || kind == Kind.EXPIRE) {
             return List.of();
         }
         return kind == Kind.DISCARD || element.isEmpty() ? List.of(write.name()) : List.of(write.name(), element);
@@ -56,7 +58,7 @@ public record DocumentChange(Write write, Kind kind, String element, SortedSet<S
         return switch (kind) {
             case ADD, APPEND, RENEW -> false;
             case DISCARD -> element.equals(item);
-            case PUT, DELETE -> !kept.contains(item) && !added().contains(item);
+            case PUT, DELETE, EXPIRE -> !kept.contains(item) && !added().contains(item);
         };
     }
 
@@ -77,7 +79,7 @@ public record DocumentChange(Write write, Kind kind, String element, SortedSet<S
 
     /** Returns whether this change must have removed the element, if it was carried out. */
     public boolean mustRemove(String item, DocumentChange add) {
-        return removes(item) && write.seen().versions().get(add.write.number());
+        return kind != Kind.EXPIRE && removes(item) && write.seen().versions().get(add.write.number());
     }
 
     /** Returns whether this put may have found the element that another change added, and left it as it was. */

@@ -1,6 +1,8 @@
 package dev.gramme.sim.mutants;
 
 import dev.gramme.model.document.Change;
+import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.document.Expiry;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.GetOutcome;
@@ -10,6 +12,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
@@ -107,6 +110,41 @@ final class DocumentMutants {
                     request,
                     new PutCommand(
                             put.key(), put.seen(), put.seenTime(), anew, put.options(), put.requestTime(), put.mode()));
+        }
+    }
+
+    /** The expiry of an item deletes it. So a concurrent change keeps only what it has written. */
+    static final class DeletesInsteadOfExpiring implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            if (!(event instanceof Event.Put(long request, PutCommand put)) || !Expiry.isForcedBy(put.action())) {
+                return event;
+            }
+            Action delete = new Action.Put(
+                    Content.delete().withIdempotencyKey(put.action().idempotencyKey()));
+            return new Event.Put(
+                    request,
+                    new PutCommand(put.key(), put.seen(), put.seenTime(), delete, put.options(), 0, put.mode()));
+        }
+    }
+
+    /** Reads merge expired siblings like any others. */
+    static final class MergesExpiredSiblings implements Tampering {
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            return effects.stream()
+                    .map(effect -> effect instanceof Effect.GetDone(long request, GetOutcome.Read read)
+                                    && read.replicaState().siblings().stream()
+                                            .anyMatch(one -> one.content().isOfDocument())
+                            ? new Effect.GetDone(request, merged(read))
+                            : effect)
+                    .toList();
+        }
+
+        private static GetOutcome.Read merged(GetOutcome.Read read) {
+            VersionSet all = DocumentState.resolve(read.replicaState(), ConflictPolicy.MERGE, 0);
+            return new GetOutcome.Read(
+                    all, read.atMillis(), read.fastest(), read.replies(), read.replicaState(), read.fence());
         }
     }
 

@@ -21,6 +21,7 @@ import dev.gramme.sim.checks.history.ChangesStay;
 import dev.gramme.sim.checks.history.CountersAreExact;
 import dev.gramme.sim.checks.history.DeletedValuesStayDeleted;
 import dev.gramme.sim.checks.history.DocumentsConverge;
+import dev.gramme.sim.checks.history.DocumentsExpireWhole;
 import dev.gramme.sim.checks.history.DotsAreUnique;
 import dev.gramme.sim.checks.history.FailedWritesNeverAppear;
 import dev.gramme.sim.checks.history.LaterWritesWin;
@@ -231,6 +232,14 @@ enum Mutant {
             "documents beside isolated nodes", RemovedElementsStayAway.class, DocumentMutants.DropsWhatWasRead::new),
     REPEATS_APPENDS(
             "lists during crashes, with wrong clocks", ListsKeepAppends.class, DocumentMutants.RepeatsAppends::new),
+    DELETES_INSTEAD_OF_EXPIRING(
+            "documents expire during network partitions",
+            DocumentsExpireWhole.class,
+            DocumentMutants.DeletesInsteadOfExpiring::new),
+    MERGES_EXPIRED_SIBLINGS(
+            "documents expire during network partitions",
+            DocumentsExpireWhole.class,
+            DocumentMutants.MergesExpiredSiblings::new),
     ORDERS_ELEMENTS_BY_NODE("documents", DocumentsConverge.class, DocumentMutants.OrdersElementsByNode::new),
     DELIVERS_HINTS_WITHOUT_ADMISSION(
             "crashes", BackgroundWorkIsAdmitted.class, () -> new BackgroundMutants.AlwaysAdmits(BackgroundWork.HINTS));

@@ -51,13 +51,18 @@ final class EntityTag {
 
     /**
      * Returns the versions whose dots name what a reader sees. A document is merged from all siblings, and a tombstone
-     * among them removes parts of it.
+     * among them removes parts of it. So may the expiry of one of them, which is therefore named twice.
      */
     static List<Version> named(GetOutcome.Read read, ConflictPolicy policy) {
         List<Version> values = read.visible().values();
-        return values.isEmpty() || policy != ConflictPolicy.MERGE
-                ? values
-                : read.replicaState().siblings();
+        if (values.isEmpty() || policy != ConflictPolicy.MERGE) {
+            return values;
+        }
+        List<Version> siblings = read.replicaState().siblings();
+        return Stream.concat(
+                        siblings.stream(),
+                        siblings.stream().filter(one -> one.content().isExpired(read.atMillis())))
+                .toList();
     }
 
     /** @param form of a single version, only {@link Form#CONFLICTS} makes a difference */

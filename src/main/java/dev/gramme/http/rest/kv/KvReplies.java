@@ -106,7 +106,7 @@ final class KvReplies {
 
     /** A value from before the bucket merged documents may be no JSON. It is answered as it is. */
     private static Reply withConflicts(Version only, GetOutcome.Read read) {
-        DocumentState merged = DocumentState.of(read.replicaState());
+        DocumentState merged = DocumentState.of(read.replicaState(), read.atMillis());
         return merged.isPlain(only.dot()) ? value(only) : ConflictsBody.write(only, merged);
     }
 

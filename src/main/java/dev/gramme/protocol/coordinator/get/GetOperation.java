@@ -298,8 +298,8 @@ public final class GetOperation extends Operation {
         timers.stop();
         deadlineNanos = Math.min(deadlineNanos, event.nanosIn(LINGER_MILLIS));
         VersionSet merged = attempts.result();
-        VersionSet resolved = DocumentState.resolve(merged, event.cluster().policy(request.key()));
         long wallMillis = event.now().wallMillis();
+        VersionSet resolved = DocumentState.resolve(merged, event.cluster().policy(request.key()), wallMillis);
         if (resolved.unexpired(wallMillis).values().size() > 1) {
             event.out().count(MetricEvent.GET_SIBLINGS_RETURNED);
         }

@@ -99,8 +99,9 @@ public final class ListOperation extends Operation {
         this.askAgainNanos = event.nanos() + patienceNanos;
     }
 
-    public static void start(long client, ListCommand.Page command, EventContext event, CoordinatorContext context) {
+    public static void start(long client, ListCommand.Page page, EventContext event, CoordinatorContext context) {
         ClusterState cluster = event.cluster();
+        ListCommand.Page command = page instanceof ListCommand.Keys keys ? withMajorityIfStrong(keys, cluster) : page;
         boolean strict = command.options().strict();
         int asked = needed(command, cluster);
         GetOutcome.Failed refusal = Admission.refusal(asked, strict, event, context);
@@ -128,6 +129,17 @@ public final class ListOperation extends Operation {
         listing.askUntilEnough(event);
         listing.mergeIfEnough(event);
         context.operations().stepped(listing);
+    }
+
+    /** Like a get, a listing of a strong bucket needs more than half of the owners, whatever quorum it asks for. */
+    private static ListCommand.Keys withMajorityIfStrong(ListCommand.Keys keys, ClusterState cluster) {
+        if (cluster.bucket(keys.range().bucket()).policy() != ConflictPolicy.STRONG) {
+            return keys;
+        }
+        int majority = cluster.view().ring().owners(keys.partition()).size() / 2 + 1;
+        RequestOptions asked = keys.options();
+        RequestOptions strict = new RequestOptions(majority, 0, true, asked.timeoutMillis(), asked.preferred());
+        return new ListCommand.Keys(keys.partition(), keys.range(), keys.limit(), keys.values(), strict);
     }
 
     private static int needed(ListCommand.Page command, ClusterState cluster) {
@@ -272,10 +284,10 @@ public final class ListOperation extends Operation {
     private void get(ListCommand.Keys keys, KeyPage.ListedKey key, GetRequest.Requester then, EventContext event) {
         VersionSet agreed = key.state();
         if (agreed != null && complete.size() >= needed) {
+            long wallMillis = event.now().wallMillis();
             VersionSet resolved = DocumentState.resolve(
-                    agreed, event.cluster().bucket(keys.range().bucket()).policy());
-            then.answer(
-                    new GetOutcome.Read(resolved, event.now().wallMillis(), null, needed, agreed, oldestFence), event);
+                    agreed, event.cluster().bucket(keys.range().bucket()).policy(), wallMillis);
+            then.answer(new GetOutcome.Read(resolved, wallMillis, null, needed, agreed, oldestFence), event);
             return;
         }
         long leftMillis = (deadlineNanos - event.nanos()) / EventContext.NANOS_PER_MILLI;

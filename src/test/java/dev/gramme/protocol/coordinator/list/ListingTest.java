@@ -138,6 +138,22 @@ class ListingTest {
     }
 
     @Test
+    void a_listing_of_a_strong_bucket_needs_a_majority_whatever_quorum_it_asks_for() {
+        cluster.put(asked, KEY, CausalContext.EMPTY, "v");
+        cluster.bucket("b", ConflictPolicy.STRONG);
+        List<NodeId> owners = cluster.owners(KEY);
+        cluster.down(owners.get(0));
+        assertEquals(List.of("key"), listed(MiniCluster.options(3, 1, true, 1_000)));
+
+        cluster.down(owners.get(1));
+        ListOutcome outcome =
+                cluster.list(asked, command(partition, 9, false, MiniCluster.options(1, 1, false, 1_000)));
+        assertEquals(
+                Failure.UNAVAILABLE,
+                assertInstanceOf(ListOutcome.Failed.class, outcome).failure());
+    }
+
+    @Test
     void pages_of_any_size_show_each_key_once_and_values_if_asked() {
         TreeSet<String> expected = new TreeSet<>();
         for (int i = 0; i < 40; i++) {

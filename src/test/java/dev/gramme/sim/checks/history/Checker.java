@@ -33,6 +33,7 @@ public interface Checker {
             new RemovedElementsStayAway(),
             new ListsKeepAppends(),
             new DocumentsConverge(),
+            new DocumentsExpireWhole(),
             new StrongKeysAreLinearizable());
 
     /** Returns a description of each breach; empty if the store kept the promise. */

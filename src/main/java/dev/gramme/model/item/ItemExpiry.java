@@ -1,0 +1,56 @@
+package dev.gramme.model.item;
+
+import dev.gramme.model.document.Expiry;
+import dev.gramme.model.expression.Condition;
+import dev.gramme.model.expression.Operand;
+import dev.gramme.model.expression.Path;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.Value;
+import java.math.BigDecimal;
+import java.util.List;
+
+/** Decides which items of a table with a time to live have expired, and how they are removed. */
+public final class ItemExpiry {
+    /** DynamoDB takes an older time for a mistake. */
+    private static final long MAX_AGE_SECONDS = 5L * 365 * 86_400;
+
+    private static final RequestOptions STRICT =
+            new RequestOptions(0, 0, true, RequestOptions.DEFAULT_TIMEOUT_MILLIS, null);
+
+    private ItemExpiry() {}
+
+    /** Returns the condition that holds for expired items. The attribute has the expiry in seconds since 1970. */
+    public static Condition condition(String attribute, long wallMillis) {
+        long now = wallMillis / 1_000;
+        return new Condition.Test(
+                Condition.Operator.BETWEEN,
+                List.of(Path.of(attribute), seconds(now - MAX_AGE_SECONDS), seconds(now - 1)));
+    }
+
+    private static Operand seconds(long since1970) {
+        return new Operand.Literal(new Value.Decimal(BigDecimal.valueOf(since1970)));
+    }
+
+    /**
+     * Deletes an item of a strong table. One of an always-writable table {@linkplain Expiry#now expires} instead. If
+     * that fails, the next search finds it again.
+     *
+     * @param delete with the {@link #condition}
+     */
+    public static ItemStep begin(ItemCall delete, boolean hasOlderOwners) {
+        ItemWrite write = delete.write();
+        if (!write.table().isAlwaysWritable()) {
+            return delete.begin(hasOlderOwners);
+        }
+        return new ItemStep.Get(new GetCommand(delete.key(), STRICT), outcome -> {
+            GetOutcome.Read read = ItemCall.readOf(outcome);
+            Item before = write.table().itemIn(read.latestValue());
+            // This throws if the item has been renewed.
+            ItemStep done = new ItemStep.Done(ItemResult.of(write, before, write.appliedTo(before)));
+            return new ItemStep.Put(Expiry.now(delete.key(), read, delete.idempotencyKey(), STRICT), ignored -> done);
+        });
+    }
+}
