@@ -1,14 +1,13 @@
 package dev.gramme.http.dynamodb;
 
-import dev.gramme.model.expression.Condition;
-import dev.gramme.model.item.ItemExpiry;
 import dev.gramme.http.BodyMemory;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.listing.KeyListing;
 import dev.gramme.http.listing.ListPosition;
-import dev.gramme.model.document.Expiry;
 import dev.gramme.model.document.RefusedChangeException;
+import dev.gramme.model.expression.Condition;
 import dev.gramme.model.item.ItemCall;
+import dev.gramme.model.item.ItemExpiry;
 import dev.gramme.model.item.ItemResult;
 import dev.gramme.model.item.ItemStep;
 import dev.gramme.model.item.ItemWrite;

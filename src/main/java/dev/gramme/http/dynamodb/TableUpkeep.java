@@ -190,10 +190,7 @@ class TableUpkeep {
                                     }
                                 })
                                 .toList(),
-                        item -> items.expire(
-                                stored,
-                                item, expired,
-                                idempotencyKeys.of(null))))
+                        item -> items.expire(stored, item, expired, idempotencyKeys.of(null))))
                 .repeat()
                 .whilst(some -> !walk.isOver())
                 .collect()

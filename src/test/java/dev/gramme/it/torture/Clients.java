@@ -90,6 +90,16 @@ final class Clients implements AutoCloseable {
 
     /** @param parts splits an answer into those that must all be served */
     List<Answer> send(String path, UnaryOperator<HttpRequest.Builder> details, Function<Answer, List<Answer>> parts) {
+        // The cursor of a listing stands for its query, which is strict.
+        return send(path, path.contains(STRICT) || path.contains("cursor="), details, parts);
+    }
+
+    /** @param strict whether the request counts as one that needs a majority of its owners */
+    List<Answer> send(
+            String path,
+            boolean strict,
+            UnaryOperator<HttpRequest.Builder> details,
+            Function<Answer, List<Answer>> parts) {
         List<Answer> answers = new ArrayList<>();
         int turn = ThreadLocalRandom.current().nextInt(1 << 16);
         boolean isServed = false;
@@ -104,12 +114,7 @@ final class Clients implements AutoCloseable {
             failed.stream().limit(1).forEach(part -> service.recordFailure(part.failure()));
             isServed = failed.isEmpty();
         }
-        // The cursor of a listing stands for its query, which is strict.
-        service.recordRequest(
-                path.contains(STRICT) || path.contains("cursor="),
-                isServed,
-                answers.getFirst().beganNanos(),
-                nowNanos());
+        service.recordRequest(strict, isServed, answers.getFirst().beganNanos(), nowNanos());
         return answers;
     }
 

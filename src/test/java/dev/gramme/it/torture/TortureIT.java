@@ -83,9 +83,13 @@ class TortureIT {
                 ? ReleasedProgram.unpack(List.of(Release.values()).getLast(), directory.resolve("released"))
                 : Program.own();
         String[] flags = {
-            "--partitions", Integer.toString(Stage.PARTITIONS),
-            "--cluster-key-file", keyFile().toString(),
-            "--collect-after", COLLECT_AFTER
+            "--partitions",
+            Integer.toString(Stage.PARTITIONS),
+            "--cluster-key-file",
+            keyFile().toString(),
+            "--collect-after",
+            COLLECT_AFTER,
+            "--dynamodb"
         };
         return TestCluster.start(first, directory, network, NODES, flags);
     }
@@ -143,6 +147,8 @@ class TortureIT {
         Probes.assertMetricsExist(stage.cluster().node(1));
         workloads.start(new DocumentWorkload(clients, requests));
         workloads.start(new StrongWorkload(clients));
+        workloads.start(new StrongTableWorkload(clients));
+        workloads.start(new MergedTableWorkload(clients, requests, circumstances));
         workloads.start(new RecordWorkload(clients));
         workloads.start(new BatchWorkload(clients, requests, BUCKETS));
         workloads.start(new ListingWorkload(clients, requests, BUCKETS));
