@@ -35,8 +35,8 @@ record ExportedProperties(ObjectNode json) {
         // A strong bucket chooses R and W itself.
         boolean isStrong = bucket.consistency().equals(Bucket.STRONG);
         int quorum = isStrong ? bucket.r() : Math.min(2, bucket.n());
-        JsonNode defaults =
-                Json.tree(new Bucket("", "siblings", "siblings", 0, quorum, quorum, 0, "", false, Map.of(), null, List.of()));
+        JsonNode defaults = Json.tree(
+                new Bucket("", "siblings", "siblings", 0, quorum, quorum, 0, "", false, Map.of(), null, List.of()));
         ObjectNode own = ((ObjectNode) Json.tree(bucket)).retain(NAMES);
         own.properties().removeIf(each -> each.getValue().equals(defaults.get(each.getKey())));
         return new ExportedProperties(own);

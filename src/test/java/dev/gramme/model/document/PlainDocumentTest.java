@@ -112,7 +112,8 @@ class PlainDocumentTest {
 
     @Test
     void a_discard_keeps_the_repeats_of_other_elements() {
-        assertEquals("{\"a\":[\"tea\",\"tea\"]}", changed("{\"a\":[\"tea\",\"tea\"]}", "{\"discard\":{\"/a\":\"milk\"}}"));
+        assertEquals(
+                "{\"a\":[\"tea\",\"tea\"]}", changed("{\"a\":[\"tea\",\"tea\"]}", "{\"discard\":{\"/a\":\"milk\"}}"));
         assertEquals("{\"a\":[6,6.0]}", changed("{\"a\":[6,6.0,1]}", "{\"discard\":{\"/a\":1}}"));
     }
 
