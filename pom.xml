@@ -243,6 +243,8 @@
                     <include>dev/gramme/model/**</include>
                     <include>dev/gramme/protocol/**</include>
                   </includes>
+                  <!-- Wraps an IdentityHashMap so that nobody can iterate over it. -->
+                  <excludes><exclude>dev/gramme/model/table/SeenValues.class</exclude></excludes>
                 </configuration>
               </execution>
             </executions>

@@ -2,10 +2,9 @@ package dev.gramme.model.expression;
 
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.SeenValues;
 import dev.gramme.model.table.Value;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -108,7 +107,7 @@ public record Update(List<Action> actions, boolean isExpression) {
                 removed.add(action.path);
             }
         }
-        Set<Value> copies = Collections.newSetFromMap(new IdentityHashMap<>());
+        SeenValues copies = new SeenValues();
         Value changed = item;
         for (Map.Entry<Path, Value> write : written.entrySet()) {
             changed = with(changed, write.getKey().steps(), write.getValue(), copies);
@@ -140,7 +139,7 @@ public record Update(List<Action> actions, boolean isExpression) {
      * @param value null to remove what is there
      * @param copies the maps and lists that this update has made, and changes in place. So each is copied only once
      */
-    private static Value with(Value container, List<Path.Step> steps, @Nullable Value value, Set<Value> copies) {
+    private static Value with(Value container, List<Path.Step> steps, @Nullable Value value, SeenValues copies) {
         Path.Step step = steps.getFirst();
         Value element = steps.size() == 1
                 ? value

@@ -7,12 +7,12 @@ import dev.gramme.model.expression.Path;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.KeySchema;
 import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.SeenValues;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.TableIndex;
 import dev.gramme.model.table.Value;
 import dev.gramme.model.version.Bytes;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -30,7 +30,7 @@ final class ItemWriteWriter {
 
     private final ByteWriter out = new ByteWriter(256);
     private final Map<String, Integer> names = new HashMap<>();
-    private final IdentityHashMap<Value, Integer> values = new IdentityHashMap<>();
+    private final SeenValues values = new SeenValues();
 
     private ItemWriteWriter() {}
 
@@ -104,13 +104,15 @@ final class ItemWriteWriter {
     }
 
     private void name(String name) {
-        if (isFirstUse(name, names)) {
+        if (isFirstUse(name)) {
             out.text(name);
         }
     }
 
     private void value(Value value) {
-        if (isFirstUse(value, values)) {
+        boolean isFirstUse = !values.contains(value);
+        out.count(values.add(value));
+        if (isFirstUse) {
             out.bytes(StoredItems.encode(new Item(Map.of("", value))));
         }
         if (out.size() > MAX_BYTES) {
@@ -118,10 +120,10 @@ final class ItemWriteWriter {
         }
     }
 
-    /** Writes the number of a name or a value. */
-    private <T> boolean isFirstUse(T used, Map<T, Integer> numbers) {
-        int next = numbers.size();
-        Integer known = numbers.putIfAbsent(used, next);
+    /** Writes the number of a name. */
+    private boolean isFirstUse(String name) {
+        int next = names.size();
+        Integer known = names.putIfAbsent(name, next);
         out.count(known == null ? next : known);
         return known == null;
     }

@@ -16,7 +16,7 @@ enum ItemWriter {
     /** @param isTyped whether the value stands in an object that names its type */
     Bytes write(Value value, boolean isTyped) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
-        try (JsonGenerator out = StoredItems.generator(bytes)) {
+        try (JsonGenerator out = StoredItems.JSON.createGenerator(bytes)) {
             if (isTyped) {
                 typed(value, out);
             } else {

@@ -1,7 +1,6 @@
 package dev.gramme.model.table;
 
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
@@ -14,7 +13,6 @@ import com.fasterxml.jackson.databind.util.RawValue;
 import dev.gramme.model.json.ClientJsonFactory;
 import dev.gramme.model.version.Bytes;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -38,7 +36,7 @@ public final class StoredItems {
 
     private static final int MAX_JSON_BYTES = 4 << 20;
     private static final int VALUE_WEIGHT = 40;
-    private static final JsonMapper JSON = JsonMapper.builder(new ClientJsonFactory(new JsonFactoryBuilder()
+    static final JsonMapper JSON = JsonMapper.builder(new ClientJsonFactory(new JsonFactoryBuilder()
                     // With room to spare, so that Item.checkName can say what is wrong with a longer name.
                     .streamReadConstraints(StreamReadConstraints.builder()
                             .maxNameLength(2 * Item.MAX_NAME_BYTES)
@@ -60,10 +58,6 @@ public final class StoredItems {
 
     static JsonParser parser(Bytes text, int from) throws IOException {
         return JSON.createParser(text.array(), from, text.size() - from);
-    }
-
-    static JsonGenerator generator(OutputStream out) throws IOException {
-        return JSON.createGenerator(out);
     }
 
     /** Returns a node that stands for finished JSON, and can only be written. */
