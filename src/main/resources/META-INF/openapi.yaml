@@ -1135,12 +1135,16 @@ paths:
         there the page reaches every owner of its keys, and the owners merge it with what they have. Sending a page twice does no harm. While the node
         has too many hints to deliver, it answers 503: send the page again later. If the cluster has purged tombstones since the backup, the page may
         contain values that were deleted since, and the node refuses it (409). It also refuses records for a bucket without the property `records` (409).
+        A key of a strong bucket is restored like a write, so it needs a majority of its owners, and the bucket must be strong already (503).
       parameters:
         - {name: stamp, in: query, schema: {type: string, pattern: "^([0-9]{1,18}|any)$", default: "0"}, description: "The lowest `Gramme-Stamp` of the partition's pages, or `Gramme-Dated` under the conditions described there. With `any` the node restores a page of any age, and values that were deleted since the backup come back. Use `any` also for a page from another cluster, because its numbers mean nothing here."}
+        - {name: foreign, in: query, schema: {type: boolean, default: false}, description: "Whether the page is from another cluster. Then only the times of the writes decide between a strong key and its value on the page."}
+        - {name: check, in: query, schema: {type: boolean, default: false}, description: "Store nothing, but read each key that has a value on the page. The answer is 404 if a read finds neither that value nor a later write."}
       requestBody: {required: true, content: {application/octet-stream: {schema: {$ref: "#/components/schemas/Value"}}}}
       responses:
         "200": {description: The records are restored. `records` is their number., content: {application/json: {schema: {$ref: "#/components/schemas/RestoredPage"}, example: {records: 2048}}}}
         "400": {$ref: "#/components/responses/bad"}
+        "404": {$ref: "#/components/responses/notFound"}
         "409": {$ref: "#/components/responses/deletesForgotten"}
         "413": {$ref: "#/components/responses/tooLarge"}
         "500": {$ref: "#/components/responses/broken"}

@@ -1,5 +1,6 @@
 package dev.gramme.cli;
 
+import dev.gramme.api.KeyList;
 import dev.gramme.model.ring.FullName;
 import java.net.http.HttpResponse;
 
@@ -12,8 +13,23 @@ public final class KnownKey {
     private static final int OK = 200;
     private static final int SIBLINGS = 300;
     private static final int NOT_FOUND = 404;
+    /** A bucket whose deleted keys fill more pages than this does not count as empty. */
+    private static final int MAX_PAGES = 32;
 
     private KnownKey() {}
+
+    /** Whether the bucket certainly has no values. */
+    public static boolean isEmpty(String bucket, RestClient restClient) {
+        String path = "/v1/kv/" + KeyArguments.encodeBucket(bucket) + "?limit=1&quorum=strict";
+        for (int i = 0; i < MAX_PAGES && path != null; i++) {
+            KeyList page = restClient.get(path, KeyList.class);
+            if (page.keys() == null || !page.keys().isEmpty()) {
+                return false;
+            }
+            path = page.next();
+        }
+        return path == null;
+    }
 
     /**
      * A deleted key is known until its tombstone is purged.

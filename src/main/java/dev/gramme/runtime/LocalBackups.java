@@ -6,6 +6,7 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.node.admin.BackupReply;
 import dev.gramme.protocol.node.admin.BackupRequest;
+import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.protocol.node.admin.RestoreOutcome;
 import dev.gramme.runtime.beans.Backups;
 import dev.gramme.runtime.loops.DataLoop;
@@ -50,7 +51,7 @@ record LocalBackups(int partitions, DataLoops loops, NodeStorage storage) implem
     }
 
     @Override
-    public Uni<RestoreOutcome> restore(long fence, List<Message.KeyState> records) {
+    public Uni<RestoreOutcome> restore(RestoreOptions options, List<Message.KeyState> records) {
         long waiting = storage.hints().counts().values().stream()
                 .mapToLong(Long::longValue)
                 .sum();
@@ -75,7 +76,7 @@ record LocalBackups(int partitions, DataLoops loops, NodeStorage storage) implem
         }
         List<Uni<RestoreOutcome>> asked = new ArrayList<>();
         byLoop.forEach((loop, states) ->
-                asked.add(loop.ask(request -> new Event.Restore(request, fence, states), RestoreOutcome::new)));
+                asked.add(loop.ask(request -> new Event.Restore(request, options, states), RestoreOutcome::new)));
         return Uni.join().all(asked).andFailFast().map(LocalBackups::worst);
     }
 

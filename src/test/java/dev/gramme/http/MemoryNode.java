@@ -51,6 +51,7 @@ import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.node.admin.ClusterSnapshot;
 import dev.gramme.protocol.node.admin.Explanation;
 import dev.gramme.protocol.node.admin.KeyComparison;
+import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.protocol.node.admin.RestoreOutcome;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.AntiEntropy;
@@ -563,14 +564,17 @@ public class MemoryNode
     }
 
     @Override
-    public synchronized Uni<RestoreOutcome> restore(long fence, List<Message.KeyState> records) {
-        if (fence < FENCE) {
+    public synchronized Uni<RestoreOutcome> restore(RestoreOptions options, List<Message.KeyState> records) {
+        if (options.fence() < FENCE) {
             return Uni.createFrom().item(new RestoreOutcome(null, true, "tombstones were purged since"));
         }
         RestoreOutcome forced = nextRestore;
         nextRestore = null;
         if (forced != null) {
             return Uni.createFrom().item(forced);
+        }
+        if (options.isCheck() && !records.stream().allMatch(each -> store.containsKey(each.key()))) {
+            return Uni.createFrom().item(new RestoreOutcome(Failure.CONDITION_FAILED, "a read finds nothing"));
         }
         records.forEach(each -> store.merge(each.key(), each.state(), VersionSet::mergeAndRemember));
         return Uni.createFrom().item(RestoreOutcome.KEPT);

@@ -28,6 +28,7 @@ import dev.gramme.protocol.node.admin.BackupSection;
 import dev.gramme.protocol.node.admin.ClusterCommand;
 import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.node.admin.Explanation;
+import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.protocol.node.admin.RestoreOutcome;
 import dev.gramme.protocol.node.background.BackgroundAdmission;
 import dev.gramme.protocol.node.background.BackgroundController;
@@ -239,9 +240,10 @@ public final class NodeProcess {
     }
 
     /** @param records all states of the partition */
-    public void restore(int partition, long fence, List<Message.KeyState> records, Consumer<RestoreOutcome> answer) {
+    public void restore(
+            int partition, RestoreOptions options, List<Message.KeyState> records, Consumer<RestoreOutcome> answer) {
         int loop = DataPlane.loopOf(partition, planes.size());
-        post(loop, new Event.Restore(requests.restore(loop, answer), fence, records));
+        post(loop, new Event.Restore(requests.restore(loop, answer), options, records));
     }
 
     public void administer(ClusterCommand command, Consumer<ClusterCommandOutcome> answer) {

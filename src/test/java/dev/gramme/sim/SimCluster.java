@@ -133,6 +133,16 @@ public final class SimCluster {
                 .orElseThrow();
     }
 
+    /** Returns a cluster, not yet started, that has no faults and no clients of its own, and purges nothing. */
+    public static SimCluster withoutPurges(Randomness dice) {
+        Scenario scenario = Scenario.of("no purges").withNodes(3, 4);
+        return LongStream.generate(dice::next)
+                .mapToObj(seed -> new SimCluster(scenario, seed, Tampering.NONE, new Trace(null)))
+                .filter(cluster -> !cluster.purging && cluster.hintLimits.equals(HintLimits.DEFAULT))
+                .findFirst()
+                .orElseThrow();
+    }
+
     public Scenario scenario() {
         return scenario;
     }
@@ -403,7 +413,10 @@ public final class SimCluster {
     }
 
     private void recordStored(NodeId node, Key key, VersionSet state, long nowNanos, long aheadMillis) {
-        if (!Bucket.hasDocuments(key) && !Bucket.isStrong(key) && !Bucket.isAboutIndexes(key)) {
+        if (state.register() == null
+                && !Bucket.hasDocuments(key)
+                && !Bucket.isStrong(key)
+                && !Bucket.isAboutIndexes(key)) {
             history.ledger().recordStored(node, key, state, nowNanos, aheadMillis);
         }
     }

@@ -2,7 +2,10 @@ package dev.gramme.cli.backup;
 
 import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.cli.Units;
-import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.admin.RestoreOptions;
+import dev.gramme.protocol.restore.RestorePlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,42 +20,45 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.ToLongFunction;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the files of a backup, several at a time. Each page is sent again until a node has it on its disk. */
+/**
+ * Sends the files of a backup, several at a time, either to be stored or to be read back. Each page is sent again until
+ * a node has done that.
+ */
 final class Restore {
     private static final long SHOW_EVERY_MILLIS = 250;
 
     private final Path directory;
     private final Manifest manifest;
     private final RestoreTarget target;
-    private final RestoreProgress progress;
+    private final RestorePlan plan;
+    private final @Nullable RestoreProgress progress;
     private final Duration giveUp;
-    private final ToLongFunction<BackupManifest.File> fences;
+    private final Function<BackupManifest.File, RestoreOptions> options;
     private final LongAdder records = new LongAdder();
     private final LongAdder bytes = new LongAdder();
     private final long startNanos = System.nanoTime();
     private final AtomicReference<@Nullable String> failure = new AtomicReference<>();
     private long recordsBefore;
 
-    /**
-     * @param fences returns the fence of a file, which its records are no older than ({@link PurgeFences}), or {@link
-     *     PurgeFences#HIGHEST} to restore it regardless of its age
-     */
+    /** @param progress null to send all files, and to save no progress */
     Restore(
             Path directory,
             Manifest manifest,
             RestoreTarget target,
-            RestoreProgress progress,
+            RestorePlan plan,
+            @Nullable RestoreProgress progress,
             Duration giveUp,
-            ToLongFunction<BackupManifest.File> fences) {
+            Function<BackupManifest.File, RestoreOptions> options) {
         this.directory = directory;
         this.manifest = manifest;
         this.target = target;
         this.progress = progress;
         this.giveUp = giveUp;
-        this.fences = fences;
+        this.plan = plan;
+        this.options = options;
     }
 
     /**
@@ -63,12 +69,15 @@ final class Restore {
         List<Integer> outdated = new ArrayList<>();
         for (BackupManifest.File file : manifest.files()) {
             int partition = file.partition();
-            if (!progress.isDone(file.file())
-                    && fences.applyAsLong(file) < target.minimumFence(partition, manifest.partitions())) {
+            if (!isDone(file) && options.apply(file).fence() < target.minimumFence(partition, manifest.partitions())) {
                 outdated.add(partition);
             }
         }
         return outdated;
+    }
+
+    private boolean isDone(BackupManifest.File file) {
+        return progress != null && progress.isDone(file.file());
     }
 
     /** Runs the restore, and returns the error that stopped it, or null. */
@@ -76,7 +85,7 @@ final class Restore {
     String run(int concurrency, Runnable show) throws InterruptedException {
         Queue<BackupManifest.File> waiting = new ConcurrentLinkedQueue<>();
         for (BackupManifest.File file : manifest.files()) {
-            if (progress.isDone(file.file())) {
+            if (isDone(file)) {
                 recordsBefore += file.recordsInAll();
             } else {
                 waiting.add(file);
@@ -104,12 +113,11 @@ final class Restore {
         for (BackupManifest.File file = waiting.poll(); file != null && failure.get() == null; file = waiting.poll()) {
             String name = file.file();
             try {
-                long fence = fences.applyAsLong(file);
-                String fenceParameter = fence == PurgeFences.HIGHEST ? "any" : Long.toString(fence);
-                new BackedUpPartition(directory, manifest, file)
-                        .read((page, sent) ->
-                                send(name, fenceParameter, page.records().size(), sent));
-                progress.done(name);
+                RestoreOptions ofFile = options.apply(file);
+                new BackedUpPartition(directory, manifest, file).read((page, read) -> send(name, ofFile, page, read));
+                if (progress != null) {
+                    progress.done(name);
+                }
             } catch (IOException e) {
                 failure.compareAndSet(null, String.valueOf(e.getMessage()));
             } catch (RuntimeException | Error e) {
@@ -119,21 +127,22 @@ final class Restore {
         }
     }
 
-    private void send(String name, String fenceParameter, int count, byte[] page) throws IOException {
-        if (count == 0) {
-            return;
+    private void send(String name, RestoreOptions ofFile, BackupPage page, byte[] read) throws IOException {
+        List<Message.KeyState> routed = plan.route(page.records(), manifest.partitions());
+        if (!routed.isEmpty()) {
+            byte[] sent = routed.equals(page.records()) ? read : new BackupPage(true, routed, true).encode();
+            String error = failure.get() == null ? trySend(sent, ofFile) : "stopped";
+            if (!error.isEmpty()) {
+                throw new IOException(name + " can't be " + (ofFile.isCheck() ? "read back: " : "restored: ") + error);
+            }
         }
-        String error = failure.get() == null ? trySend(page, fenceParameter) : "stopped";
-        if (!error.isEmpty()) {
-            throw new IOException(name + " can't be restored: " + error);
-        }
-        records.add(count);
-        bytes.add(page.length);
+        records.add(page.records().size());
+        bytes.add(read.length);
     }
 
-    private String trySend(byte[] page, String fenceParameter) {
+    private String trySend(byte[] page, RestoreOptions ofFile) {
         try {
-            return target.send(page, fenceParameter, giveUp);
+            return target.send(page, ofFile, giveUp);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return "interrupted";

@@ -7,9 +7,13 @@ import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KnownKey;
 import dev.gramme.cli.ProgressLine;
 import dev.gramme.cli.Units;
+import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.text.Printable;
 import dev.gramme.protocol.core.PurgeFences;
-import dev.gramme.protocol.index.Entries;
+import dev.gramme.protocol.node.admin.RestoreOptions;
+import dev.gramme.protocol.restore.BackupContents;
+import dev.gramme.protocol.restore.RestorePlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,9 +21,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,12 +35,13 @@ import picocli.CommandLine.ParameterException;
         sortOptions = false,
         description = {
             "Restore a backup into a cluster, while the cluster serves clients.",
-            "The cluster may be the original one or another, with any number of nodes. All files of the backup are"
-                    + " checked first. Values written since the backup are kept. To continue an interrupted restore, run"
-                    + " the same command again; repeating a restore changes nothing."
+            "The cluster may be the original one or another, with any number of nodes. First all files of the backup"
+                    + " are checked, and its buckets and tables are compared with the cluster's. Values written since"
+                    + " the backup are kept. At the end all values are read back. To continue an interrupted restore,"
+                    + " run the same command again; repeating a restore changes nothing."
         },
         exitCodeList = {
-            "0:all records have reached their owners, or with --verify-only: the backup is undamaged",
+            "0:all records have reached their owners and can be read, or with --verify-only: the backup is undamaged",
             "4:the restore was refused or has stopped"
         })
 public final class RestoreCommand extends ClientCommand {
@@ -62,8 +67,12 @@ public final class RestoreCommand extends ClientCommand {
             description =
                     "Restore even if the cluster has purged tombstones that the backup may lack (see --collect-after"
                             + " of 'gramme server'). Values that were deleted since the backup may then return. Without"
-                            + " this option such a restore is refused.")
+                            + " this option such a restore is refused. Also restores the items of a deleted table into"
+                            + " a later table of the same name.")
     private boolean returnDeleted;
+
+    @Option(names = "--skip", paramLabel = "NAME", description = "Leave out this bucket or table. Can be repeated.")
+    private List<String> skipped = new ArrayList<>();
 
     @Option(
             names = "--concurrency",
@@ -88,7 +97,7 @@ public final class RestoreCommand extends ClientCommand {
         }
         Manifest manifest = ChosenBackup.manifest(directory, name);
         ProgressLine line = new ProgressLine();
-        Set<String> withRecords = verify(manifest, line);
+        BackupContents contents = verify(manifest, line);
         ChosenBackup.warnOfGaps(directory, manifest);
         if (verifyOnly) {
             output.print(
@@ -97,14 +106,24 @@ public final class RestoreCommand extends ClientCommand {
                             + Units.bytes(manifest.bytes()) + "\n");
             return ExitStatus.OK;
         }
-        return restore(manifest, withRecords, line);
+        return restore(manifest, contents, line);
     }
 
-    private int restore(Manifest manifest, Set<String> withRecords, ProgressLine line)
+    private int restore(Manifest manifest, BackupContents contents, ProgressLine line)
             throws IOException, InterruptedException {
         RestoreTarget target = RestoreTarget.of(restClient);
-        RestoreProgress progress = new RestoreProgress(directory, manifest, target.cluster(), target.ringVersion());
-        if (progress.files() > 0 && !isKnown(manifest, progress)) {
+        RestorePlan plan = new RestorePlan(contents, target, skipped, returnDeleted);
+        if (!plan.differences().isEmpty()) {
+            return fail("backup " + manifest.name() + " does not fit cluster " + target.cluster()
+                    + ", so nothing was restored:"
+                    + plan.differences().stream()
+                            .map(difference -> "\n- " + Printable.of(difference))
+                            .collect(Collectors.joining()));
+        }
+        // Files that were sent by another plan must be sent again.
+        String destination = target.cluster() + (plan.detours().isEmpty() ? "" : plan.detours());
+        RestoreProgress progress = new RestoreProgress(directory, manifest, destination, target.ringVersion());
+        if (progress.files() > 0 && !isKnown(manifest, plan, progress)) {
             // The cluster only has the name of the one that the progress is about.
             progress.forget();
         }
@@ -115,7 +134,16 @@ public final class RestoreCommand extends ClientCommand {
         boolean isSame = target.isSourceOf(manifest);
         Instant first =
                 isSame ? null : target.firstRestoreOf(manifest.cluster()).findOrRecord();
-        Restore restore = new Restore(directory, manifest, target, progress, giveUp, fences(isSame, first));
+        ToLongFunction<BackupManifest.File> fences = fences(isSame, first);
+        Function<Boolean, Restore> pass = isCheck -> new Restore(
+                directory,
+                manifest,
+                target,
+                plan,
+                isCheck ? null : progress,
+                giveUp,
+                file -> new RestoreOptions(fences.applyAsLong(file), !isSame, isCheck));
+        Restore restore = pass.apply(false);
         List<Integer> outdated = restore.outdated();
         if (!outdated.isEmpty()) {
             String since = isSame
@@ -127,7 +155,10 @@ public final class RestoreCommand extends ClientCommand {
             reportOutdated(target.cluster(), since, outdated, progress.files() > 0, alternative);
             return ExitStatus.FAILED;
         }
-        target.setBuckets(manifest.content().buckets(), withRecords);
+        warnings(plan, target).forEach(warning -> System.err.println("gramme: warning: " + Printable.of(warning)));
+        for (BucketProperties change : plan.changes()) {
+            target.set(change, contents.declares(change.bucket()), giveUp);
+        }
         String failure = restore.run(concurrency, () -> line.show(restore.progress()));
         line.end(restore.progress());
         if (failure != null) {
@@ -140,11 +171,33 @@ public final class RestoreCommand extends ClientCommand {
         if (failure != null) {
             return fail(failure + "\nStart all members, and run the same command again. It sends all records again");
         }
+        if (target.isChecking()) {
+            Restore check = pass.apply(true);
+            failure = check.run(concurrency, () -> line.show("reading back: " + check.progress()));
+            line.end("reading back: " + check.progress());
+        }
+        RestorePlan now = new RestorePlan(contents, RestoreTarget.of(restClient), skipped, returnDeleted);
+        if (failure != null || !now.detours().equals(plan.detours())) {
+            return fail(Objects.requireNonNullElse(failure, "a table was deleted or created during the restore")
+                    + "\nRun the same command again");
+        }
         output.print(
                 result(manifest, target.cluster()),
                 "restored " + Units.count(manifest.records(), "record") + " of backup " + manifest.name()
                         + " into cluster " + target.cluster() + "\n");
         return ExitStatus.OK;
+    }
+
+    private static List<String> warnings(RestorePlan plan, RestoreTarget target) {
+        List<String> warnings = new ArrayList<>(plan.notes());
+        if (plan.hasStrongKeys() && target.mayMergeStrongKeys()) {
+            warnings.add("if all owners of a strong key run an older version, and the key is in use already, the"
+                    + " older of its two values may win");
+        }
+        if (!target.isChecking()) {
+            warnings.add("the members run an older version, which can't read the restored values back");
+        }
+        return warnings;
     }
 
     private static int fail(String why) {
@@ -156,17 +209,16 @@ public final class RestoreCommand extends ClientCommand {
      * Whether the cluster knows what was restored before. Only values count, because it may have purged tombstones and
      * expired values since.
      */
-    private boolean isKnown(Manifest manifest, RestoreProgress progress) throws IOException {
+    private boolean isKnown(Manifest manifest, RestorePlan plan, RestoreProgress progress) throws IOException {
         long now = System.currentTimeMillis();
         int unknown = 0;
         for (BackupManifest.File file : manifest.files()) {
             if (progress.isDone(file.file()) && unknown < MAX_UNKNOWN) {
                 List<Key> keys = new ArrayList<>();
                 new BackedUpPartition(directory, manifest, file)
-                        .read((page, bytes) -> page.records().stream()
+                        .read((page, bytes) -> plan.route(page.records(), manifest.partitions()).stream()
                                 .filter(record ->
                                         !record.state().unexpired(now).values().isEmpty())
-                                .filter(record -> !Entries.isHidden(record.key().bucket()))
                                 .limit(keys.isEmpty() ? 1 : 0)
                                 .forEach(record -> keys.add(record.key())));
                 for (Key key : keys) {
@@ -212,23 +264,17 @@ public final class RestoreCommand extends ClientCommand {
                 + ". To restore it anyway, add --return-deleted; deleted values may then return");
     }
 
-    /**
-     * Checks every file before anything is sent.
-     *
-     * @return the buckets with sorted records. The manifest does not name one that got them during the backup
-     */
-    private Set<String> verify(Manifest manifest, ProgressLine line) throws IOException {
-        Set<String> withRecords = new TreeSet<>();
+    /** Checks every file before anything is sent. */
+    private BackupContents verify(Manifest manifest, ProgressLine line) throws IOException {
+        BackupContents contents = new BackupContents(
+                RestoreTarget.properties(manifest.content().buckets()).values());
         long bytes = 0;
         for (BackupManifest.File file : manifest.files()) {
             new BackedUpPartition(directory, manifest, file)
-                    .read((page, encoded) -> page.records().stream()
-                            .filter(record -> record.key().isRecord()
-                                    && !Entries.isHidden(record.key().bucket()))
-                            .forEach(record -> withRecords.add(record.key().bucket())));
+                    .read((page, encoded) -> page.records().forEach(contents::add));
             bytes += file.bytesInAll();
             line.show("checked " + Units.bytes(bytes) + " of " + Units.bytes(manifest.bytes()));
         }
-        return withRecords;
+        return contents;
     }
 }

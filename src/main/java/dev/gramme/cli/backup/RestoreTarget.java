@@ -2,45 +2,81 @@ package dev.gramme.cli.backup;
 
 import dev.gramme.api.Bucket;
 import dev.gramme.api.BucketChange;
+import dev.gramme.api.Json;
 import dev.gramme.api.backup.BackupOverview;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.api.cluster.Members;
 import dev.gramme.cli.KeyArguments;
+import dev.gramme.cli.KnownKey;
 import dev.gramme.cli.ProblemText;
 import dev.gramme.cli.ProgressLine;
 import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Units;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.bucket.Indexes;
+import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.core.PurgeFences;
+import dev.gramme.protocol.node.admin.RestoreOptions;
+import dev.gramme.protocol.restore.RestorePlan;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster that receives a backup. Thread-safe. */
-final class RestoreTarget {
+final class RestoreTarget implements RestorePlan.Target {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final long FIRST_PAUSE_MILLIS = 100;
     private static final long MAX_PAUSE_MILLIS = 2_000;
     private static final long POLL_MILLIS = 200;
     private static final long UNKNOWN = -1;
+    /** Nodes that know this format of pages also agree on restored strong keys, and read restored records back. */
+    private static final int FORMAT_OF_CHECKS = 4;
 
     private final RestClient nodes;
     private final BackupOverview overview;
     private final List<RestClient> eachNode = new ArrayList<>();
     private final AtomicLong turn = new AtomicLong();
+    private final SortedMap<String, BucketProperties> buckets;
+    /** The members that take the pages: those of this version if there are any. */
+    private final RestClient receivers;
+
+    private final boolean isChecking;
+    private final int older;
 
     private RestoreTarget(RestClient nodes, BackupOverview overview) {
         this.nodes = nodes;
         this.overview = overview;
+        this.buckets = properties(overview.buckets());
         for (String url : nodes.urls()) {
             eachNode.add(nodes.to(url));
         }
+        List<String> current = new ArrayList<>();
+        int olderMembers = 0;
+        for (RestClient node : eachNode) {
+            try {
+                if (overview(node).format() >= FORMAT_OF_CHECKS) {
+                    current.addAll(node.urls());
+                } else {
+                    olderMembers++;
+                }
+            } catch (RestClient.RequestFailedException away) {
+                // It gets no pages. The end of the restore waits for it.
+            }
+        }
+        this.older = olderMembers;
+        this.isChecking = !current.isEmpty();
+        this.receivers = isChecking ? nodes.to(current.toArray(String[]::new)) : nodes;
     }
 
     /** Returns the cluster that {@code asked} belongs to. Requests are spread over all members of its ring. */
@@ -99,67 +135,131 @@ final class RestoreTarget {
         return new FirstRestoreMark(nodes, source);
     }
 
-    /**
-     * Gives the buckets of the backup their properties, unless the bucket has some here. R and W are capped at N.
-     * Records are allowed in any case, because the nodes refuse them otherwise.
-     *
-     * @param withRecords the buckets of which the backup's files hold records
-     */
-    void setBuckets(List<Bucket> buckets, Set<String> withRecords) {
-        Set<String> known = overview.buckets().stream().map(Bucket::bucket).collect(Collectors.toSet());
-        Set<String> lacking = new TreeSet<>(withRecords);
-        buckets.stream().filter(Bucket::records).forEach(bucket -> lacking.add(bucket.bucket()));
-        overview.buckets().stream().filter(Bucket::records).forEach(bucket -> lacking.remove(bucket.bucket()));
-        for (Bucket bucket : buckets) {
-            if (!known.contains(bucket.bucket())) {
-                BucketChange properties = new BucketChange(
-                        null,
-                        bucket.conflictPolicy(),
-                        // Left out if it is the default, because older nodes do not know it.
-                        bucket.resolve().equals("latest") ? "latest" : null,
-                        null,
-                        Math.min(overview.replicas(), bucket.r()),
-                        Math.min(overview.replicas(), bucket.w()),
-                        bucket.ttlSeconds(),
-                        // The conflict policy says it too.
-                        null,
-                        lacking.remove(bucket.bucket()) ? true : null,
-                        bucket.indexes().isEmpty() ? null : bucket.indexes(),
-                        bucket.table());
-                set(bucket.bucket(), properties);
-            }
-        }
-        lacking.forEach(bucket ->
-                set(bucket, new BucketChange(null, null, null, null, null, null, null, null, true, null, null)));
+    /** Whether a member can read restored records back. */
+    boolean isChecking() {
+        return isChecking;
     }
 
-    private void set(String bucket, BucketChange properties) {
+    /** Whether some keys may have no owner that can restore them in a round. */
+    boolean mayMergeStrongKeys() {
+        return older >= Math.min(replicas(), eachNode.size());
+    }
+
+    @Override
+    public int replicas() {
+        return overview.replicas();
+    }
+
+    @Override
+    public SortedMap<String, BucketProperties> buckets() {
+        return buckets;
+    }
+
+    /** The bucket of a deleted table keeps its records, but has no definition. */
+    @Override
+    public Optional<Boolean> isDeletedTable(String bucket) {
         try {
-            nodes.put("/v1/buckets/" + KeyArguments.encodeBucket(bucket), properties, Bucket.class);
-        } catch (RestClient.RequestFailedException e) {
-            throw new RestClient.RequestFailedException(
-                    "can't set the properties of bucket " + bucket + ": " + e.getMessage(), false);
+            Bucket found = nodes.get(path(bucket), Bucket.class);
+            return Optional.of(found.records() && found.table() == null);
+        } catch (RestClient.RequestFailedException mayNotRead) {
+            return Optional.empty();
         }
     }
 
+    @Override
+    public boolean hasValues(String bucket, boolean otherwise) {
+        try {
+            return !KnownKey.isEmpty(bucket, nodes);
+        } catch (RestClient.RequestFailedException mayNotRead) {
+            return otherwise;
+        }
+    }
+
+    /** Returns the properties by the names of their buckets. */
+    static SortedMap<String, BucketProperties> properties(List<Bucket> all) {
+        SortedMap<String, BucketProperties> byName = new TreeMap<>();
+        for (Bucket each : all) {
+            BucketProperties bucket = new BucketProperties(
+                            each.bucket(),
+                            ConflictPolicy.named(each.conflictPolicy()).orElseThrow(),
+                            each.r(),
+                            each.w(),
+                            each.ttlSeconds(),
+                            each.resolve().equals("latest"),
+                            0)
+                    .with(Indexes.of(each.indexes().entrySet().stream()
+                            .map(index -> Index.of(index.getKey(), index.getValue()))
+                            .toList()));
+            bucket = each.records() ? bucket.withRecords() : bucket;
+            String table = each.table();
+            byName.put(each.bucket(), table == null ? bucket : bucket.with(new TableDefinition(table, false)));
+        }
+        return byName;
+    }
+
     /**
-     * Sends a page until a node has it on its disk.
+     * Sends only the properties that change, so that it undoes no concurrent change of the others.
      *
-     * @param fence the page's records are no older; {@code any} restores them regardless of their age
+     * @param isDeclared whether a bucket without properties of its own gets all of them, also the defaults
+     */
+    void set(BucketProperties bucket, boolean isDeclared, Duration giveUp) throws InterruptedException {
+        BucketProperties before =
+                buckets.getOrDefault(bucket.bucket(), BucketProperties.defaults(bucket.bucket(), replicas()));
+        boolean isWhole = isDeclared && !buckets.containsKey(bucket.bucket());
+        Map<String, List<String>> indexes = new TreeMap<>();
+        bucket.indexes().all().forEach(index -> indexes.put(index.name(), index.fields()));
+        TableDefinition table = bucket.table();
+        // Newer fields are always left out if they have their defaults, because older nodes do not know them.
+        BucketChange change = new BucketChange(
+                null,
+                isWhole || bucket.policy() != before.policy() ? bucket.policy().text() : null,
+                bucket.resolvesToLatest() && !before.resolvesToLatest() ? "latest" : null,
+                null,
+                isWhole ? bucket.r() : null,
+                isWhole ? bucket.w() : null,
+                isWhole || bucket.ttlSeconds() != before.ttlSeconds() ? bucket.ttlSeconds() : null,
+                null,
+                bucket.hasRecords() && !before.hasRecords() ? true : null,
+                indexes.size() > before.indexes().all().size() ? indexes : null,
+                table == null ? null : table.text());
+        String error = insist("PUT", path(bucket.bucket()), "application/json", Json.write(change), giveUp);
+        if (!error.isEmpty()) {
+            throw new RestClient.RequestFailedException(
+                    "can't set the properties of bucket " + bucket.bucket() + ": " + error, false);
+        }
+    }
+
+    private static String path(String bucket) {
+        return "/v1/buckets/" + KeyArguments.encodeBucket(bucket);
+    }
+
+    /**
+     * Sends a page until a node has stored it, or has read it back.
+     *
      * @return an empty string, or the error
      */
-    String send(byte[] page, String fence, Duration giveUp) throws InterruptedException {
+    String send(byte[] page, RestoreOptions options, Duration giveUp) throws InterruptedException {
+        String path = "/v1/restore?stamp=" + (options.fence() == PurgeFences.HIGHEST ? "any" : options.fence())
+                + (options.isForeign() && isChecking ? "&foreign=true" : "")
+                + (options.isCheck() ? "&check=true" : "");
+        return insist("POST", path, "application/octet-stream", page, giveUp);
+    }
+
+    /** Repeats a request while it fails for a reason that may pass. Returns an empty string, or the error. */
+    private String insist(String method, String path, String type, byte[] body, Duration giveUp)
+            throws InterruptedException {
         long endNanos = System.nanoTime() + giveUp.toNanos();
         long pause = FIRST_PAUSE_MILLIS;
         while (true) {
             String error;
             try {
-                HttpResponse<byte[]> answer = nodes.send(
-                                "/v1/restore?stamp=" + fence,
+                HttpResponse<byte[]> answer = receivers
+                        .send(
+                                path,
                                 turn.getAndIncrement(),
                                 TIMEOUT,
-                                r -> r.header("Content-Type", "application/octet-stream")
-                                        .POST(HttpRequest.BodyPublishers.ofByteArray(page)))
+                                r -> r.header("Content-Type", type)
+                                        .method(method, HttpRequest.BodyPublishers.ofByteArray(body)))
                         .response();
                 if (answer.statusCode() == 200) {
                     return "";

@@ -5,6 +5,7 @@ import dev.gramme.api.ExportResult;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KeyArguments;
+import dev.gramme.cli.KnownKey;
 import dev.gramme.cli.ProgressLine;
 import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Units;
@@ -170,7 +171,7 @@ public final class ExportCommand extends ClientCommand {
 
     private boolean mayHaveValues(String name) {
         try {
-            return !NewKeys.isEmpty(name, restClient);
+            return !KnownKey.isEmpty(name, restClient);
         } catch (RestClient.RequestFailedException limitedToPrefix) {
             return true;
         }

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.api.Bucket;
 import dev.gramme.api.Json;
 import dev.gramme.cli.KeyArguments;
+import dev.gramme.cli.KnownKey;
 import dev.gramme.cli.RestClient;
 import dev.gramme.model.text.Printable;
 import java.io.IOException;
@@ -81,7 +82,7 @@ record ExportedProperties(ObjectNode json) {
             Bucket target = nodes.get(path, Bucket.class);
             change.setAll(lackingIn(target));
             of(target).json.fieldNames().forEachRemaining(change::remove);
-            if (!change.isEmpty() && NewKeys.isEmpty(bucket, nodes)) {
+            if (!change.isEmpty() && KnownKey.isEmpty(bucket, nodes)) {
                 ObjectNode all = ((ObjectNode) Json.tree(target)).setAll(change);
                 target = nodes.put(path, Json.read(Json.write(all), Bucket.class), Bucket.class);
                 System.err.println("bucket " + bucket + " now has the properties of the export: " + text(change));

@@ -1,8 +1,8 @@
 package dev.gramme.cli.bulk;
 
 import dev.gramme.api.Bucket;
-import dev.gramme.api.KeyList;
 import dev.gramme.cli.KeyArguments;
+import dev.gramme.cli.KnownKey;
 import dev.gramme.cli.RestClient;
 import org.jspecify.annotations.Nullable;
 
@@ -20,8 +20,6 @@ final class NewKeys {
 
     private static final int BIT_COUNT_LOG = 26;
     private static final int HASHES = 4;
-    /** A bucket whose deleted keys fill more pages than this does not count as empty. */
-    private static final int MAX_PAGES = 32;
 
     private final long @Nullable [] bits;
 
@@ -43,25 +41,12 @@ final class NewKeys {
                     .get("/v1/buckets/" + name, Bucket.class)
                     .conflictPolicy()
                     .equals("siblings");
-            return keepsSiblings && isEmpty(bucket, restClient)
+            return keepsSiblings && KnownKey.isEmpty(bucket, restClient)
                     ? new NewKeys(new long[1 << BIT_COUNT_LOG - 6])
                     : none();
         } catch (RestClient.RequestFailedException unknown) {
             return none();
         }
-    }
-
-    /** Whether the bucket certainly has no values. */
-    static boolean isEmpty(String bucket, RestClient restClient) {
-        String path = "/v1/kv/" + KeyArguments.encodeBucket(bucket) + "?limit=1&quorum=strict";
-        for (int i = 0; i < MAX_PAGES && path != null; i++) {
-            KeyList page = restClient.get(path, KeyList.class);
-            if (page.keys() == null || !page.keys().isEmpty()) {
-                return false;
-            }
-            path = page.next();
-        }
-        return path == null;
     }
 
     /** Adds the key of the next record, joined with its sort key, and returns whether it has no value. */

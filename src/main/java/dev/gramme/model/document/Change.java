@@ -184,6 +184,7 @@ public final class Change {
             case Action.Patch patch -> ChangeCodec.decode(patch.change());
             case Action.ItemChange item -> throw new IllegalArgumentException("a strong item is no document");
             case Action.Read read -> throw new IllegalArgumentException("a read changes no document");
+            case Action.Restore restore -> throw new IllegalArgumentException("a restore changes no document");
         };
     }
 

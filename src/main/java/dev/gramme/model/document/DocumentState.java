@@ -251,6 +251,7 @@ public final class DocumentState {
             case Action.Patch patch -> patch.metadata();
             case Action.ItemChange item -> Collections.emptySortedMap();
             case Action.Read read -> Collections.emptySortedMap();
+            case Action.Restore restore -> Collections.emptySortedMap();
         };
     }
 

@@ -2,6 +2,7 @@ package dev.gramme.model.request;
 
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.VersionSet;
 import java.util.SortedMap;
 import java.util.zip.CRC32C;
 
@@ -27,6 +28,7 @@ public sealed interface Action {
             // Its idempotency key depends on the request, and its encoding may change with the table's indexes.
             case ItemChange change -> checksum(false, Bytes.EMPTY);
             case Read read -> checksum(false, Bytes.EMPTY);
+            case Restore restore -> checksum(false, Bytes.EMPTY);
         };
     }
 
@@ -82,6 +84,29 @@ public sealed interface Action {
 
         @Override
         public ItemChange withExpiry(long millis) {
+            return this;
+        }
+    }
+
+    /**
+     * Gives a strong key its version from a backup, unless it has a later one. So it may be repeated at any time.
+     *
+     * @param fence the state is not older than this fence ({@link dev.gramme.protocol.core.PurgeFences})
+     * @param isForeign whether the backup is known to be of another cluster
+     */
+    record Restore(VersionSet state, long fence, boolean isForeign) implements Action {
+        @Override
+        public Bytes idempotencyKey() {
+            return Bytes.EMPTY;
+        }
+
+        @Override
+        public long expiresMillis() {
+            return 0;
+        }
+
+        @Override
+        public Restore withExpiry(long millis) {
             return this;
         }
     }

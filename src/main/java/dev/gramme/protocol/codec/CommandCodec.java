@@ -29,6 +29,7 @@ public final class CommandCodec {
     private static final int WRITE_AND_SHOW = 1;
     private static final int READ = 2;
     private static final int CHANGE_ITEM = 3;
+    private static final int RESTORE = 4;
 
     private static final int WRITTEN = 0;
     private static final int FAILED = 1;
@@ -55,6 +56,7 @@ public final class CommandCodec {
                 new Content(false, p.change(), PATCH, p.metadata(), p.idempotencyKey(), p.expiresMillis());
             case Action.ItemChange item -> Content.value(item.write(), "").withIdempotencyKey(item.idempotencyKey());
             case Action.Read read -> Content.delete();
+            case Action.Restore restore -> Content.delete();
         };
     }
 
@@ -98,9 +100,13 @@ public final class CommandCodec {
                     case Action.Patch patch -> terms.isShown() ? WRITE_AND_SHOW : WRITE;
                     case Action.ItemChange item -> CHANGE_ITEM;
                     case Action.Read read -> READ;
+                    case Action.Restore restore -> RESTORE;
                 };
                 StrongCodec.writeTags(out.flag(false).flag(true).count(kind), terms.match());
                 StrongCodec.writeTags(out, terms.noneMatch());
+                if (command.action() instanceof Action.Restore restore) {
+                    StateCodec.write(out.int64(restore.fence()).flag(restore.isForeign()), restore.state());
+                }
             }
         }
     }
@@ -127,13 +133,18 @@ public final class CommandCodec {
             mode = new WriteMode.AfterRead(StateCodec.read(in), fence);
         }
         if (format >= MessageCodec.FORMAT_OF_STRONG_BUCKETS && in.flag("whether the bucket is strong")) {
-            int kind = in.count("kind of command", format >= MessageCodec.FORMAT_OF_ITEM_CHANGES ? CHANGE_ITEM : READ);
+            int kind = in.count("kind of command", format >= MessageCodec.FORMAT_OF_ITEM_CHANGES ? RESTORE : READ);
             action = switch (kind) {
                 case READ -> new Action.Read();
                 case CHANGE_ITEM -> new Action.ItemChange(content.value(), content.idempotencyKey());
                 default -> action;
             };
             mode = new Terms(kind == WRITE_AND_SHOW, StrongCodec.readTags(in), StrongCodec.readTags(in));
+            if (kind == RESTORE) {
+                long fence = in.int64("the fence of a backup");
+                boolean isForeign = in.flag("whether the backup is of another cluster");
+                action = new Action.Restore(StateCodec.read(in), fence, isForeign);
+            }
         }
         return new PutCommand(key, allSeen, seenTime, action, options, requestTime, mode);
     }

@@ -98,6 +98,9 @@ public final class MessageCodec {
     /** The first format with indexes over the elements of arrays. */
     static final int FORMAT_OF_ARRAY_INDEXES = 14;
 
+    /** Adds the command that restores a strong key. */
+    public static final int FORMAT_OF_RESTORES = 14;
+
     /**
      * The first release sends each message in the oldest format that can express it, as this program does. So formats
      * older than that release are still in use.

@@ -185,6 +185,7 @@ final class MessageFormats {
             case Action.Patch patch -> Change.appends(patch) ? FORMAT_OF_LISTS : FORMAT_OF_DOCUMENTS;
             case Action.ItemChange item -> MessageCodec.FORMAT_OF_ITEM_CHANGES;
             case Action.Read read -> FORMAT_OF_STRONG_BUCKETS;
+            case Action.Restore restore -> MessageCodec.FORMAT_OF_RESTORES;
         };
         int ofMode = switch (put.mode()) {
             case WriteMode.Direct direct -> FIRST;

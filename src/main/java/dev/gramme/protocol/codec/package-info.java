@@ -67,6 +67,7 @@
  *   <li><b>Format 14</b> adds changes that append to lists, and documents with appended elements. Older members get
  *       neither, and appends are refused while one of them is known. It also adds indexes over the elements of arrays.
  *       It also adds writes of items with their conditions and updates, for keys whose owners all understand them.
+ *       The command that restores a strong key has this format too, and goes only to owners that understand it.
  * </ul>
  */
 @NullMarked

@@ -77,6 +77,11 @@ public final class Coordinator {
         put(PutRequest.of(new ReplyTarget.Client(client), dated, event), event, context);
     }
 
+    /** Another part of this loop writes a key. {@code then} must not begin other requests. */
+    public void put(Consumer<PutOutcome> then, PutCommand command, EventContext event) {
+        put(PutRequest.of(new ReplyTarget.Local(then), command, event), event, context);
+    }
+
     /**
      * Lets {@code start} begin or continue puts that belong together: none of them waits, and there is room for all or
      * for none.

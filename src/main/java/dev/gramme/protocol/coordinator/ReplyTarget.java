@@ -8,6 +8,7 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /** The client or the peer that waits for a put's outcome. */
 public sealed interface ReplyTarget {
@@ -23,6 +24,14 @@ public sealed interface ReplyTarget {
         @Override
         public void answer(PutOutcome outcome, EventContext event) {
             event.out().putDone(request, outcome);
+        }
+    }
+
+    /** Another part of this loop. */
+    record Local(Consumer<PutOutcome> then) implements ReplyTarget {
+        @Override
+        public void answer(PutOutcome outcome, EventContext event) {
+            then.accept(outcome);
         }
     }
 

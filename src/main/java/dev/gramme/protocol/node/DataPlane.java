@@ -140,7 +140,7 @@ public final class DataPlane {
                 incompletePartitions,
                 purge,
                 backgroundBudgets.of(BackgroundWork.BACKUP));
-        this.restoreOperation = new RestoreOperation(replica);
+        this.restoreOperation = new RestoreOperation(replica, coordinator);
         this.indexes = new IndexUpkeep(
                 settings.self(),
                 loop,
@@ -291,6 +291,7 @@ public final class DataPlane {
         return coordinator.requestsInFlight() > 0
                 || explainOperation.isBusy()
                 || backupReader.isBusy()
+                || restoreOperation.isBusy()
                 || partitionHandoffs.isBusy()
                 || exchanges.isBusy()
                 || indexes.isBusy()
@@ -319,6 +320,7 @@ public final class DataPlane {
         partitionHandoffs.tick(context);
         exchanges.tick(context);
         backupReader.tick(context, out);
+        restoreOperation.tick(context);
         purge.tick(context);
     }
 

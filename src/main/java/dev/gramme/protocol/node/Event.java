@@ -16,6 +16,7 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.admin.BackupRequest;
 import dev.gramme.protocol.node.admin.ClusterCommand;
+import dev.gramme.protocol.node.admin.RestoreOptions;
 import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -64,11 +65,8 @@ public sealed interface Event {
     /**
      * Bring these states to all owners of their keys. The keys belong to partitions of this loop. {@link
      * Effect.RestoreDone} answers.
-     *
-     * @param fence the states are no older than this ({@link dev.gramme.protocol.core.PurgeFences}); {@link
-     *     dev.gramme.protocol.core.PurgeFences#HIGHEST} restores them even if they were deleted and purged since
      */
-    record Restore(long request, long fence, List<Message.KeyState> records) implements ClientRequest {}
+    record Restore(long request, RestoreOptions options, List<Message.KeyState> records) implements ClientRequest {}
 
     /** A message arrived. */
     record Received(NodeId from, Message message) implements Event {}

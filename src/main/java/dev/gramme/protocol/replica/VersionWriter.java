@@ -67,6 +67,7 @@ final class VersionWriter {
             case Action.Patch patch -> change(List.of(command), partition, hintFor, unserved, fence, event);
             case Action.ItemChange item -> throw new IllegalArgumentException("only a proposer changes an item");
             case Action.Read read -> throw new IllegalArgumentException("only a proposer reads with a command");
+            case Action.Restore restore -> throw new IllegalArgumentException("only a proposer restores a key");
         };
     }
 

@@ -43,7 +43,10 @@ public final class Decision {
     private final int votes;
     private final Supplier<Dot> dots;
     private final long wallMillis;
-    private final RecentRequests requests;
+    private RecentRequests requests;
+    /** The ballot of {@link #current}; null once a client's command has relied on that version. */
+    private @Nullable Ballot accepted;
+
     private Version current;
     private long itemBytes;
 
@@ -58,10 +61,15 @@ public final class Decision {
         this.dots = dots;
         this.wallMillis = wallMillis;
         this.requests = new RecentRequests(Register.of(latest).requests(), wallMillis);
+        this.accepted = Register.of(latest).accepted();
         this.current = versionOf(latest);
+        deleteIfExpired();
+    }
+
+    /** From now on an expired value is gone for all nodes, whatever their clocks say. */
+    private void deleteIfExpired() {
         if (current.content().isExpired(wallMillis)) {
-            // From now on the value is gone for all nodes, whatever their clocks say.
-            replace(Content.delete(), HybridLogicalClock.firstOf(wallMillis));
+            replace(RestoredVersions.tombstoneOf(current), HybridLogicalClock.firstOf(wallMillis));
         }
     }
 
@@ -82,11 +90,15 @@ public final class Decision {
 
     /** @param command with {@link Terms} as its mode */
     public PutOutcome carryOut(PutCommand command) {
+        if (!(command.action() instanceof Action.Restore)) {
+            accepted = null;
+        }
         return switch (command.action()) {
             case Action.Read read -> written(current, true);
             case Action.Put put -> writeOnce(command, () -> put(put, command));
             case Action.Patch patch -> writeOnce(command, () -> patch(patch, command));
             case Action.ItemChange change -> writeOnce(command, () -> changeItem(change, command));
+            case Action.Restore restore -> restore(restore);
         };
     }
 
@@ -95,7 +107,8 @@ public final class Decision {
      * busy enough for that and does not know the command, it does nothing.
      */
     public PutOutcome carryOutLate(PutCommand command) {
-        return command.action() instanceof Action.Read || !requests.mayHaveForgotten() || requests.find(command) != null
+        boolean isRepeatable = command.action() instanceof Action.Read || command.action() instanceof Action.Restore;
+        return isRepeatable || !requests.mayHaveForgotten() || requests.find(command) != null
                 ? carryOut(command)
                 : new PutOutcome.Indeterminate(
                         0, votes, "the write has waited for so long that its key can't tell whether it was applied");
@@ -104,6 +117,24 @@ public final class Decision {
     /** Whether further commands should wait for the next round. */
     boolean isFull() {
         return itemBytes >= MAX_ITEM_BYTES;
+    }
+
+    private PutOutcome restore(Action.Restore restore) {
+        Register backedUp = Register.of(restore.state());
+        boolean hasHigherBallot = accepted != null && backedUp.accepted().isAbove(accepted);
+        if (RestoredVersions.replaces(restore, current, hasHigherBallot, wallMillis)) {
+            current = RestoredVersions.restored(versionOf(restore.state()), current);
+            RecentRequests restored = new RecentRequests(backedUp.requests(), wallMillis);
+            if (hasHigherBallot && !restore.isForeign()) {
+                // Requests that only the lower ballot has were in a proposal that lost, so their retries must act.
+                requests = restored;
+                accepted = backedUp.accepted();
+            } else {
+                requests.addAll(restored);
+            }
+            deleteIfExpired();
+        }
+        return written(current, false);
     }
 
     /** Runs {@code write} if the command's conditions hold, unless an earlier attempt has decided its outcome. */
@@ -218,7 +249,9 @@ public final class Decision {
         if (!hasValue()) {
             // The tombstone is purged by its time, and with it the requests.
             current = new Version(
-                    current.dot(), Math.max(current.time(), HybridLogicalClock.firstOf(wallMillis)), current.content());
+                    current.dot(),
+                    Math.max(current.time(), HybridLogicalClock.firstOf(wallMillis)),
+                    RestoredVersions.tombstoneOf(current));
         }
         return new PutOutcome.Failed(why.failure(), detail);
     }

@@ -7,6 +7,11 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.Terms;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ReplacedWrite;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +46,7 @@ final class RecentRequests {
      */
     record Earlier(Result result, boolean isSame, Bytes answer) {}
 
-    private final ByteWriter entries;
+    private ByteWriter entries;
     private final RecentAnswers answers;
     private final int nowSeconds;
 
@@ -100,6 +105,21 @@ final class RecentRequests {
         long keyHash = ReplacedWrite.hash(command.action().idempotencyKey());
         answers.add(keyHash, nowSeconds, answer);
         entries.int64(keyHash).int32(nowSeconds).int32(digest(command, result) << Byte.SIZE | result.ordinal());
+    }
+
+    /** Also remembers the requests of the key in a backup, so that their retries do not act a second time. */
+    void addAll(RecentRequests others) {
+        Set<Bytes> all = new LinkedHashSet<>();
+        for (byte[] some :
+                List.of(others.entries.toBytes().array(), entries.toBytes().array())) {
+            for (int at = 0; at + ENTRY_BYTES <= some.length; at += ENTRY_BYTES) {
+                all.add(Bytes.of(Arrays.copyOfRange(some, at, at + ENTRY_BYTES)));
+            }
+        }
+        entries = new ByteWriter(all.size() * ENTRY_BYTES);
+        all.stream()
+                .sorted(Comparator.comparingInt(entry -> -ageSeconds(entry.array(), 0)))
+                .forEach(entry -> entries.raw(entry.array(), 0, ENTRY_BYTES));
     }
 
     /** The digest of a refused request includes its conditions. */

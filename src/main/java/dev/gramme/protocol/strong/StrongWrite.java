@@ -1,5 +1,6 @@
 package dev.gramme.protocol.strong;
 
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -42,6 +43,10 @@ final class StrongWrite extends Operation {
     }
 
     PutOutcome carryOut(Decision decision, EventContext event) {
+        if (command.action() instanceof Action.Restore restore
+                && restore.fence() < event.cluster().purgeFences().minimumMergeFence(partition)) {
+            return new PutOutcome.Failed(Failure.UNAVAILABLE, "tombstones were purged since the restore began");
+        }
         return event.nanos() < lateNanos ? decision.carryOut(command) : decision.carryOutLate(command);
     }
 

@@ -35,9 +35,12 @@
  *
  * <h2>Copies</h2>
  *
- * <p>The {@linkplain dev.gramme.model.version.Register ballots} are part of a key's state. Exchanges, transfers and
- * restores merge such states like all others: the value that was accepted at the higher ballot stays, and so does the
- * higher promise. A copy is no vote. If it arrives below a promise, no read takes it for settled.
+ * <p>The {@linkplain dev.gramme.model.version.Register ballots} are part of a key's state. Exchanges and transfers
+ * merge such states like all others: the value that was accepted at the higher ballot stays, and so does the higher
+ * promise. A copy is no vote. If it arrives below a promise, no read takes it for settled.
+ *
+ * <p>A backup is not such a copy, because its ballots may come from another cluster. A restore is a command like any
+ * write, and {@link RestoredVersions} decides it.
  *
  * <h2>Lost disks</h2>
  *

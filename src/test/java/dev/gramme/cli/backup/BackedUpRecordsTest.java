@@ -62,6 +62,13 @@ class BackedUpRecordsTest {
     }
 
     @Test
+    void a_restore_sends_only_the_properties_that_an_empty_bucket_lacks() throws IOException {
+        backUp(bucket(true).replace("siblings", "last-write-wins"));
+
+        assertThat(changesOfRestore(bucket(true))).containsExactly("{\"conflictPolicy\":\"last-write-wins\"}");
+    }
+
+    @Test
     void a_restore_allows_records_in_a_bucket_that_got_them_during_the_backup() throws IOException {
         backUp("");
         assertThat(changesOfRestore("")).containsExactly("{\"records\":true}");

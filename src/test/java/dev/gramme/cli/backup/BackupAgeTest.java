@@ -22,6 +22,8 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.restore.BackupContents;
+import dev.gramme.protocol.restore.RestorePlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,6 +60,9 @@ class BackupAgeTest {
     private String firstRestored;
 
     private Reply restoreReply = Reply.json("{\"records\":1}");
+    private Reply checkReply = restoreReply;
+    private final int[] formats = {3, 3};
+    private String buckets = "";
     private Reply keyReply = Reply.of(200, "v");
     private Content content = Content.value(Bytes.utf8("v"), "text/plain");
 
@@ -83,9 +88,9 @@ class BackupAgeTest {
                 Reply.json("{\"members\":[" + member("n1", first) + "," + member("n2", second) + "]}");
             case "/v1/backup" ->
                 Reply.json("{\"cluster\":\"" + cluster + "\",\"node\":\"" + id
-                        + "\",\"partitions\":1,\"replicas\":2,\"ringVersion\":1,\"hints\":0,\"owns\":[0],\"buckets\":[],\"stamps\":"
-                        + promisedFences + "}");
-            case "/v1/restore" -> restoreReply;
+                        + "\",\"partitions\":1,\"replicas\":2,\"ringVersion\":1,\"hints\":0,\"owns\":[0],\"buckets\":["
+                        + buckets + "],\"format\":" + formats[index] + ",\"stamps\":" + promisedFences + "}");
+            case "/v1/restore" -> asked.uri().endsWith("check=true") ? checkReply : restoreReply;
             case "/v1/kv/b/k" -> keyReply;
             case MARK_PATH -> firstRestoreMark(asked);
             default ->
@@ -238,6 +243,48 @@ class BackupAgeTest {
         assertThat(restore().status()).isEqualTo(ExitStatus.FAILED);
     }
 
+    @Test
+    void pages_go_to_the_members_of_this_version_which_read_them_back() throws IOException {
+        backUp();
+        cluster = "other";
+        formats[1] = BackupPage.FORMAT;
+
+        assertThat(restore().status()).isZero();
+
+        assertThat(first.uris()).noneMatch(uri -> uri.startsWith("POST /v1/restore"));
+        assertThat(restoreRequests())
+                .containsExactly(
+                        "POST /v1/restore?stamp=any&foreign=true",
+                        "POST /v1/restore?stamp=any&foreign=true&check=true");
+    }
+
+    @Test
+    void a_restore_fails_if_a_value_cannot_be_read_back() throws IOException {
+        backUp();
+        formats[0] = BackupPage.FORMAT;
+        checkReply = Reply.problem(404, "key-not-found", "");
+
+        Run run = restore();
+
+        assertThat(run.status()).isEqualTo(ExitStatus.FAILED);
+        assertThat(run.err()).contains("can't be read back", "Run the same command again");
+    }
+
+    @Test
+    void nothing_is_written_to_a_cluster_that_the_backup_does_not_fit() throws IOException {
+        backUp();
+        cluster = "other";
+        buckets = "{\"bucket\":\"b\",\"conflictPolicy\":\"strong\",\"n\":2,\"r\":2,\"w\":2}";
+
+        Run run = restore();
+
+        assertThat(run.status()).isEqualTo(ExitStatus.FAILED);
+        assertThat(run.err()).contains("nothing was restored", "bucket b has the conflict policy", "--skip b");
+        assertThat(firstRestored).isNull();
+        assertThat(restore("--skip", "b").status()).isZero();
+        assertThat(restoreRequests()).isEmpty();
+    }
+
     private RestoreProgress progress(Manifest manifest) throws IOException {
         return new RestoreProgress(directory, manifest, cluster, 1);
     }
@@ -301,10 +348,12 @@ class BackupAgeTest {
     @Test
     void a_restore_that_runs_out_of_memory_does_not_look_complete() throws Exception {
         Manifest manifest = backUp();
+        RestoreTarget target = RestoreTarget.of(new RestClient().to(first.url()));
         Restore restore = new Restore(
                 directory,
                 manifest,
-                RestoreTarget.of(new RestClient().to(first.url())),
+                target,
+                new RestorePlan(new BackupContents(List.of()), target, List.of(), false),
                 progress(manifest),
                 Duration.ZERO,
                 file -> {
@@ -317,9 +366,10 @@ class BackupAgeTest {
     void a_member_that_restarts_at_the_end_does_not_end_a_restore() throws IOException {
         backUp();
         AtomicInteger asked = new AtomicInteger();
-        second.answering(request -> request.uri().equals("/v1/backup") && asked.getAndIncrement() == 0
-                ? Reply.problem(503, "not-ready", "failed")
-                : answer(request, "n2", 1));
+        second.answering(request ->
+                request.uri().equals("/v1/backup") && !restoreRequests().isEmpty() && asked.getAndIncrement() == 0
+                        ? Reply.problem(503, "not-ready", "failed")
+                        : answer(request, "n2", 1));
         assertThat(restore().status()).isZero();
     }
 

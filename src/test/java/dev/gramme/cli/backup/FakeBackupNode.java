@@ -121,6 +121,9 @@ final class FakeBackupNode implements AutoCloseable {
         if (uri.startsWith("/v1/restore") || uri.startsWith("/v1/buckets/")) {
             return Reply.json("{\"bucket\":\"b\"}");
         }
+        if (uri.startsWith("/v1/kv/b?")) {
+            return Reply.json("{\"keys\":[]}");
+        }
         if (uri.startsWith("/v1/backup?") || uri.equals("/v1/backup")) {
             return overview();
         }

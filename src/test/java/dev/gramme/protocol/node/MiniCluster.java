@@ -29,6 +29,7 @@ import dev.gramme.protocol.node.admin.BackupReply;
 import dev.gramme.protocol.node.admin.BackupRequest;
 import dev.gramme.protocol.node.admin.BackupSection;
 import dev.gramme.protocol.node.admin.Explanation;
+import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.protocol.node.admin.RestoreOutcome;
 import dev.gramme.protocol.node.background.BackgroundAdmission;
 import dev.gramme.protocol.node.background.BackgroundController;
@@ -283,7 +284,11 @@ public final class MiniCluster {
     }
 
     public long restore(NodeId at, long fence, List<Message.KeyState> records) {
-        queue.add(new Delivery(at, new Event.Restore(++lastRequest, fence, records)));
+        return restore(at, RestoreOptions.of(fence), records);
+    }
+
+    public long restore(NodeId at, RestoreOptions options, List<Message.KeyState> records) {
+        queue.add(new Delivery(at, new Event.Restore(++lastRequest, options, records)));
         run();
         return lastRequest;
     }

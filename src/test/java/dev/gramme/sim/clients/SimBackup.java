@@ -11,6 +11,7 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.admin.BackupReply;
 import dev.gramme.protocol.node.admin.BackupSection;
+import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.protocol.node.admin.RestoreOutcome;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.RareCase;
@@ -167,7 +168,7 @@ public final class SimBackup {
                         cluster.reached(RareCase.BACKUP_RESTORED_AFTER_PURGE);
                     }
                 })
-                .run(reply -> target.restore(partition, fence, records, reply));
+                .run(reply -> target.restore(partition, RestoreOptions.of(fence), records, reply));
     }
 
     /** Returns whether this is the snapshot fence and not the older one of the pages. */

@@ -12,6 +12,7 @@ import dev.gramme.protocol.core.FenceTimestamps;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.sim.Tampering;
 import java.util.List;
 
@@ -24,7 +25,7 @@ final class RestoreMutants {
         @Override
         public Event event(NodeId self, Event event) {
             return event instanceof Event.Restore restore
-                    ? new Event.Restore(restore.request(), PurgeFences.HIGHEST, restore.records())
+                    ? new Event.Restore(restore.request(), RestoreOptions.of(PurgeFences.HIGHEST), restore.records())
                     : event;
         }
     }
@@ -45,9 +46,9 @@ final class RestoreMutants {
 
         @Override
         public Event event(NodeId self, Event event) {
-            return event instanceof Event.Restore(long request, long fence, List<Message.KeyState> records)
+            return event instanceof Event.Restore(long request, RestoreOptions options, List<Message.KeyState> records)
                     ? new Event.Restore(
-                            request, fence, records.stream().map(this::anew).toList())
+                            request, options, records.stream().map(this::anew).toList())
                     : event;
         }
 

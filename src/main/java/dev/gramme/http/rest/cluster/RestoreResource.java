@@ -13,12 +13,14 @@ import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
 import dev.gramme.http.RestLimits;
 import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.request.Failure;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.index.Entries;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.protocol.node.admin.RestoreOutcome;
 import dev.gramme.runtime.beans.Backups;
 import dev.gramme.runtime.beans.Buckets;
@@ -29,6 +31,8 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
+import java.util.List;
+import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
@@ -54,6 +58,8 @@ public class RestoreResource {
      */
     private static final String ANY = "any";
 
+    private static final List<String> PARAMETERS = List.of("stamp", "foreign", "check");
+
     private final Backups backups;
     private final Buckets buckets;
     private final RequestRunner requestRunner;
@@ -73,13 +79,13 @@ public class RestoreResource {
     @POST
     public Uni<Reply> restore(@Context RoutingContext http) {
         return requestRunner.run(MeasuredOperation.RESTORE, http, () -> {
-            long fence = fence(http);
+            RestoreOptions options = new RestoreOptions(fence(http), flag(http, "foreign"), flag(http, "check"));
             return AdminBody.read(http, maxBytes(), limits.bodyMillis(), ProblemKind.BODY_TOO_LARGE)
                     .invoke(body -> BodyMemory.of(http).require(body.size()))
                     .map(this::checked)
                     .invoke(page -> BodyMemory.of(http)
                             .require(RECORD_BYTES * page.records().size()))
-                    .chain(page -> backups.restore(fence, page.records()).map(outcome -> reply(outcome, page)));
+                    .chain(page -> backups.restore(options, page.records()).map(outcome -> reply(outcome, page)));
         });
     }
 
@@ -89,8 +95,9 @@ public class RestoreResource {
      */
     private static long fence(RoutingContext http) {
         for (String name : http.queryParams().names()) {
-            if (!name.equals("stamp")) {
-                throw invalidParameter("unknown parameter '" + name + "'; the only parameter is stamp");
+            if (!PARAMETERS.contains(name)) {
+                throw invalidParameter(
+                        "unknown parameter '" + name + "'; this path takes " + String.join(", ", PARAMETERS));
             }
         }
         String text = http.queryParams().get("stamp");
@@ -104,6 +111,14 @@ public class RestoreResource {
             throw invalidParameter("stamp must be the number from " + BackupResource.FENCE + ", or " + ANY);
         }
         return Long.parseLong(text);
+    }
+
+    private static boolean flag(RoutingContext http, String name) {
+        String text = Objects.requireNonNullElse(http.queryParams().get(name), "false");
+        if (!text.equals("true") && !text.equals("false")) {
+            throw invalidParameter(name + " must be true or false");
+        }
+        return text.equals("true");
     }
 
     private static ProblemException invalidParameter(String detail) {
@@ -156,6 +171,11 @@ public class RestoreResource {
     private static Reply reply(RestoreOutcome outcome, BackupPage page) {
         if (outcome.outdated()) {
             throw Problem.of(ProblemKind.DELETES_FORGOTTEN, outcome.detail()).toException();
+        }
+        if (outcome.failure() == Failure.CONDITION_FAILED) {
+            throw Problem.of(ProblemKind.KEY_NOT_FOUND, outcome.detail())
+                    .withHint("Restore the page again.")
+                    .toException();
         }
         if (outcome.failure() != null) {
             throw ProblemReply.of(outcome.failure(), outcome.detail()).toException();

@@ -1,13 +1,24 @@
 package dev.gramme.protocol.node.admin;
 
 import dev.gramme.model.document.DocumentState;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.coordinator.Admission;
+import dev.gramme.protocol.coordinator.Coordinator;
+import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.WriteWaiter;
-import dev.gramme.protocol.deletion.BackgroundDeletes;
-import dev.gramme.protocol.index.Entries;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.Effect;
@@ -16,103 +27,217 @@ import dev.gramme.protocol.node.PlaneEffects;
 import dev.gramme.protocol.replica.BackupRestore;
 import dev.gramme.protocol.replica.Replica;
 import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.protocol.restore.BackupContents;
+import dev.gramme.protocol.strong.Decision;
+import dev.gramme.protocol.strong.RestoredVersions;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the records of a backup again. Each request is answered when everything that it wrote is durable, or can't be.
- * That includes states that it found written but not yet durable.
+ * Stores the records of a backup again, or reads them back.
+ *
+ * <p>Most states are merged ({@link BackupRestore}), and are restored when they are durable at this node. A key of a
+ * strong bucket goes to its proposer, like a client's write, and is restored when its owners have agreed. Only if all
+ * of them run an older version, which knows no such command, is its state merged too.
  */
 public final class RestoreOperation {
-    /** One request that waits for the disk. */
-    private static final class Restore implements WriteWaiter {
-        private final long request;
-        /** Of the writes that have not ended. */
-        private final Set<Long> tokens;
+    /** The most keys whose writes or reads are in flight, so that clients' requests find room. */
+    private static final int MAX_IN_FLIGHT = 128;
 
-        private final PlaneEffects out;
-        private boolean failed;
+    /** One request. It is answered when all its parts have ended, or at the first failure. */
+    private static final class Page {
+        final long request;
+        final RestoreOptions options;
+        final PlaneEffects out;
+        int openParts = 1;
+        boolean isAnswered;
 
-        Restore(long request, Set<Long> tokens, PlaneEffects out) {
-            this.request = request;
-            this.tokens = tokens;
+        Page(Event.Restore event, PlaneEffects out) {
+            this.request = event.request();
+            this.options = event.options();
             this.out = out;
         }
 
-        @Override
-        public void writeEnded(long token, ReplicaStatus status, EventContext event) {
-            tokens.remove(token);
-            if (failed) {
-                return;
-            }
-            if (status != ReplicaStatus.OK) {
-                failed = true;
-                boolean full = status == ReplicaStatus.STORAGE_FULL;
-                refuse(
-                        request,
-                        full ? Failure.STORAGE_FULL : Failure.STORAGE_BROKEN,
-                        full ? "the disk of this node is full" : "the disk of this node failed",
-                        out);
-            } else if (tokens.isEmpty()) {
-                out.add(new Effect.RestoreDone(request, RestoreOutcome.KEPT));
+        void partEnded(RestoreOutcome outcome) {
+            if (!isAnswered && (--openParts == 0 || !outcome.isKept())) {
+                isAnswered = true;
+                out.add(new Effect.RestoreDone(request, outcome));
             }
         }
     }
+
+    private record Waiting(Page page, Message.KeyState record) {}
 
     private final Replica replica;
     private final BackupRestore backupRestore;
+    private final Coordinator coordinator;
+    /** The memory for request bodies bounds it. */
+    private final Queue<Waiting> waiting = new ArrayDeque<>();
 
-    public RestoreOperation(Replica replica) {
+    private int inFlight;
+
+    public RestoreOperation(Replica replica, Coordinator coordinator) {
         this.replica = replica;
         this.backupRestore = replica.backupRestore();
+        this.coordinator = coordinator;
     }
 
     public void restore(Event.Restore event, EventContext context, PlaneEffects out) {
-        if (!replica.isWritable()) {
-            refuse(event.request(), Failure.STORAGE_FULL, "the disk of this node takes no writes now", out);
-            return;
-        }
-        // A background delete that ran during the backup must not go on, and delete what is restored.
         List<Message.KeyState> records = event.records().stream()
-                .filter(each -> !each.key().equals(BackgroundDeletes.RECORDS))
-                // Indexes follow from the values.
-                .filter(each -> !Entries.isHidden(each.key().bucket()))
+                .filter(each -> BackupContents.isRestored(each.key()))
                 .toList();
-        String objection = Admission.objectionToLists(context.cluster());
-        if (!objection.isEmpty() && records.stream().anyMatch(each -> DocumentState.hasLists(each.state()))) {
-            refuse(event.request(), Failure.UNAVAILABLE, "the backup has appended elements, and " + objection, out);
-            return;
+        Page page = new Page(event, out);
+        if (page.options.isCheck()) {
+            long now = context.now().wallMillis();
+            records.stream()
+                    .filter(each -> !each.state().unexpired(now).values().isEmpty())
+                    .forEach(each -> enqueue(page, each));
+            page.partEnded(RestoreOutcome.KEPT);
+        } else {
+            RestoreOutcome refusal = refusal(records, page.options.fence(), context);
+            page.partEnded(refusal == null ? store(page, records, context) : refusal);
         }
-        if (backupRestore.isWaitingForFences(records, context.cluster())) {
-            refuse(
-                    event.request(),
-                    Failure.UNAVAILABLE,
-                    "this node does not know yet which tombstones were purged",
-                    out);
-            return;
+        tick(context);
+    }
+
+    private @Nullable RestoreOutcome refusal(List<Message.KeyState> records, long fence, EventContext context) {
+        ClusterState cluster = context.cluster();
+        if (!replica.isWritable()) {
+            return new RestoreOutcome(Failure.STORAGE_FULL, "the disk of this node takes no writes now");
         }
-        int outdated = backupRestore.firstOutdatedPartition(records, event.fence(), context.cluster());
-        if (outdated >= 0) {
-            String detail = "tombstones of partition " + outdated
-                    + " were purged since these records were read, or are about to be: the records may hold deleted"
-                    + " values";
-            out.count(MetricEvent.OUTDATED_REFUSED);
-            out.add(new Effect.RestoreDone(event.request(), new RestoreOutcome(null, true, detail)));
-            return;
+        String objection = Admission.objectionToLists(cluster);
+        for (Message.KeyState each : records) {
+            if (!objection.isEmpty() && DocumentState.hasLists(each.state())) {
+                return new RestoreOutcome(Failure.UNAVAILABLE, "the backup has appended elements, and " + objection);
+            }
+            if (each.state().register() != null && cluster.policy(each.key()) != ConflictPolicy.STRONG) {
+                String detail = "the bucket " + each.key().bucket() + " is strong in the backup, but not at this node";
+                return new RestoreOutcome(Failure.UNAVAILABLE, detail);
+            }
+        }
+        if (backupRestore.isWaitingForFences(records, cluster)) {
+            return new RestoreOutcome(Failure.UNAVAILABLE, "this node does not know yet which tombstones were purged");
+        }
+        int outdated = backupRestore.firstOutdatedPartition(records, fence, cluster);
+        if (outdated < 0) {
+            return null;
+        }
+        context.out().count(MetricEvent.OUTDATED_REFUSED);
+        String detail = "tombstones of partition " + outdated
+                + " were purged since these records were read, or are about to be: the records may hold deleted values";
+        return new RestoreOutcome(null, true, detail);
+    }
+
+    private RestoreOutcome store(Page page, List<Message.KeyState> records, EventContext context) {
+        List<Message.KeyState> merged = new ArrayList<>();
+        for (Message.KeyState each : records) {
+            if (!hasProposer(each.key(), context.cluster())) {
+                merged.add(each);
+            } else if (!Decision.versionOf(each.state()).dot().equals(Register.NEVER_WRITTEN)) {
+                enqueue(page, each);
+            }
         }
         Set<Long> tokens;
         try {
-            tokens = backupRestore.restore(records, event.fence(), context.cluster(), context.now(), out);
+            tokens = backupRestore.restore(merged, page.options.fence(), context.cluster(), context.now(), page.out);
         } catch (StoreBrokenException e) {
-            refuse(event.request(), Failure.STORAGE_BROKEN, "a store of this node can't be read", out);
-            return;
+            return new RestoreOutcome(Failure.STORAGE_BROKEN, "a store of this node can't be read");
         }
-        if (tokens.isEmpty()) {
-            out.add(new Effect.RestoreDone(event.request(), RestoreOutcome.KEPT));
-            return;
+        page.openParts += tokens.size();
+        tokens.forEach(token -> page.out.await(token, (ended, status, at) -> page.partEnded(outcomeOf(status))));
+        return RestoreOutcome.KEPT;
+    }
+
+    private static boolean hasProposer(Key key, ClusterState cluster) {
+        return cluster.policy(key) == ConflictPolicy.STRONG
+                && cluster.view().topology().settled().owners(cluster.partitionOf(key)).stream()
+                        .anyMatch(owner -> cluster.view().understands(owner, MessageCodec.FORMAT_OF_RESTORES));
+    }
+
+    private static RestoreOutcome outcomeOf(ReplicaStatus status) {
+        return switch (status) {
+            case OK -> RestoreOutcome.KEPT;
+            case STORAGE_FULL -> new RestoreOutcome(Failure.STORAGE_FULL, "the disk of this node is full");
+            default -> new RestoreOutcome(Failure.STORAGE_BROKEN, "the disk of this node failed");
+        };
+    }
+
+    private void enqueue(Page page, Message.KeyState record) {
+        page.openParts++;
+        waiting.add(new Waiting(page, record));
+    }
+
+    /** Whether keys wait for a {@link #tick}. */
+    public boolean isBusy() {
+        return !waiting.isEmpty();
+    }
+
+    /** Begins the next writes and reads. Their answers begin none, because that may have to wait for the disk. */
+    public void tick(EventContext context) {
+        for (int room = MAX_IN_FLIGHT - inFlight; room > 0 && !waiting.isEmpty(); ) {
+            Waiting next = waiting.remove();
+            if (!next.page.isAnswered) {
+                room--;
+                begin(next.page, next.record, context);
+            }
         }
-        Restore restore = new Restore(event.request(), tokens, out);
-        tokens.forEach(token -> out.await(token, restore));
+    }
+
+    private void begin(Page page, Message.KeyState record, EventContext context) {
+        Key key = record.key();
+        Action.Restore restore = new Action.Restore(record.state(), page.options.fence(), page.options.isForeign());
+        Consumer<RestoreOutcome> ended = outcome -> {
+            inFlight--;
+            page.partEnded(outcome);
+        };
+        inFlight++;
+        if (page.options.isCheck()) {
+            // A ring may have fewer members than R.
+            int r = Math.min(
+                    context.cluster().bucket(key.bucket()).r(),
+                    context.cluster().view().ring().members().size());
+            RequestOptions options = new RequestOptions(r, 0, false, RequestOptions.DEFAULT_TIMEOUT_MILLIS, null);
+            coordinator.get(
+                    read -> ended.accept(checked(key, restore, read, context)), new GetCommand(key, options), context);
+        } else {
+            coordinator.put(
+                    written -> ended.accept(outcomeOf(key, written)),
+                    new PutCommand(key, CausalContext.EMPTY, 0, restore, RequestOptions.DEFAULT),
+                    context);
+        }
+    }
+
+    private static RestoreOutcome outcomeOf(Key key, PutOutcome outcome) {
+        return switch (outcome) {
+            case PutOutcome.Written written -> RestoreOutcome.KEPT;
+            case PutOutcome.Failed failed -> new RestoreOutcome(failed.failure(), key + ": " + failed.detail());
+            case PutOutcome.Indeterminate open -> new RestoreOutcome(Failure.UNAVAILABLE, key + ": " + open.detail());
+        };
+    }
+
+    /** A read must find the backup's values, or something that has replaced them. */
+    private static RestoreOutcome checked(Key key, Action.Restore restore, GetOutcome outcome, EventContext began) {
+        if (outcome instanceof GetOutcome.Failed failed) {
+            return new RestoreOutcome(failed.failure(), key + ": " + failed.detail());
+        }
+        VersionSet found = ((GetOutcome.Read) outcome).replicaState();
+        ClusterState cluster = began.cluster();
+        long now = began.now().wallMillis();
+        boolean isMissing = cluster.policy(key) == ConflictPolicy.STRONG
+                ? RestoredVersions.replaces(restore, Decision.versionOf(found), false, now)
+                : !restore.state().unexpired(now).values().stream()
+                        .allMatch(value -> found.context().covers(value.dot()));
+        boolean mayBePurged = restore.fence() < cluster.purgeFences().promisedFence(cluster.partitionOf(key));
+        return isMissing && !mayBePurged
+                ? new RestoreOutcome(
+                        Failure.CONDITION_FAILED,
+                        "a read of " + key + " finds neither the backup's value nor a later one")
+                : RestoreOutcome.KEPT;
     }
 
     public static void refuse(long request, Failure failure, String detail, PlaneEffects out) {

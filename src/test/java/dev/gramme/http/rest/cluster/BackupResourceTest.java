@@ -135,6 +135,17 @@ class BackupResourceTest {
     }
 
     @Test
+    void a_check_answers_404_until_the_page_is_restored() {
+        write();
+        byte[] page = pages("states").getFirst();
+        node.reset();
+        restore(page, "?stamp=any&check=true").then().statusCode(404).body("detail", containsString("finds nothing"));
+        restore(page, "?stamp=any&foreign=true").then().statusCode(200);
+        restore(page, "?stamp=any&check=true").then().statusCode(200);
+        restore(page, "?stamp=any&check=yes").then().statusCode(400);
+    }
+
+    @Test
     void an_invalid_stamp_is_a_400() {
         byte[] page = new BackupPage(true, List.of(), true).encode();
         for (String wrong : List.of("?stamp=", "?stamp=-1", "?stamp=old", "?stamp=1234567890123456789", "?age=1")) {

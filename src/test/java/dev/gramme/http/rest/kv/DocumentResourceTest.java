@@ -22,6 +22,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.admin.RestoreOptions;
 import io.quarkus.test.junit.QuarkusTest;
 import io.restassured.RestAssured;
 import io.restassured.config.EncoderConfig;
@@ -287,7 +288,9 @@ class DocumentResourceTest {
         Version eve = named("Eve", 2, counterOfEve, 100);
         VersionSet state =
                 VersionSet.EMPTY.put(CausalContext.EMPTY, ann).merge(VersionSet.EMPTY.put(CausalContext.EMPTY, eve));
-        node.restore(MemoryNode.FENCE, List.of(keyState(state))).await().indefinitely();
+        node.restore(RestoreOptions.of(MemoryNode.FENCE), List.of(keyState(state)))
+                .await()
+                .indefinitely();
     }
 
     private static Message.KeyState keyState(VersionSet state) {

@@ -1,0 +1,85 @@
+package dev.gramme.protocol.restore;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.deletion.BackgroundDeletes;
+import dev.gramme.protocol.index.Entries;
+import dev.gramme.protocol.message.Message;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The buckets of a backup. Its manifest has their properties from the moment when it began, so the records have the
+ * last word: a bucket may have got records or become strong while the backup ran.
+ */
+public final class BackupContents {
+    private final SortedMap<String, BucketProperties> declared = new TreeMap<>();
+    private final SortedSet<String> names = new TreeSet<>();
+    private final Set<String> withRecords = new HashSet<>();
+    private final Set<String> withStrongValues = new HashSet<>();
+    private final Set<String> withPlainValues = new HashSet<>();
+
+    /** @param manifest the buckets that had properties of their own */
+    public BackupContents(Collection<BucketProperties> manifest) {
+        manifest.forEach(bucket -> declared.put(bucket.bucket(), bucket));
+        names.addAll(declared.keySet());
+    }
+
+    /** Index entries follow from the values, and a background delete must not go on and delete what is restored. */
+    public static boolean isRestored(Key key) {
+        return !Entries.isHidden(key.bucket()) && !key.equals(BackgroundDeletes.RECORDS);
+    }
+
+    public void add(Message.KeyState record) {
+        String bucket = record.key().bucket();
+        if (!isRestored(record.key())) {
+            return;
+        }
+        names.add(bucket);
+        if (record.key().isRecord()) {
+            withRecords.add(bucket);
+        }
+        if (!record.state().values().isEmpty()) {
+            (record.state().register() == null ? withPlainValues : withStrongValues).add(bucket);
+        }
+    }
+
+    SortedSet<String> names() {
+        return names;
+    }
+
+    SortedMap<String, BucketProperties> declared() {
+        return declared;
+    }
+
+    /** Whether the bucket had properties of its own when the backup began. */
+    public boolean declares(String bucket) {
+        return declared.containsKey(bucket);
+    }
+
+    boolean hasValues(String bucket) {
+        return withPlainValues.contains(bucket) || withStrongValues.contains(bucket);
+    }
+
+    /** Returns the properties that the bucket needs in a cluster with this N. */
+    BucketProperties needs(String name, int replicas) {
+        BucketProperties bucket = declared.getOrDefault(name, BucketProperties.defaults(name, replicas));
+        boolean isStrong = withStrongValues.contains(name) && !withPlainValues.contains(name);
+        BucketProperties needed = new BucketProperties(
+                        name,
+                        isStrong ? ConflictPolicy.STRONG : bucket.policy(),
+                        Math.min(replicas, bucket.r()),
+                        Math.min(replicas, bucket.w()),
+                        bucket.ttlSeconds(),
+                        bucket.resolvesToLatest(),
+                        0)
+                .with(bucket.indexes());
+        return bucket.hasRecords() || withRecords.contains(name) ? needed.withRecords() : needed;
+    }
+}

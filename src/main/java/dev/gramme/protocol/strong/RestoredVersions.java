@@ -1,0 +1,88 @@
+package dev.gramme.protocol.strong;
+
+import dev.gramme.model.request.Action;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import java.nio.ByteBuffer;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Decides between the version of a strong key and its version in a backup: the one that a client wrote later stays.
+ *
+ * <p>Ballots can't decide that, because reads and refused writes raise them too, and a proposer keeps its ballot for
+ * many writes. The time of a version rises without a write as well: when a value expires, when a tombstone has to
+ * outlive a refusal, and when a version is restored. Such a version carries the time of its write along, a restored one
+ * in place of its idempotency key and a tombstone in its metadata. Older nodes keep both without understanding them.
+ */
+public final class RestoredVersions {
+    private static final String WRITTEN = "written";
+
+    /** A zero byte, with which no header can begin, and the time. */
+    private static final int MARK_BYTES = 1 + Long.BYTES;
+
+    private RestoredVersions() {}
+
+    /**
+     * Whether the version in the backup replaces the current one.
+     *
+     * @param hasHigherBallot whether the backup's state was accepted at a higher ballot than the current one
+     */
+    public static boolean replaces(Action.Restore restore, Version current, boolean hasHigherBallot, long wallMillis) {
+        Version backedUp = Decision.versionOf(restore.state());
+        long lead = writtenTime(backedUp) - writtenTime(current);
+        boolean isRenewed = lead == 0
+                && backedUp.content().expiresMillis()
+                        > Math.max(wallMillis, current.content().expiresMillis());
+        // The cluster's own backup may have caught a proposal that then lost against a rival with an earlier time.
+        boolean mayHaveLost = !restore.isForeign()
+                && !hasHigherBallot
+                && !isRestored(current)
+                && HybridLogicalClock.millis(lead) <= HybridLogicalClock.MAX_DRIFT_MILLIS;
+        return (lead > 0 || isRenewed) && (!mayHaveLost || current.dot().equals(Register.NEVER_WRITTEN));
+    }
+
+    /** Returns the backup's version as the successor of the current one. It keeps its dot, and so its ETag. */
+    static Version restored(Version backedUp, Version current) {
+        byte[] mark = ByteBuffer.allocate(MARK_BYTES)
+                .putLong(1, writtenTime(backedUp))
+                .array();
+        return new Version(
+                backedUp.dot(),
+                Math.max(backedUp.time(), current.time() + 1),
+                backedUp.content().withIdempotencyKey(Bytes.of(mark)));
+    }
+
+    /** Returns the content of a later tombstone that stands for {@code version}, and not for a write of its own. */
+    static Content tombstoneOf(Version version) {
+        Content content = version.content();
+        if (version.dot().equals(Register.NEVER_WRITTEN)) {
+            return content;
+        }
+        SortedMap<String, String> metadata = new TreeMap<>();
+        metadata.put(WRITTEN, Long.toString(writtenTime(version)));
+        Bytes key = content.tombstone() || isRestored(version) ? content.idempotencyKey() : Bytes.EMPTY;
+        return new Content(true, Bytes.EMPTY, "", metadata, key);
+    }
+
+    private static boolean isRestored(Version version) {
+        Bytes key = version.content().idempotencyKey();
+        return key.size() == MARK_BYTES && key.array()[0] == 0;
+    }
+
+    /** Returns the hybrid logical time at which a client wrote the version; 0 if none did. */
+    private static long writtenTime(Version version) {
+        Content content = version.content();
+        if (version.dot().equals(Register.NEVER_WRITTEN)) {
+            return 0;
+        }
+        if (isRestored(version)) {
+            return ByteBuffer.wrap(content.idempotencyKey().array()).getLong(1);
+        }
+        String written = content.tombstone() ? content.metadata().getOrDefault(WRITTEN, "") : "";
+        return written.matches("[0-9]{1,18}") ? Long.parseLong(written) : version.time();
+    }
+}

@@ -1,0 +1,156 @@
+package dev.gramme.protocol.strong;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Terms;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.VersionSet;
+import org.junit.jupiter.api.Test;
+
+/** Of a strong key and its version in a backup, the one that was written later stays. */
+class RestoredVersionsTest {
+    private static final Terms IF_PRESENT = new Terms(false, Terms.Tags.ANY, null);
+
+    private long wallMillis = 1_700_000_000_000L;
+    private long counter;
+    private final Owners here = new Owners();
+    private final Owners there = new Owners();
+
+    /** The owners of one key. Each command is a second later than the one before, and has a new ballot. */
+    private final class Owners {
+        VersionSet state = VersionSet.EMPTY;
+
+        PutOutcome run(Action action, Terms terms) {
+            wallMillis += 1_000;
+            long time = HybridLogicalClock.firstOf(wallMillis);
+            Decision decision = new Decision(state, new NodeId("n1"), 2, () -> new Dot(7, ++counter), wallMillis);
+            PutOutcome outcome = decision.carryOut(new PutCommand(
+                    Key.of("b", "k"), CausalContext.EMPTY, 0, action, RequestOptions.DEFAULT, time, terms));
+            state = decision.proposal(new Ballot(time, 7, 1));
+            return outcome;
+        }
+
+        void put(String value) {
+            run(new Action.Put(content(value)), Terms.NONE);
+        }
+
+        void delete() {
+            run(new Action.Put(Content.delete().withIdempotencyKey(Bytes.utf8("d" + ++counter))), Terms.NONE);
+        }
+
+        void refuseWrite() {
+            assertThat(run(new Action.Put(content("r" + ++counter)), IF_PRESENT))
+                    .isInstanceOf(PutOutcome.Failed.class);
+        }
+
+        String restore(VersionSet backup, boolean isForeign) {
+            run(new Action.Restore(backup, 0, isForeign), Terms.NONE);
+            return read();
+        }
+
+        String read() {
+            run(new Action.Read(), Terms.NONE);
+            return Decision.versionOf(state).content().value().text();
+        }
+    }
+
+    private static Content content(String value) {
+        return Content.value(Bytes.utf8(value), "text/plain").withIdempotencyKey(Bytes.utf8(value));
+    }
+
+    @Test
+    void a_refusal_does_not_make_an_old_delete_beat_the_backup() {
+        here.put("first");
+        here.delete();
+        there.put("second");
+        here.refuseWrite();
+
+        assertThat(here.restore(there.state, true)).isEqualTo("second");
+    }
+
+    @Test
+    void a_refusal_does_not_make_an_old_delete_in_the_backup_beat_a_value() {
+        there.put("first");
+        there.delete();
+        here.put("second");
+        there.refuseWrite();
+
+        assertThat(here.restore(there.state, true)).isEqualTo("second");
+    }
+
+    @Test
+    void a_read_of_an_expired_value_does_not_make_it_beat_the_backup() {
+        here.run(new Action.Put(content("first").withExpiry(wallMillis + 1_500)), Terms.NONE);
+        there.put("second");
+        assertThat(here.read()).isEmpty();
+
+        assertThat(here.restore(there.state, true)).isEqualTo("second");
+    }
+
+    @Test
+    void a_newer_backup_replaces_an_older_one_in_a_cluster_of_the_same_name() {
+        there.put("first");
+        VersionSet older = there.state;
+        there.put("second");
+        here.refuseWrite();
+
+        assertThat(here.restore(older, false)).isEqualTo("first");
+        assertThat(here.restore(there.state, false)).isEqualTo("second");
+        assertThat(here.restore(older, false)).isEqualTo("second");
+    }
+
+    @Test
+    void a_proposal_that_has_lost_does_not_win_through_a_backup() {
+        here.put("acknowledged");
+        there.put("proposed by a rival");
+        here.read();
+
+        assertThat(here.restore(there.state, false)).isEqualTo("acknowledged");
+    }
+
+    @Test
+    void a_request_is_not_remembered_as_done_if_a_higher_ballot_of_the_same_cluster_lacks_it() {
+        here.put("proposed");
+        there.put("proposed by a rival");
+        assertThat(here.restore(there.state, false)).isEqualTo("proposed by a rival");
+
+        here.put("proposed");
+
+        assertThat(here.read()).isEqualTo("proposed");
+    }
+
+    @Test
+    void a_cluster_that_was_put_back_to_yesterday_gets_the_value_of_today_although_the_key_was_read() {
+        here.put("yesterday");
+        wallMillis += 86_400_000;
+        there.put("today");
+        here.read();
+
+        assertThat(here.restore(there.state, false)).isEqualTo("today");
+    }
+
+    @Test
+    void requests_from_both_sides_keep_their_outcomes() {
+        there.put("first");
+        there.put("second");
+        Action refused = new Action.Put(content("refused"));
+        here.run(refused, IF_PRESENT);
+        here.restore(there.state, true);
+
+        here.put("first");
+        here.run(refused, IF_PRESENT);
+
+        assertThat(here.read()).isEqualTo("second");
+    }
+}

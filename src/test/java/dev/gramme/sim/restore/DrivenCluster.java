@@ -1,0 +1,162 @@
+package dev.gramme.sim.restore;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.admin.BackupReply;
+import dev.gramme.protocol.node.admin.BackupSection;
+import dev.gramme.protocol.node.admin.RestoreOptions;
+import dev.gramme.protocol.node.admin.RestoreOutcome;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.SimNode;
+import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.engine.Timeline;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+
+/** A simulated cluster with one client, which waits for each answer and repeats requests that have failed. */
+final class DrivenCluster {
+    private static final int MAX_ATTEMPTS = 20;
+    private static final int TIMEOUT_MILLIS = 6_000;
+
+    final SimCluster cluster;
+    private final Randomness dice;
+    private final LongConsumer pass;
+
+    /** @param pass lets so many milliseconds pass */
+    DrivenCluster(Randomness dice, LongConsumer pass) {
+        this.cluster = SimCluster.withoutPurges(dice);
+        this.dice = dice;
+        this.pass = pass;
+        cluster.nodes().forEach(SimNode::start);
+    }
+
+    void advance(long millis) {
+        cluster.timeline().runUntil(cluster.timeline().nowNanos() + millis * Timeline.MILLI);
+    }
+
+    /** Waits until all nodes are up, and all hints are delivered. */
+    void settle() {
+        for (int i = 0; i < 600 && !cluster.isFullyReplicated(); i++) {
+            pass.accept(100);
+        }
+    }
+
+    /** Crashes a node for a moment. It proposes with a new ballot afterwards. */
+    void crashOne() {
+        SimNode node = dice.pick(cluster.nodes());
+        node.crash();
+        cluster.timeline().after(dice.between(1, 100) * Timeline.MILLI, node::start);
+    }
+
+    SortedMap<String, BucketProperties> buckets() {
+        return cluster.nodes().getFirst().buckets();
+    }
+
+    /** Sets the properties, and waits until all nodes have them. */
+    void set(BucketProperties bucket) {
+        settle();
+        BucketProperties before = buckets().get(bucket.bucket());
+        for (int i = 0; i < 100 && (buckets().get(bucket.bucket()) == before || !knowSameBuckets()); i++) {
+            if (buckets().get(bucket.bucket()) == before) {
+                cluster.nodes().getFirst().process().post(new Event.SetBucket(1, bucket));
+            }
+            pass.accept(100);
+        }
+    }
+
+    private boolean knowSameBuckets() {
+        return cluster.nodes().stream().allMatch(node -> node.buckets().equals(buckets()));
+    }
+
+    PutOutcome put(PutCommand command) {
+        return ask(
+                (process, answer) -> process.put(command, answer),
+                outcome -> outcome instanceof PutOutcome.Written
+                        || (outcome instanceof PutOutcome.Failed failed
+                                && failed.failure().isSameEverywhere()));
+    }
+
+    /** Returns the value of a key; empty if it has none. */
+    String read(Key key) {
+        GetOutcome outcome = ask(
+                (process, answer) -> process.get(new GetCommand(key, RequestOptions.DEFAULT), answer),
+                GetOutcome.Read.class::isInstance);
+        Version value = ((GetOutcome.Read) outcome).visible().latestValue();
+        return value == null ? "" : value.content().value().text();
+    }
+
+    /** Returns the states that the owners have, merged. */
+    List<Message.KeyState> backUp() {
+        settle();
+        List<BackupReply> replies = new ArrayList<>();
+        for (int partition = 0; partition < cluster.partitions(); partition++) {
+            for (NodeId owner : cluster.rings().settled().owners(partition)) {
+                cluster.node(owner).process().backUp(partition, BackupSection.STATES, null, replies::add);
+            }
+        }
+        for (int i = 0; i < 1_000 && replies.size() < 3 * cluster.partitions(); i++) {
+            pass.accept(10);
+        }
+        SortedMap<Key, VersionSet> states = new TreeMap<>();
+        replies.stream()
+                .flatMap(reply -> reply.page().records().stream())
+                .forEach(record -> states.merge(record.key(), record.state(), VersionSet::mergeAndRemember));
+        return states.entrySet().stream()
+                .map(each -> new Message.KeyState(each.getKey(), 0, each.getValue()))
+                .toList();
+    }
+
+    /** Returns the outcome once the record is restored, or certainly missing. */
+    RestoreOutcome restore(RestoreOptions options, Message.KeyState record) {
+        return ask(
+                (process, answer) ->
+                        process.restore(cluster.partitionOf(record.key()), options, List.of(record), answer),
+                outcome -> outcome.failure() == null || outcome.failure().isSameEverywhere());
+    }
+
+    private <T> T ask(BiConsumer<NodeProcess, Consumer<T>> request, Predicate<T> isFinal) {
+        List<T> answers = List.of();
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            answers = new ArrayList<>();
+            SimNode node = dice.pick(cluster.nodes());
+            NodeProcess process = node.process();
+            if (process != null) {
+                request.accept(process, answers::add);
+                for (int i = 0; i < TIMEOUT_MILLIS / 5 && answers.isEmpty() && node.process() == process; i++) {
+                    pass.accept(5);
+                }
+            }
+            if (!answers.isEmpty() && isFinal.test(answers.getFirst())) {
+                return answers.getFirst();
+            }
+            pass.accept(200);
+        }
+        throw new Unanswered(answers.toString());
+    }
+
+    /** A request has failed again and again. */
+    static final class Unanswered extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        Unanswered(String lastAnswer) {
+            super("a request fails again and again: " + lastAnswer);
+        }
+    }
+}
