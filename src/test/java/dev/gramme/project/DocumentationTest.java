@@ -61,7 +61,7 @@ class DocumentationTest {
             while (name.find()) {
                 String source = sources.get(name.group(1));
                 if (source == null
-                        ? !isNested(name.group(1))
+                        ? !isNestedOrQuoted(name.group(1))
                         : name.group(2) != null && !source.contains(name.group(2))) {
                     missing.add(page + ": " + name.group());
                 }
@@ -70,10 +70,11 @@ class DocumentationTest {
         assertEquals(List.of(), missing);
     }
 
-    private boolean isNested(String name) {
-        Pattern declaration = Pattern.compile("\\b(?:class|interface|record|enum) " + name + "\\b");
+    /** The names of DynamoDB's API are strings in the code. */
+    private boolean isNestedOrQuoted(String name) {
+        Pattern declaration = Pattern.compile("\\b(?:class|interface|record|enum) " + name + "\\b|[\"#]" + name + '"');
         return sources.values().stream()
-                .anyMatch(source -> declaration.matcher(source).find());
+                .anyMatch(source -> source.contains(name) && declaration.matcher(source).find());
     }
 
     @Test

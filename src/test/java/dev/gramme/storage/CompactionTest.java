@@ -35,8 +35,9 @@ class CompactionTest {
     @TempDir
     Path directory;
 
+    /** Each partition has a large value, so that each round of overwrites makes its file worth compacting. */
     private static VersionSet value(int round, int number) {
-        return state(1 + round * KEYS + number, "x".repeat(number % 50 == 0 ? 20_000 : 200) + number);
+        return state(1 + round * KEYS + number, "x".repeat(number < Fixture.PARTITIONS ? 80_000 : 200) + number);
     }
 
     private static void overwrite(NodeStorage storage, int rounds) {
