@@ -74,7 +74,8 @@ class DocumentationTest {
     private boolean isNestedOrQuoted(String name) {
         Pattern declaration = Pattern.compile("\\b(?:class|interface|record|enum) " + name + "\\b|[\"#]" + name + '"');
         return sources.values().stream()
-                .anyMatch(source -> source.contains(name) && declaration.matcher(source).find());
+                .anyMatch(source ->
+                        source.contains(name) && declaration.matcher(source).find());
     }
 
     @Test

@@ -76,9 +76,13 @@ class OpenApiTest {
         Set<String> today =
                 PublishedNames.ofDocument(Json.tree(document().toBuffer().getBytes()));
         released.removeAll(today);
-        // OpenAPI allows one id for each method of a path, and the releases disagree: see docs/upgrade.md.
-        assertEquals(
-                release == Release.SECOND ? Set.of("patch /v1/kv/{bucket}/{key} is called renew") : Set.of(), released);
+        // OpenAPI allows one id and one schema for an operation, and the releases disagree: see docs/upgrade.md.
+        Set<String> renamed = switch (release) {
+            case FIRST -> Set.of("put /v1/buckets/{bucket} takes JSON that is #/components/schemas/Bucket");
+            case SECOND -> Set.of("patch /v1/kv/{bucket}/{key} is called renew");
+            case THIRD -> Set.of();
+        };
+        assertEquals(renamed, released);
     }
 
     @Test

@@ -18,6 +18,9 @@ public final class PublishedNames {
     private final Set<String> names = new TreeSet<>();
     private final JsonNode document;
 
+    /** The references that lead to the schema at hand. A schema may contain itself. */
+    private final Set<String> followed = new TreeSet<>();
+
     private PublishedNames(JsonNode document) {
         this.document = document;
     }
@@ -100,11 +103,16 @@ public final class PublishedNames {
         return !name.contains("*");
     }
 
-    /** Does not follow references, because each schema is also added under its own name. */
+    /** Follows references, because a later release may give a name to a schema that had none. */
     private void addSchema(String where, JsonNode schema) {
         names.add(where);
         if (schema.has("$ref")) {
-            names.add(where + " is " + schema.path("$ref").asText());
+            String reference = schema.path("$ref").asText();
+            names.add(where + " is " + reference);
+            if (followed.add(reference)) {
+                addSchema(where, resolved(schema));
+                followed.remove(reference);
+            }
         }
         JsonNode types = schema.path("type");
         (types.isTextual() ? List.of(types) : types).forEach(type -> names.add(where + " is " + type.asText()));
@@ -127,7 +135,7 @@ public final class PublishedNames {
         body.path("content").fieldNames().forEachRemaining(type -> names.add(where + "the type " + type));
         JsonNode json = body.path("content").path("application/json");
         if (json.path("schema").has("$ref")) {
-            addSchema(where + "JSON that", json.path("schema"));
+            names.add(where + "JSON that is " + json.path("schema").path("$ref").asText());
         }
         JsonNode schema = resolved(json.path("schema"));
         schema.path("properties").fieldNames().forEachRemaining(field -> names.add(where + field));
