@@ -174,6 +174,11 @@ public class GrammeNode implements LocalNode {
     }
 
     @Override
+    public boolean isFirstRun() {
+        return running().isFirstRun();
+    }
+
+    @Override
     public List<String> problems() {
         return running().problems();
     }

@@ -285,6 +285,10 @@ final class RunningNode {
         return settings.self();
     }
 
+    boolean isFirstRun() {
+        return persistedTopology == null;
+    }
+
     SortedMap<NodeId, Long> hints() {
         return storage.hints().counts();
     }

@@ -138,6 +138,7 @@ public class MemoryNode
     private @Nullable GetCommand lastGet;
     private NodeState state = new NodeState(true, true, false, true, "serving");
     private long uptimeNanos;
+    private boolean isFirstRun;
 
     public MemoryNode() {
         List<RingMember> members = new ArrayList<>();
@@ -197,6 +198,7 @@ public class MemoryNode
         lastGet = null;
         state = new NodeState(true, true, false, true, "serving");
         uptimeNanos = 0;
+        isFirstRun = false;
         liveness.keySet().retainAll(ring.memberIds());
         cluster.reset();
         purges = new PurgeStatistics();
@@ -733,5 +735,14 @@ public class MemoryNode
     @Override
     public synchronized long uptimeNanos() {
         return uptimeNanos;
+    }
+
+    public synchronized void beginFirstRun() {
+        isFirstRun = true;
+    }
+
+    @Override
+    public synchronized boolean isFirstRun() {
+        return isFirstRun;
     }
 }

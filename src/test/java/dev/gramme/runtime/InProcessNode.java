@@ -93,6 +93,11 @@ public final class InProcessNode implements LocalNode, AutoCloseable {
     }
 
     @Override
+    public boolean isFirstRun() {
+        return node.isFirstRun();
+    }
+
+    @Override
     public List<String> problems() {
         return node.problems();
     }

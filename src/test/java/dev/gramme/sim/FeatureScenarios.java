@@ -46,6 +46,12 @@ final class FeatureScenarios {
                     .with(Workload.WITHOUT_CONTEXTS),
             changing("requests without contexts while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.CRASH)
                     .with(Workload.WITHOUT_CONTEXTS),
+            of("three nodes pause in turn", Fault.PAUSES_IN_TURN).withNodes(3, 3),
+            of("nodes pause in turn", Fault.PAUSES_IN_TURN),
+            of("a flapping fallback", Fault.FLAPPING)
+                    .withNodes(5, 5)
+                    .with(Workload.UNREAD_WRITES)
+                    .withFaultSeconds(22),
             of("documents", Fault.DUPLICATE, Fault.REORDER).with(Workload.DOCUMENTS),
             of("documents beside crashes", Fault.CRASH, Fault.DUPLICATE, Fault.REORDER, Fault.DELAY)
                     .with(Workload.DOCUMENTS),

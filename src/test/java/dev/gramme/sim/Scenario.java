@@ -312,6 +312,7 @@ public record Scenario(
                 Fault.RESTORE_DISK_IMAGE,
                 Fault.RETURN_AFTER_REMOVAL,
                 Fault.LONG_PAUSE,
+                Fault.PAUSES_IN_TURN,
                 Fault.ROLLING_UPGRADE))) {
             if (random.chance(0.3) && !(ringStays && fault.compareTo(Fault.NEW_ADDRESS) >= 0)) {
                 chosen.add(fault);

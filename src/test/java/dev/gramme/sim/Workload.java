@@ -44,6 +44,9 @@ public record Workload(
     /** Few reads, so that reads do not remind a node of writes that it has forgotten. */
     static final Workload BLIND_WRITES = new Workload(8, 1, 30, 60, 0.1, 0.2, 0.1, 0, 1);
 
+    /** Writes at W = 1 without reads, so that most versions stay and the loss of any of them shows. */
+    static final Workload UNREAD_WRITES = new Workload(16, 4, 4, 400, 0, 1, 0, 0, 0);
+
     /** Few keys with long pauses between writes, so that the next write does not hide a late one. */
     static final Workload IDLE_KEYS = new Workload(8, 2, 6, 400, 0.5, 0, 0.5, 0.1, 1);
 

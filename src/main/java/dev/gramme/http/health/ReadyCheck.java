@@ -2,11 +2,18 @@ package dev.gramme.http.health;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.message.NodeLoad;
 import dev.gramme.runtime.beans.AntiEntropy;
+import dev.gramme.runtime.beans.ClusterLoad;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.RingAdmin;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
@@ -17,25 +24,30 @@ import org.eclipse.microprofile.health.Readiness;
  * Passes while this node takes requests: it is in the ring, was not told to stop, and no loop is stuck.
  *
  * <p>A node that has just started first waits until it can reach a sloppy quorum of the default R and W for every
- * partition, for 30 seconds at most. After that the others no longer matter. Their death must not take the nodes that
- * still serve out of the load balancer.
+ * partition, and until a new cluster serves strict requests and strong buckets, for 30 seconds at most. After that the
+ * others no longer matter. Their death must not take the nodes that still serve out of the load balancer.
  */
 @Readiness
 @ApplicationScoped
 public class ReadyCheck implements HealthCheck {
     static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final Duration MAX_WAIT_FOR_REPORTS = Duration.ofSeconds(2);
 
     private final LocalNode node;
     private final RingAdmin ring;
     private final AntiEntropy antiEntropy;
-    /** Whether a probe has found that this node reaches the quorums, or that it has waited long enough. */
+    private final ClusterLoad load;
+    /** Whether a probe has found that this node can serve, or that it has waited long enough. */
     private volatile boolean serving;
+    /** Whether a probe in this node's first run has found another member incomplete, or none complete. */
+    private volatile boolean isClusterNew;
 
     @Inject
-    public ReadyCheck(LocalNode node, RingAdmin ring, AntiEntropy antiEntropy) {
+    public ReadyCheck(LocalNode node, RingAdmin ring, AntiEntropy antiEntropy, ClusterLoad load) {
         this.node = node;
         this.ring = ring;
         this.antiEntropy = antiEntropy;
+        this.load = load;
     }
 
     @Override
@@ -62,14 +74,59 @@ public class ReadyCheck implements HealthCheck {
                 .withData("partitionsBelowW", quorums.unwritable())
                 .withData("suspects", QuorumAvailability.names(quorums.suspects()))
                 .withData("down", QuorumAvailability.names(quorums.down()))
-                .status(inRing && state.live() && !state.draining() && isServing(reachesQuorums))
+                .status(inRing && state.live() && !state.draining() && isServing(reachesQuorums, view, quorums))
                 .build();
     }
 
-    private boolean isServing(boolean reachesQuorums) {
-        if (reachesQuorums || node.uptimeNanos() >= MAX_WAIT_NANOS) {
+    private boolean isServing(boolean reachesQuorums, ClusterView view, QuorumAvailability quorums) {
+        if (!serving
+                && (node.uptimeNanos() >= MAX_WAIT_NANOS
+                        || (reachesQuorums && !isConfirmingRing(view, quorums) && !isNewClusterIncomplete(view)))) {
             serving = true;
         }
         return serving;
+    }
+
+    /** Strict requests wait until a majority of the members has confirmed the ring. Dead ones are not waited for. */
+    private static boolean isConfirmingRing(ClusterView view, QuorumAvailability quorums) {
+        int absent = quorums.down().size() + quorums.suspects().size();
+        return !view.isCurrent() && 2 * absent < view.ring().members().size();
+    }
+
+    /**
+     * Whether this is a new cluster whose members still compare their empty copies. A bucket becomes strong only when
+     * all of them have finished. A node that has run before does not wait for that, nor does one that rebuilds its disk
+     * among complete members.
+     */
+    private boolean isNewClusterIncomplete(ClusterView view) {
+        if (!node.isFirstRun()) {
+            return false;
+        }
+        SortedMap<NodeId, Optional<NodeLoad>> reports = load.ask()
+                .ifNoItem()
+                .after(MAX_WAIT_FOR_REPORTS)
+                .recoverWithItem(Collections.emptySortedMap())
+                .await()
+                .indefinitely();
+        int complete = 0;
+        int incomplete = 0;
+        int silent = 0;
+        for (NodeId member : view.ring().memberIds()) {
+            Optional<NodeLoad> report = reports.getOrDefault(member, Optional.empty());
+            if (member.equals(node.id())) {
+                continue;
+            }
+            if (report.isEmpty()) {
+                silent++;
+            } else if (report.get().incompletePartitions() > 0) {
+                incomplete++;
+            } else {
+                complete++;
+            }
+        }
+        if (incomplete > 0 || complete == 0) {
+            isClusterNew = true;
+        }
+        return isClusterNew && (incomplete + silent > 0 || antiEntropy.partitionsIncomplete() > 0);
     }
 }

@@ -30,6 +30,7 @@ public final class ClusterView {
     private final boolean readsAskSuspects;
 
     private final boolean writesAskSuspects;
+    private final List<NodeId> suspects;
     private final SortedSet<NodeId> nonMembers;
     private final SortedMap<NodeId, Integer> olderFormats;
     private final SortedMap<NodeId, Long> runIds;
@@ -86,6 +87,9 @@ public final class ClusterView {
         this.serving = new LinkedHashSet<>(topology.requiredMembers());
         this.readsAskSuspects = isMinority(Liveness::isReadable);
         this.writesAskSuspects = isMinority(Liveness::isWritable);
+        this.suspects = serving.stream()
+                .filter(node -> liveness.getOrDefault(node, Liveness.DOWN).state() == Liveness.State.SUSPECT)
+                .toList();
         this.nonMembers = Collections.unmodifiableSortedSet(new TreeSet<>(nonMembers));
         this.reads = new PreferenceList[ring.partitions()];
         this.writes = new PreferenceList[ring.partitions()];
@@ -190,8 +194,8 @@ public final class ClusterView {
     }
 
     /**
-     * Whether reads may ask {@code node}. False for a node that an operator has declared gone. A suspect is asked only
-     * if too few others are up: it may have paused for a moment, and without it most requests would be refused.
+     * Whether reads may ask {@code node}. False for a node that an operator has declared gone. A suspect counts
+     * only if too few others are up: then the delay is likely this node's own.
      */
     public boolean isReadable(NodeId node) {
         Liveness known = liveness.get(node);
@@ -209,6 +213,21 @@ public final class ClusterView {
                 && serving.contains(node);
     }
 
+    /** Returns the suspected members in order of id. Clients' requests ask them when the others are not enough. */
+    public List<NodeId> suspects() {
+        return suspects;
+    }
+
+    /** Whether an answer of {@code node} is worth waiting for: it is up, or only suspected. */
+    public boolean mayAnswer(NodeId node) {
+        return isReadable(node) || suspects.contains(node);
+    }
+
+    /** Whether {@code node} {@linkplain #mayAnswer may answer}, and its disk takes writes. */
+    public boolean mayStore(NodeId node) {
+        return mayAnswer(node) && liveness.getOrDefault(node, Liveness.DOWN).writable();
+    }
+
     /** Returns the first of a partition's settled owners that can write now; null if none can. */
     public @Nullable NodeId firstWritableOwner(int partition) {
         return topology.settled().owners(partition).stream()
@@ -221,7 +240,7 @@ public final class ClusterView {
     public PreferenceList forReads(int partition) {
         PreferenceList list = reads[partition];
         if (list == null) {
-            list = PreferenceList.of(ring, partition, walk(partition), this::isReadable);
+            list = PreferenceList.of(partition, ring.owners(partition), walk(partition), this::isReadable);
             reads[partition] = list;
         }
         return list;
@@ -231,7 +250,7 @@ public final class ClusterView {
     public PreferenceList forWrites(int partition) {
         PreferenceList list = writes[partition];
         if (list == null) {
-            list = new WriteFallbacks(topology, partition, this::isWritable).list(walk(partition));
+            list = PreferenceList.of(partition, topology.owners(partition), walk(partition), this::isWritable);
             writes[partition] = list;
         }
         return list;

@@ -7,7 +7,7 @@ package dev.gramme.model.ring;
  * @param writable whether the member's disk accepts writes. If not, reads still go to it, and fallbacks take its writes
  */
 public record Liveness(State state, boolean writable) {
-    /** The states of SWIM. A suspect is asked only if too few members are up, and one that is down not at all. */
+    /** The states of SWIM. Requests ask a suspect last, and a member that is down not at all. */
     public enum State {
         UP,
         SUSPECT,

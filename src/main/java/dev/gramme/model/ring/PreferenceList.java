@@ -16,44 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record PreferenceList(int partition, List<Entry> entries, List<NodeId> spare, List<NodeId> missing) {
 
-    /**
-     * @param isPrimary whether the node owns the partition; otherwise it is a fallback
-     * @param hintFor the owner for which the node keeps a hint; null if it keeps none. A primary keeps one only
-     *     during a transition: see {@link WriteFallbacks}
-     * @param places the owners whose places this copy may fill ({@link FilledPlaces})
-     */
-    public record Entry(
-            NodeId node, boolean isPrimary, @Nullable NodeId hintFor, List<NodeId> places) {
-        public Entry {
-            places = List.copyOf(places);
-        }
-
-        /**
-         * Returns the owners that have the write or will get it by a hint once this node has it: the node itself, the
-         * owner that it stands in for, or both.
-         */
-        public List<NodeId> servedOwners() {
-            List<NodeId> owners = new ArrayList<>(2);
-            if (isPrimary) {
-                owners.add(node);
-            }
-            if (hintFor != null) {
-                owners.add(hintFor);
-            }
-            return owners;
-        }
-
-        /** Returns this entry without a hint, as a strict quorum counts it. */
-        public Entry asOwnerOnly() {
-            return hintFor == null || !isPrimary ? this : primary(node);
-        }
-
-        public static Entry primary(NodeId node) {
-            return new Entry(node, true, null, List.of(node));
-        }
-
-        public static Entry fallback(NodeId node, NodeId owner) {
-            return new Entry(node, false, owner, List.of(owner));
+    /** @param hintFor the owner for which the node is a fallback; null if the node is an owner itself */
+    public record Entry(NodeId node, @Nullable NodeId hintFor) {
+        public boolean isPrimary() {
+            return hintFor == null;
         }
     }
 
@@ -65,27 +31,19 @@ public record PreferenceList(int partition, List<Entry> entries, List<NodeId> sp
 
     /** Returns the list for one ring: the first N healthy nodes clockwise (DeCandia et al. 2007, 4.6). */
     public static PreferenceList of(Ring ring, int partition, Predicate<NodeId> isUp) {
-        return of(ring, partition, ring.walk(partition), isUp);
-    }
-
-    /** @param walk all nodes, each once, in order of preference */
-    static PreferenceList of(Ring ring, int partition, List<NodeId> walk, Predicate<NodeId> isUp) {
-        List<NodeId> owners = ring.owners(partition);
-        List<NodeId> missing = owners.stream().filter(isUp.negate()).toList();
-        return of(partition, owners, missing, walk, isUp);
+        return of(partition, ring.owners(partition), ring.walk(partition), isUp);
     }
 
     /**
      * @param owners the most preferred one first
-     * @param missing the owners that are down, in the order in which they get fallbacks
      * @param walk all nodes, each once, in order of preference
      */
-    static PreferenceList of(
-            int partition, List<NodeId> owners, List<NodeId> missing, List<NodeId> walk, Predicate<NodeId> isUp) {
+    static PreferenceList of(int partition, List<NodeId> owners, List<NodeId> walk, Predicate<NodeId> isUp) {
+        List<NodeId> missing = owners.stream().filter(isUp.negate()).toList();
         List<Entry> entries = new ArrayList<>();
         for (NodeId owner : owners) {
             if (!missing.contains(owner)) {
-                entries.add(Entry.primary(owner));
+                entries.add(new Entry(owner, null));
             }
         }
         List<NodeId> spare = new ArrayList<>();
@@ -93,7 +51,7 @@ public record PreferenceList(int partition, List<Entry> entries, List<NodeId> sp
         for (NodeId node : walk) {
             if (!owners.contains(node) && isUp.test(node)) {
                 if (fallbacks < missing.size()) {
-                    entries.add(Entry.fallback(node, missing.get(fallbacks++)));
+                    entries.add(new Entry(node, missing.get(fallbacks++)));
                 } else {
                     spare.add(node);
                 }
@@ -104,15 +62,5 @@ public record PreferenceList(int partition, List<Entry> entries, List<NodeId> sp
 
     public int primaryCount() {
         return (int) entries.stream().filter(Entry::isPrimary).count();
-    }
-
-    /** Returns the entry of {@code node}; null if there is none. */
-    public @Nullable Entry entryOf(NodeId node) {
-        for (Entry entry : entries) {
-            if (entry.node().equals(node)) {
-                return entry;
-            }
-        }
-        return null;
     }
 }

@@ -15,7 +15,7 @@
  *
  * <p>While the ring changes, the {@linkplain Proposal proposed} ring exists beside the settled one. A
  * {@link Topology} holds both, and says which one reads and writes use in each {@linkplain
- * Phase phase}. {@code WriteFallbacks} chooses nodes by both rings for each write.
+ * Phase phase}.
  *
  * <p>A {@link ClusterView} adds what the node knows of its members, and caches the preference lists for
  * all requests until something changes.

@@ -57,6 +57,14 @@ public final class Admission {
         return new GetOutcome.Failed(Failure.UNAVAILABLE, detail);
     }
 
+    /** Continues a sentence about a read that got too few answers, and {@code incomplete} more that do not count. */
+    public static String whyNoMore(int incomplete) {
+        return incomplete == 0
+                ? ", the others can't be reached"
+                : " with a complete copy, and " + incomplete + " more with a copy that is still being compared with the"
+                        + " other owners, as in a new cluster or after the loss of a disk: try again";
+    }
+
     /** Why no node can coordinate the put now; null if one may. */
     static PutOutcome.@Nullable Failed refusal(PutRequest request, ClusterState cluster) {
         String objection = request.write() instanceof PutCommand put && Change.appends(put.action())
@@ -98,13 +106,8 @@ public final class Admission {
         if (!context.local().isWritable()) {
             return failed(Failure.STORAGE_FULL, "the disk of " + self + " takes no writes");
         }
-        for (int set = 0; set < plan.quorums().size(); set++) {
-            int reachable = plan.reachable(set, context.latency());
-            if (reachable < QuorumRules.neededOf(request.needed(), plan.quorums(), set)) {
-                return tooFewNodes(request, reachable, event, context);
-            }
-        }
-        return null;
+        Integer reachable = plan.tooFewNodes();
+        return reachable == null ? null : tooFewNodes(request, reachable, event, context);
     }
 
     public static PutOutcome.Failed overloaded(EventContext event) {
@@ -150,7 +153,7 @@ public final class Admission {
         // This node knows the state of its own disk before the view does.
         nodes.removeIf(node -> node.equals(context.self())
                 ? context.local().isWritable()
-                : cluster.view().isWritable(node));
+                : cluster.view().mayStore(node));
         return nodes;
     }
 

@@ -99,12 +99,12 @@ public final class Coordinator {
             return;
         }
         List<NodeId> candidates = ReplicaSelector.coordinators(request, event.cluster(), context.self());
+        boolean isBestHere = !candidates.isEmpty() && candidates.getFirst().equals(context.self());
         if (candidates.isEmpty()) {
             refusal = request.isStrong()
                     ? context.proposer().noMajority(request.partition(), event)
                     : Admission.tooFewNodes(request, 0, event, context);
-        } else if (candidates.get(0).equals(context.self())) {
-            candidates.remove(0);
+        } else if (isBestHere) {
             refusal = begin(request, event, context);
         } else {
             refusal = ForwardedPut.UNREACHABLE;
@@ -112,7 +112,7 @@ public final class Coordinator {
         if (refusal != null && refusal.failure().isSameEverywhere()) {
             request.answer(refusal, event);
         } else if (refusal != null) {
-            ForwardedPut.start(request, candidates, refusal, event, context);
+            ForwardedPut.start(request, candidates, isBestHere, refusal, event, context);
         }
     }
 

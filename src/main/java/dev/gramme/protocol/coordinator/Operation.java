@@ -4,6 +4,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.message.Message;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A request under way. Every message that it sends bears its id, so {@link OperationTable} finds it for each reply. */
@@ -21,6 +22,8 @@ public abstract class Operation {
     boolean counted;
     /** For {@link OperationTable}: the epoch of the topology under which the request began. */
     long epoch;
+    /** For {@link OperationTable}: the ids that messages of this operation bear besides {@link #id}. */
+    List<Long> furtherIds = List.of();
 
     public Operation(long id, int partition, long fence) {
         this.id = id;

@@ -3,10 +3,13 @@ package dev.gramme.protocol.coordinator;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.protocol.coordinator.put.ForwardedPut;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.RequestOrigin;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +19,9 @@ public final class OperationTable {
     private final int maxRequests;
     /** In the order in which they began. */
     private final Map<Long, Operation> byId = new LinkedHashMap<>();
+
+    /** See {@link #furtherId}. Used only for lookups. */
+    private final Map<Long, Operation> byFurtherId = new HashMap<>();
 
     private final Deadlines deadlines = new Deadlines();
     private long epoch;
@@ -104,7 +110,17 @@ public final class OperationTable {
     /** Null if nothing waits for a reply with this id: it is late, duplicated, or meant for an earlier run. */
     @Nullable
     Operation get(long id) {
-        return byId.get(id);
+        Operation operation = byId.get(id);
+        return operation != null ? operation : byFurtherId.get(id);
+    }
+
+    /** Returns a new id whose replies go to {@code operation} too. */
+    public long furtherId(Operation operation, EventContext event) {
+        long id = event.out().nextId(RequestOrigin.COORDINATOR);
+        byFurtherId.put(id, operation);
+        operation.furtherIds =
+                Stream.concat(operation.furtherIds.stream(), Stream.of(id)).toList();
+        return id;
     }
 
     /** A snapshot, in the order in which they began. */
@@ -134,6 +150,7 @@ public final class OperationTable {
         }
         if (operation.isFinished()) {
             if (byId.remove(operation.id) != null) {
+                operation.furtherIds.forEach(byFurtherId::remove);
                 operation.release();
             }
         } else if (operation.wakeNanos() < operation.armedNanos) {

@@ -22,18 +22,24 @@ public final class ReplicaSelector {
      *   <li>the owner that answered the client's read first, which its context names (DeCandia et al. 2007, 5),
      *   <li>this node, if it is an owner,
      *   <li>the other owners. While the ring changes, future owners are among these: they do not hold the key yet,
-     *   <li>fallbacks and then further nodes, this one first: if no owner can be reached, any node may take the write.
+     *   <li>fallbacks and then further nodes, this one first: if no owner can be reached, any node may take the write,
+     *   <li>suspected owners.
      * </ol>
      *
      * A strict put is coordinated by owners only. The changes of a document all go to its first owner that is up,
      * where they can share versions ({@link SharedVersions}) and seldom make siblings.
      */
-    static List<NodeId> coordinators(PutRequest request, ClusterState cluster, NodeId self) {
+    public static List<NodeId> coordinators(PutRequest request, ClusterState cluster, NodeId self) {
         if (request.isStrong()) {
             return proposers(cluster.view(), request.partition());
         }
         PreferenceList list = cluster.forWrites(request.partition());
         List<NodeId> nodes = coordinators(request, list, cluster, self);
+        for (NodeId owner : list.missing()) {
+            if (cluster.view().mayStore(owner)) {
+                nodes.add(owner);
+            }
+        }
         if (cluster.policy(request.key()) == ConflictPolicy.MERGE) {
             Ring settled = cluster.view().topology().settled();
             for (PreferenceList.Entry entry : list.entries()) {
@@ -50,11 +56,12 @@ public final class ReplicaSelector {
     /** Returns the owners that may propose, best first. All nodes that see the same members up pick the same one. */
     private static List<NodeId> proposers(ClusterView view, int partition) {
         List<NodeId> owners = new ArrayList<>(view.topology().settled().owners(partition));
-        owners.removeIf(owner -> !view.isReadable(owner));
-        // An owner with a full disk can still read.
+        owners.removeIf(owner -> !view.mayAnswer(owner));
+        // An owner with a full disk can still read, and a suspect may still answer.
         // An owner that leaves is refused by those that have ended the change.
         owners.sort(Comparator.comparingInt(
                 owner -> !view.isWritable(owner) ? 2 : view.topology().latest().owns(owner, partition) ? 0 : 1));
+        owners.sort(Comparator.comparing(owner -> !view.isReadable(owner)));
         return owners;
     }
 
@@ -121,5 +128,18 @@ public final class ReplicaSelector {
             }
         }
         return nodes;
+    }
+
+    /** Appends the suspects to the {@link #replicas} of a read, owners first, and returns the same list. */
+    public static List<NodeId> withSuspects(
+            List<NodeId> replicas, int partition, boolean strict, ClusterView view, PeerLatency latency) {
+        if (!view.suspects().isEmpty()) {
+            for (NodeId node : strict ? view.ring().owners(partition) : view.walk(partition)) {
+                if (view.suspects().contains(node) && !replicas.contains(node) && latency.hasRoom(node)) {
+                    replicas.add(node);
+                }
+            }
+        }
+        return replicas;
     }
 }

@@ -8,12 +8,12 @@
  * waits for it. {@code PutOperation} and {@code GetOperation} tell a put and a get from the first message to the last.
  * A put that another node should coordinate is a {@code ForwardedPut}. A {@code ListOperation} answers one page of a
  * listing: it merges the pages of R owners, and gets the keys on which they differ. The decisions are pure helpers:
- * {@code ReplicaSelector} (which nodes, in which order), {@code WritePlan} (which of them get a version, and for which
- * owner), and the two trackers, which count replies as folds, after Riak's {@code riak_kv_put_core} and {@code
+ * {@code ReplicaSelector} (which nodes, in which order), {@code WritePlan} (which of them get a version, for which
+ * owner, and when that is enough), and {@code GetTracker}, which counts replies as a fold, after Riak's {@code
  * riak_kv_get_core}.
  *
- * <p>The id of an operation is the id of every message that it sends. Messages may be lost, duplicated and reordered:
- * an operation takes a reply only from a node that it has asked and that has not answered yet.
+ * <p>A reply bears the id of its request, by which it finds its operation. Messages may be lost, duplicated and
+ * reordered: an operation takes a reply only from a node that it has asked and that has not answered yet.
  *
  * <h2>What it guarantees</h2>
  *
@@ -24,8 +24,9 @@
  *   <li>A put is reported as failed only if no node has written anything. If W nodes can't be counted after the version
  *       was written, the put is indeterminate: it may appear later.
  *   <li>A put that two nodes coordinate is one write: both versions bear its idempotency key and collapse into one.
- *   <li>No request outlives its deadline, or waits for nodes that the failure detector suspects. The number of requests
- *       under way is bounded, and so is the number of messages in flight to one peer.
+ *   <li>A request asks suspects last, but it asks them, and waits for them until they are down.
+ *   <li>No request outlives its deadline. The number of requests in progress is bounded, and so is the number of
+ *       messages in flight to one peer.
  * </ul>
  *
  * <h2>While the ring changes</h2>
@@ -35,8 +36,7 @@
  *
  * <ul>
  *   <li>Few nodes may be up. So an owner by one ring may also be the fallback for an owner by the other: it keeps its
- *       own copy, with a hint that points to it ({@link dev.gramme.model.ring.PreferenceList.Entry#places}). This holds
- *       for owners that are down when the put begins. One that fails later is replaced by a node that is no owner.
+ *       own copy, with a hint that points to it ({@code Places}).
  *   <li>A new owner refuses writes until it knows which tombstones were purged, mostly for some 50 ms. There may be no
  *       fallback for it, so a put that needs it asks it again.
  *   <li>Members begin and end a change one after the other. A new owner that has not heard of the change is asked again

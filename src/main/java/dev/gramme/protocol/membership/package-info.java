@@ -34,7 +34,7 @@
  *   <li><b>A slow node doubts itself first.</b> It does not blame others for the time in which it was paused, and it
  *       waits longer when it hears little ({@code LocalHealth}). A suspicion that no other member confirms lasts
  *       longer. Every message to a suspect tells it that it is suspected.
- *   <li><b>A node routes no request to a member that it cannot reach itself</b>, whatever other members say. It does
+ *   <li><b>A node treats a member that it cannot reach itself as a suspect</b>, whatever other members say. It does
  *       not spread that observation ({@code PeerHealth}).
  *   <li><b>A planned restart raises no alarm.</b> Nobody probes or suspects a member that has announced one.
  *   <li><b>Old nodes are forgotten.</b> A node outside the ring that has been down for long is removed, and gossip does

@@ -98,9 +98,7 @@ public final class LocalProposer implements Proposer {
         if (status != ReplicaStatus.OK) {
             return abstention(status, self);
         }
-        return Majority.of(view, partition).isReachedBy(owner -> Majority.mayAnswer(owner, view))
-                ? null
-                : noMajority(partition, event);
+        return Majority.of(view, partition).isReachedBy(view::mayAnswer) ? null : noMajority(partition, event);
     }
 
     @Override
@@ -109,7 +107,7 @@ public final class LocalProposer implements Proposer {
         ClusterView view = event.cluster().view();
         return new PutOutcome.Failed(
                 Failure.UNAVAILABLE,
-                Majority.of(view, partition).lacking(owner -> view.isReadable(owner) ? null : "can't be reached"));
+                Majority.of(view, partition).lacking(owner -> view.mayAnswer(owner) ? null : "can't be reached"));
     }
 
     /** Refuses a command because this node can't vote on it. */

@@ -1,7 +1,6 @@
 package dev.gramme.protocol.strong;
 
 import dev.gramme.model.ring.ClusterView;
-import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Topology;
@@ -20,12 +19,6 @@ import org.jspecify.annotations.Nullable;
 record Majority(Topology topology, int partition, List<List<NodeId>> quorums) {
     static Majority of(ClusterView view, int partition) {
         return new Majority(view.topology(), partition, view.topology().quorums(partition));
-    }
-
-    /** Whether {@code node} is worth asking. A suspect is, because no other node can take its place. */
-    static boolean mayAnswer(NodeId node, ClusterView view) {
-        return view.serves(node)
-                && view.liveness().getOrDefault(node, Liveness.DOWN).state() != Liveness.State.DOWN;
     }
 
     List<NodeId> owners() {

@@ -59,7 +59,7 @@ final class Poll {
 
     void passOverDownOwners(ClusterView view) {
         for (NodeId owner : majority.owners()) {
-            if (!owner.equals(self) && !Majority.mayAnswer(owner, view)) {
+            if (!owner.equals(self) && !view.mayAnswer(owner)) {
                 unreachable(owner);
             }
         }

@@ -67,7 +67,7 @@ final class StrongRead extends Operation {
         this.majority = Majority.of(view, partition);
         this.candidates = ReplicaSelector.replicas(view.forReads(partition), context.self(), true, context.latency());
         for (NodeId owner : majority.owners()) {
-            if (!candidates.contains(owner) && Majority.mayAnswer(owner, view)) {
+            if (!candidates.contains(owner) && view.mayAnswer(owner)) {
                 candidates.add(owner);
             }
         }
@@ -211,7 +211,7 @@ final class StrongRead extends Operation {
     @Override
     public void viewChanged(EventContext event) {
         for (NodeId owner : List.copyOf(waiting)) {
-            if (!Majority.mayAnswer(owner, event.cluster().view())) {
+            if (!event.cluster().view().mayAnswer(owner)) {
                 answered(owner, false, event);
             }
         }

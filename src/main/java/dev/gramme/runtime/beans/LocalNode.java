@@ -16,6 +16,9 @@ public interface LocalNode {
     /** For how long the node has taken requests; 0 while it starts. */
     long uptimeNanos();
 
+    /** Whether the node has started without a saved ring, because it is new or has lost its disk. */
+    boolean isFirstRun();
+
     /** Problems of the cluster or of this node, one line each; empty if all is well. */
     List<String> problems();
 

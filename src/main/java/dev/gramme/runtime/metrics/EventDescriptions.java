@@ -22,7 +22,7 @@ final class EventDescriptions {
             case PUT_RETRY_COLLAPSED ->
                 "Repeated writes that were recognised by their idempotency key and made no new version";
             case PUT_MADE_SIBLINGS -> "Writes after which the key had siblings";
-            case PUT_ASKED_AGAIN -> "Writes sent again to a new owner that could not take them at first";
+            case PUT_ASKED_AGAIN -> "Writes sent again to a node that could not take them at first";
             case GET_COORDINATED -> "Reads that this node coordinated";
             case GET_HEDGED -> "Reads that asked one more replica because another was slow";
             case GET_ASKED_AGAIN -> "Requests to replicas that a read repeated because no answer came";

@@ -4,14 +4,29 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.http.MemoryNode;
 import dev.gramme.model.ring.Liveness;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.message.NodeLoad;
 import dev.gramme.runtime.beans.LocalNode.NodeState;
+import io.smallrye.mutiny.Uni;
 import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.eclipse.microprofile.health.HealthCheckResponse.Status;
 import org.junit.jupiter.api.Test;
 
 class ReadyCheckTest {
     private final MemoryNode node = new MemoryNode();
-    private final ReadyCheck check = new ReadyCheck(node, node, node);
+    private final SortedMap<NodeId, Optional<NodeLoad>> reports = new TreeMap<>();
+    private final ReadyCheck check =
+            new ReadyCheck(node, node, node, () -> Uni.createFrom().item(reports));
+
+    private void reportIncomplete(int partitions, String... members) {
+        for (String member : members) {
+            reports.put(
+                    new NodeId(member), Optional.of(new NodeLoad(0, List.of(), 0, 0, 0, 0, partitions, 0, 0, 0, 0, 0)));
+        }
+    }
 
     private boolean isReady() {
         return check.call().getStatus() == Status.UP;
@@ -52,6 +67,58 @@ class ReadyCheckTest {
         others(new Liveness(Liveness.State.UP, false));
         assertThat(isReady()).isTrue();
         others(Liveness.DOWN);
+        assertThat(isReady()).isTrue();
+    }
+
+    @Test
+    void a_new_cluster_is_ready_when_all_other_members_are_complete() {
+        node.beginFirstRun();
+        assertThat(isReady()).as("no other member has reported").isFalse();
+        reportIncomplete(0, "n2", "n3");
+        assertThat(isReady()).as("n4 has not reported").isFalse();
+        reportIncomplete(1, "n4");
+        assertThat(isReady()).isFalse();
+        reportIncomplete(0, "n4");
+        assertThat(isReady()).isTrue();
+    }
+
+    @Test
+    void the_last_incomplete_member_of_a_new_cluster_waits_for_itself() {
+        node.beginFirstRun();
+        node.partitionsIncomplete(12);
+        reportIncomplete(0, "n2", "n3");
+        reportIncomplete(5, "n4");
+        assertThat(isReady()).isFalse();
+        reportIncomplete(0, "n4");
+        assertThat(isReady()).isFalse();
+        node.partitionsIncomplete(0);
+        assertThat(isReady()).isTrue();
+    }
+
+    @Test
+    void a_new_cluster_waits_only_30_seconds_for_a_member_that_has_not_started() {
+        node.beginFirstRun();
+        node.partitionsIncomplete(12);
+        reportIncomplete(12, "n2", "n3");
+        node.liveness("n4", Liveness.DOWN);
+        assertThat(isReady()).isFalse();
+        node.uptimeNanos(ReadyCheck.MAX_WAIT_NANOS);
+        assertThat(isReady()).isTrue();
+    }
+
+    @Test
+    void a_node_that_rebuilds_its_disk_is_ready_at_once_even_if_a_member_is_down() {
+        node.beginFirstRun();
+        node.partitionsIncomplete(12);
+        reportIncomplete(0, "n2", "n3");
+        node.liveness("n4", Liveness.DOWN);
+        assertThat(isReady()).isTrue();
+    }
+
+    @Test
+    void a_restarted_node_waits_neither_for_members_that_rebuild_nor_for_dead_ones() {
+        reportIncomplete(12, "n2", "n3");
+        node.liveness("n4", Liveness.DOWN);
         assertThat(isReady()).isTrue();
     }
 

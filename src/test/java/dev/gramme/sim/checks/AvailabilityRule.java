@@ -9,8 +9,10 @@ import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.network.NetworkSplit;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -67,6 +69,16 @@ public record AvailabilityRule(SimCluster cluster) {
         return connected.stream()
                 .map(n -> topology(n))
                 .allMatch(topology -> isEnough(topology, partition, quorum, strict, writing, able));
+    }
+
+    /**
+     * Returns whether a request had to succeed although nodes were suspected: they only pause in turn, the asked node
+     * does not, and the deadline is longer than both pauses together.
+     */
+    public boolean outlastsPauses(NodeId asked, int timeoutMillis) {
+        return cluster.scenario().faults().equals(Set.of(Fault.PAUSES_IN_TURN))
+                && asked.equals(cluster.nodes().getFirst().id())
+                && timeoutMillis >= 3_000;
     }
 
     /**

@@ -40,8 +40,10 @@ final class RecordedRequests {
         boolean mustSucceedAtStart =
                 cluster.availability().mustSucceed(asked, key, r, options.strict(), false, invoked);
         new ReplyOrTimeout<GetOutcome>(timeline, timeoutNanos(options), outcome -> {
-                    boolean mustSucceed = mustSucceedAtStart
-                            && cluster.availability().mustSucceed(asked, key, r, options.strict(), false, invoked);
+                    boolean mustSucceed = cluster.availability().outlastsPauses(asked, options.timeoutMillis())
+                            || (mustSucceedAtStart
+                                    && cluster.availability()
+                                            .mustSucceed(asked, key, r, options.strict(), false, invoked));
                     cluster.history()
                             .add(new Read(
                                     client,
@@ -93,9 +95,10 @@ final class RecordedRequests {
         boolean mustSucceedAtStart =
                 cluster.availability().mustSucceed(asked, write.key(), w, options.strict(), true, invoked);
         new ReplyOrTimeout<PutOutcome>(timeline, timeoutNanos(options), outcome -> {
-                    boolean mustSucceed = mustSucceedAtStart
-                            && cluster.availability()
-                                    .mustSucceed(asked, write.key(), w, options.strict(), true, invoked);
+                    boolean mustSucceed = cluster.availability().outlastsPauses(asked, options.timeoutMillis())
+                            || (mustSucceedAtStart
+                                    && cluster.availability()
+                                            .mustSucceed(asked, write.key(), w, options.strict(), true, invoked));
                     write.addAttempt(new Write.Attempt(
                             asked, w, options.strict(), invoked, timeline.nowNanos(), mustSucceed, ahead, outcome));
                     then.accept(outcome);

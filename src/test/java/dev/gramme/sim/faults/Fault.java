@@ -111,7 +111,12 @@ public enum Fault {
     /** Some nodes begin with a released program and are upgraded one after another. Named scenarios only. */
     ROLLING_UPGRADE,
     /** A proposer pauses for nearly the whole run, while a forwarded write waits there. Named scenarios only. */
-    LONG_PAUSE;
+    LONG_PAUSE,
+    /**
+     * Two nodes pause one after the other, each for long enough to be suspected but not to be declared down. The first
+     * node of the cluster never pauses. Named scenarios only.
+     */
+    PAUSES_IN_TURN;
 
     private final String stream;
 

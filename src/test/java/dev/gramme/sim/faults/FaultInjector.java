@@ -66,6 +66,8 @@ public final class FaultInjector {
             Randomness dice = random.fork("episodes of " + fault.stream());
             if (fault == Fault.FLAPPING) {
                 flap(new NetworkSplit(pickNodes(dice, 1), false), dice);
+            } else if (fault == Fault.PAUSES_IN_TURN) {
+                pauseInTurn(dice);
             } else if (fault == Fault.WIPE_FOUNDER) {
                 wipeWhileOthersJoin(cluster.nodes().getFirst(), dice);
             } else if (fault == Fault.SECOND_FOUNDING) {
@@ -122,6 +124,24 @@ public final class FaultInjector {
         });
     }
 
+    private void pauseInTurn(Randomness dice) {
+        List<SimNode> nodes = new ArrayList<>(cluster.nodes());
+        nodes.removeFirst();
+        dice.shuffle(nodes);
+        long nanos = dice.between(800, 1_100) * Timeline.MILLI;
+        applyFor(nanos, nodes.get(0)::pause, nodes.get(0)::resume);
+        timeline.after(nanos - dice.between(0, 200) * Timeline.MILLI, () -> {
+            if (!healed) {
+                applyFor(nanos, nodes.get(1)::pause, nodes.get(1)::resume);
+            }
+        });
+        timeline.after(4 * nanos, () -> {
+            if (!healed) {
+                pauseInTurn(dice);
+            }
+        });
+    }
+
     private void repeat(Fault fault, Randomness dice) {
         timeline.after(dice.exponential(3 * Timeline.SECOND), () -> {
             if (!healed) {
@@ -143,6 +163,7 @@ public final class FaultInjector {
                     HIGH_LATENCY,
                     CLOCK_SKEW,
                     FLAPPING,
+                    PAUSES_IN_TURN,
                     WIPE_FOUNDER,
                     SECOND_FOUNDING,
                     LONG_PAUSE,

@@ -1,9 +1,11 @@
 package dev.gramme.sim.mutants;
 
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.Tampering;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Nodes that break a rule about who the members are and what they understand. */
@@ -23,6 +25,25 @@ final class MemberMutants {
                             view.runIds(),
                             true))
                     : event;
+        }
+    }
+
+    /** A node neither asks suspects nor waits for them. */
+    static final class GivesUpOnSuspects implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            if (!(event instanceof Event.ViewChanged(ClusterView view))) {
+                return event;
+            }
+            SortedMap<NodeId, Liveness> liveness = new TreeMap<>(view.liveness());
+            view.suspects().forEach(suspect -> liveness.put(suspect, Liveness.DOWN));
+            return new Event.ViewChanged(new ClusterView(
+                    view.topology(),
+                    liveness,
+                    view.nonMembers(),
+                    view.olderFormats(),
+                    view.runIds(),
+                    view.isCurrent()));
         }
     }
 

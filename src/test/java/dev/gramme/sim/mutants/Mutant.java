@@ -56,8 +56,8 @@ enum Mutant {
     KEEPS_ACTORS_AFTER_CRASH(
             "disks stall, then nodes crash", AcknowledgedWritesSurvive.class, DiskMutants.KeepsActorsAfterCrash::new),
     REUSES_DOTS_AFTER_CRASH("crashes", DotsAreUnique.class, DiskMutants.ReusesDotsAfterCrash::new),
-    MINTS_HINTS_AS_OWNER("a flapping node", AcknowledgedWritesSurvive.class, ReplicaMutants.MintsHintsAsOwner::new),
-    KEEPS_HINT_ACTOR("a flapping node", AcknowledgedWritesSurvive.class, ReplicaMutants.KeepsHintActor::new),
+    MINTS_HINTS_AS_OWNER("a flapping fallback", AcknowledgedWritesSurvive.class, ReplicaMutants.MintsHintsAsOwner::new),
+    KEEPS_HINT_ACTOR("a flapping fallback", AcknowledgedWritesSurvive.class, ReplicaMutants.KeepsHintActor::new),
     SENDS_NEWEST_SIBLING_ONLY("no faults", AcknowledgedWritesSurvive.class, ReplicaMutants.SendsNewestSiblingOnly::new),
     OVERWRITES_INSTEAD_OF_MERGING(
             "crashes", AcknowledgedWritesSurvive.class, ReplicaMutants.OverwritesInsteadOfMerging::new),
@@ -151,6 +151,8 @@ enum Mutant {
     KEEPS_FORMER_PARTITIONS("nodes leave", ClusterConverges.class, RingChangeMutants.KeepsFormerPartitions::new),
     KEEPS_ACTOR_AFTER_DROP("weights change", RingChangesFollowRules.class, RingChangeMutants.KeepsActorAfterDrop::new),
     TRUSTS_RING_ON_DISK("removed members return", StrictReadsSeeWrites.class, MemberMutants.TrustsRingOnDisk::new),
+    GIVES_UP_ON_SUSPECTS(
+            "three nodes pause in turn", ReachableQuorumsSucceed.class, MemberMutants.GivesUpOnSuspects::new),
     IGNORES_OLDER_PROGRAMS("a rolling upgrade", ReachableQuorumsSucceed.class, MemberMutants.IgnoresOlderPrograms::new),
     NEVER_ADMITS_TRANSFERS(
             "nodes join", ClusterConverges.class, () -> new BackgroundMutants.NeverAdmits(BackgroundWork.RANGES_GIVEN)),

@@ -4,6 +4,7 @@ import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.PreferenceList;
@@ -21,6 +22,7 @@ import dev.gramme.protocol.core.ReadResult;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * <ol>
  *   <li>Ask the R replicas that are likeliest to answer first; this node itself if it is one.
  *   <li>Ask one more if they are slow (Dean and Barroso 2013, "The Tail at Scale": hedged requests), or in place of one
- *       whose answer does not count.
+ *       that is suspected or whose answer does not count. Suspects are asked last, and their answers count.
  *   <li>Answer the client with the merged states as soon as R replicas have answered.
  *   <li>Wait a little for the other replicas that were asked, then send the merged state to the stale ones (read
  *       repair).
@@ -81,8 +83,7 @@ public final class GetOperation extends Operation {
             requester.answer(refusal, event);
             return;
         }
-        List<NodeId> replicas = context.incompleteReplicas()
-                .moveBack(replicas(request, event, context), event.cluster(), request.partition(), event.nanos());
+        List<NodeId> replicas = replicas(request, event, context);
         if (replicas.size() < request.needed()) {
             requester.answer(
                     Admission.tooFewReplicas(request.needed(), request.strict(), replicas.size(), event), event);
@@ -103,7 +104,13 @@ public final class GetOperation extends Operation {
 
     private static List<NodeId> replicas(GetRequest request, EventContext event, CoordinatorContext context) {
         PreferenceList list = event.cluster().forReads(request.partition());
-        return ReplicaSelector.replicas(list, context.self(), request.strict(), context.latency());
+        List<NodeId> up = ReplicaSelector.replicas(list, context.self(), request.strict(), context.latency());
+        return ReplicaSelector.withSuspects(
+                context.incompleteReplicas().moveBack(up, event.cluster(), request.partition(), event.nanos()),
+                request.partition(),
+                request.strict(),
+                event.cluster().view(),
+                context.latency());
     }
 
     @Override
@@ -113,7 +120,7 @@ public final class GetOperation extends Operation {
 
     /** Asks as many replicas as it takes to have R answers, and sets the time for one more. */
     private void askUntilEnough(EventContext event) {
-        while (isAnyLeft() && attempts.tracker().isAnotherNeeded()) {
+        while (isAnyLeft() && attempts.isAnotherNeeded(event.cluster().view())) {
             askNext(event);
         }
         armHedge(event);
@@ -161,7 +168,9 @@ public final class GetOperation extends Operation {
     private void armHedge(EventContext event) {
         if (isAnyLeft()) {
             long capNanos = context.limits().hedgeCapMillis() * EventContext.NANOS_PER_MILLI;
-            boolean isFallback = event.cluster().forReads(partition).spare().contains(candidates.get(next));
+            NodeId node = candidates.get(next);
+            boolean isFallback = event.cluster().forReads(partition).spare().contains(node)
+                    || !event.cluster().view().isReadable(node);
             timers.armHedge(event.nanos(), attempts.patienceNanos(capNanos), isFallback);
         } else {
             timers.disarmHedge();
@@ -217,21 +226,31 @@ public final class GetOperation extends Operation {
 
     @Override
     public void viewChanged(EventContext event) {
-        if (!request.strict() && !answered) {
-            // Owners that were up when the get began may have fallbacks now.
+        ClusterView view = event.cluster().view();
+        for (ReadAttempt attempt : attempts.all()) {
+            if (!view.mayAnswer(attempt.node) && attempts.answered(attempt.node) != null) {
+                attempts.refused(attempt);
+            }
+        }
+        if (!answered) {
+            updateCandidates(view, event);
+            askUntilEnough(event);
+        }
+        answerIfDecided(event);
+    }
+
+    /** Owners may have come back or have fallbacks now. A strict get keeps to the ring with which it began. */
+    private void updateCandidates(ClusterView view, EventContext event) {
+        if (!request.strict() || request.strictRing() == view.ring().version()) {
             for (NodeId node : replicas(request, event, context)) {
                 if (!candidates.contains(node)) {
                     candidates.add(node);
                 }
             }
         }
-        int asked = attempts.all().size();
-        for (int i = 0; i < asked; i++) {
-            NodeId node = attempts.all().get(i).node;
-            if (!event.cluster().view().isReadable(node)) {
-                undeliverable(node, event);
-            }
-        }
+        List<NodeId> unasked = candidates.subList(next, candidates.size());
+        unasked.removeIf(node -> !view.mayAnswer(node));
+        unasked.sort(Comparator.comparing(node -> !view.isReadable(node)));
     }
 
     @Override
@@ -276,7 +295,8 @@ public final class GetOperation extends Operation {
             if (tracker.isEnough() || isEnoughWithIncomplete(event)) {
                 answerRead(event);
             } else if (tracker.verdict() == GetTracker.Verdict.UNAVAILABLE) {
-                answerFailed(Failure.UNAVAILABLE, " replicas answered, the others can't be reached", event);
+                answerFailed(
+                        Failure.UNAVAILABLE, " replicas answered" + Admission.whyNoMore(tracker.incomplete()), event);
             }
         }
         if (answered && !over && tracker.waiting() == 0) {

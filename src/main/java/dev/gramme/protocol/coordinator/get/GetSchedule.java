@@ -31,7 +31,7 @@ final class GetSchedule {
      * Sets when the next replica is asked.
      *
      * @param patienceNanos how long those that were asked may take
-     * @param isFallback whether the next one is no owner
+     * @param isFallback whether the next one is no owner, or is suspected
      */
     void armHedge(long nowNanos, long patienceNanos, boolean isFallback) {
         hedgeNanos = nowNanos + patienceNanos;

@@ -55,11 +55,6 @@ public record GetTracker(int needed, int asked, int replies, int refusals, int i
         return replies + incomplete >= needed;
     }
 
-    /** Whether R replies can't come from the replicas asked so far. */
-    public boolean isAnotherNeeded() {
-        return replies + waiting() < needed;
-    }
-
     /** How many replicas have not answered. */
     public int waiting() {
         return asked - replies - refusals - incomplete;

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.coordinator.get;
 
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.VersionSet;
@@ -47,6 +48,15 @@ final class ReadAttempts {
 
     GetTracker tracker() {
         return tracker;
+    }
+
+    /** Whether R replies can't be expected from the replicas asked so far. The reply of a suspect is not expected. */
+    boolean isAnotherNeeded(ClusterView view) {
+        int expected = tracker.replies();
+        for (ReadAttempt attempt : all) {
+            expected += attempt.isWaiting() && view.isReadable(attempt.node) ? 1 : 0;
+        }
+        return expected < tracker.needed();
     }
 
     /** Returns the merged state for the client, after counting the replicas behind it independently of the tracker. */

@@ -59,7 +59,7 @@ public final class DotsOperation extends Operation {
 
     private void askAll(EventContext event) {
         for (NodeId member : event.cluster().view().topology().members()) {
-            if (!member.equals(context.self()) && event.cluster().view().isReadable(member)) {
+            if (!member.equals(context.self()) && event.cluster().view().mayAnswer(member)) {
                 waiting.add(member);
             }
         }
@@ -108,7 +108,7 @@ public final class DotsOperation extends Operation {
 
     @Override
     public void viewChanged(EventContext event) {
-        waiting.removeIf(member -> !event.cluster().view().isReadable(member));
+        waiting.removeIf(member -> !event.cluster().view().mayAnswer(member));
         answerIfComplete(event);
     }
 

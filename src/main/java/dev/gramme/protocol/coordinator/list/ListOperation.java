@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  * One page of a listing, in one partition, at the node that the client asked.
  *
  * <ol>
- *   <li>Ask R owners for their pages, and others in place of those that do not answer. A strict listing asks so many
- *       that one of them has each acknowledged write.
+ *   <li>Ask R owners for their pages, and others in place of those that do not answer, suspects last. A strict listing
+ *       asks so many that one of them has each acknowledged write.
  *   <li>Merge the pages, as far as the shortest one reaches.
  *   <li>Get each key on which the owners differ ({@link ListedKeyReads}): one of them may have missed its last write or
  *       its delete. That also repairs the stale one.
@@ -158,13 +158,20 @@ public final class ListOperation extends Operation {
     private static List<NodeId> owners(int partition, EventContext event, CoordinatorContext context) {
         List<NodeId> owners =
                 ReplicaSelector.replicas(event.cluster().forReads(partition), context.self(), true, context.latency());
-        return context.incompleteReplicas().moveBack(owners, event.cluster(), partition, event.nanos());
+        owners = context.incompleteReplicas().moveBack(owners, event.cluster(), partition, event.nanos());
+        return ReplicaSelector.withSuspects(
+                owners, partition, true, event.cluster().view(), context.latency());
     }
 
     private void askUntilEnough(EventContext event) {
-        while (next < candidates.size() && complete.size() + waiting.size() < needed) {
+        while (next < candidates.size() && complete.size() + expected(event) < needed) {
             ask(candidates.get(next++), event);
         }
+    }
+
+    /** How many pages are still expected. That of a suspect is not, but it counts if it comes. */
+    private long expected(EventContext event) {
+        return waiting.stream().filter(event.cluster().view()::isReadable).count();
     }
 
     private void ask(NodeId node, EventContext event) {
@@ -176,7 +183,7 @@ public final class ListOperation extends Operation {
         };
         if (node.equals(context.self())) {
             take(node, context.local().list(request, event), event);
-        } else {
+        } else if (event.cluster().view().mayAnswer(node)) {
             waiting.add(node);
             event.out().send(node, request);
         }
@@ -221,10 +228,10 @@ public final class ListOperation extends Operation {
 
     @Override
     public void viewChanged(EventContext event) {
-        for (NodeId node : List.copyOf(waiting)) {
-            if (!event.cluster().view().isReadable(node)) {
-                undeliverable(node, event);
-            }
+        waiting.removeIf(node -> !event.cluster().view().mayAnswer(node));
+        if (reads == null) {
+            askUntilEnough(event);
+            mergeIfEnough(event);
         }
     }
 
@@ -234,9 +241,13 @@ public final class ListOperation extends Operation {
         }
         if (complete.size() >= needed) {
             merge(complete, event);
-        } else if (waiting.isEmpty() && next == candidates.size()) {
+        } else if (next == candidates.size() && (waiting.isEmpty() || (mayTakeWhatThereIs() && expected(event) == 0))) {
             mergeWhatThereIs(event);
         }
+    }
+
+    private boolean mayTakeWhatThereIs() {
+        return !strict && complete.size() + incomplete.size() > 0;
     }
 
     /** No further owner can be asked: a sloppy listing takes the pages that it has. */
@@ -251,7 +262,7 @@ public final class ListOperation extends Operation {
             answer(new ListOutcome.Failed(Failure.OVERLOADED, detail), event);
         } else {
             event.out().count(MetricEvent.GET_QUORUM_FAILED);
-            answerFailed(Failure.UNAVAILABLE, " owners answered, the others can't be reached", event);
+            answerFailed(Failure.UNAVAILABLE, " owners answered" + Admission.whyNoMore(incomplete.size()), event);
         }
     }
 
@@ -332,7 +343,7 @@ public final class ListOperation extends Operation {
     /** Asks one more owner, and the silent ones again: a message may be lost. */
     private void askAgain(EventContext event) {
         boolean isOnlySilentLeft = next == candidates.size();
-        if (isOnlySilentLeft && !strict && complete.size() + incomplete.size() > 0) {
+        if (mayTakeWhatThereIs() && (isOnlySilentLeft || !event.cluster().view().isReadable(candidates.get(next)))) {
             mergeWhatThereIs(event);
             return;
         }

@@ -10,6 +10,7 @@ import dev.gramme.protocol.coordinator.CoordinatorLimits;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.Proposer;
 import dev.gramme.protocol.coordinator.PutRequest;
+import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.RequestOrigin;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client's put that this node forwards to a coordinator. If one does not answer, or refuses, the next candidate gets
- * the put.
+ * the put. That is always the best one by the current view that has not had it.
  *
  * <p>Two coordinators may both write the put. That is safe: their versions bear the same idempotency key and collapse
  * into one. So this node also tries the next candidate when a coordinator answers that the outcome is indeterminate.
@@ -32,25 +33,21 @@ public final class ForwardedPut extends Operation {
 
     private final PutRequest request;
     private final PutCommand command;
-    private final List<NodeId> candidates;
     private final CoordinatorContext context;
     /** Candidates that have the put and have not answered. */
     private final List<NodeId> silent = new ArrayList<>(2);
 
+    private final List<NodeId> tried = new ArrayList<>(2);
     private final long lateNanos;
 
-    private int next;
+    private boolean isRefusedEverywhere;
     private long retryNanos = NEVER;
     private PutOutcome.Failed refusal;
     private PutOutcome.@Nullable Indeterminate indeterminate;
     private boolean answered;
 
     private ForwardedPut(
-            PutRequest request,
-            List<NodeId> candidates,
-            PutOutcome.Failed refusal,
-            EventContext event,
-            CoordinatorContext context) {
+            PutRequest request, PutOutcome.Failed refusal, EventContext event, CoordinatorContext context) {
         super(
                 event.out().nextId(RequestOrigin.COORDINATOR),
                 request.partition(),
@@ -58,25 +55,28 @@ public final class ForwardedPut extends Operation {
         this.lateNanos = request.isStrong() && !request.isRead() ? event.nanosIn(Proposer.FRESH_MILLIS) : NEVER;
         this.request = request;
         this.command = (PutCommand) request.write();
-        this.candidates = candidates;
         this.refusal = refusal;
         this.context = context;
     }
 
     /**
-     *
      * @param candidates best first; this node may be one of them
+     * @param isRefusedHere whether this node has refused to coordinate the put
      * @param refusal the client's answer if no candidate can be reached
      */
     public static void start(
             PutRequest request,
             List<NodeId> candidates,
+            boolean isRefusedHere,
             PutOutcome.Failed refusal,
             EventContext event,
             CoordinatorContext context) {
-        ForwardedPut put = new ForwardedPut(request, candidates, refusal, event, context);
+        ForwardedPut put = new ForwardedPut(request, refusal, event, context);
+        if (isRefusedHere) {
+            put.tried.add(context.self());
+        }
         context.operations().add(put);
-        put.tryNext(event);
+        put.tryNext(candidates, event);
         context.operations().stepped(put);
     }
 
@@ -86,11 +86,18 @@ public final class ForwardedPut extends Operation {
     }
 
     private void tryNext(EventContext event) {
+        tryNext(ReplicaSelector.coordinators(request, event.cluster(), context.self()), event);
+    }
+
+    private void tryNext(List<NodeId> candidates, EventContext event) {
         retryNanos = NEVER;
         // After a pause of this node, a strong key may have forgotten that it has applied an earlier copy.
-        while (next < candidates.size() && event.nanos() < lateNanos) {
-            NodeId candidate = candidates.get(next++);
+        for (NodeId candidate : candidates) {
+            if (isRefusedEverywhere || event.nanos() >= lateNanos || tried.contains(candidate)) {
+                continue;
+            }
             if (candidate.equals(context.self())) {
+                tried.add(candidate);
                 PutOutcome.Failed refused = context.operations().startInPlaceOf(this, () -> startHere(event));
                 if (refused == null) {
                     answered = true; // The new operation answers the client.
@@ -104,7 +111,7 @@ public final class ForwardedPut extends Operation {
         }
         if (silent.isEmpty()) {
             answer(indeterminate == null ? refusal : indeterminate, event);
-        } else if (isNobodyReachable(event)) {
+        } else if (silent.stream().noneMatch(event.cluster().view()::mayAnswer)) {
             answerIndeterminate("no answer from " + silent + ", which can no longer be reached", event);
         }
     }
@@ -129,12 +136,11 @@ public final class ForwardedPut extends Operation {
     }
 
     private void forward(NodeId candidate, EventContext event) {
-        event.out().count(silent.isEmpty() && next == 1 ? MetricEvent.PUT_FORWARDED : MetricEvent.PUT_FORWARD_RETRIED);
+        boolean isFirst = tried.size() == (tried.contains(context.self()) ? 1 : 0);
+        event.out().count(isFirst ? MetricEvent.PUT_FORWARDED : MetricEvent.PUT_FORWARD_RETRIED);
         long leftMillis = Math.max(1, (request.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI);
-        if (next < candidates.size()) {
-
-            retryNanos = event.nanosIn(Math.min(leftMillis / 2, patienceMillis()));
-        }
+        retryNanos = event.nanosIn(Math.min(leftMillis / 2, patienceMillis()));
+        tried.add(candidate);
         silent.add(candidate);
         context.latency().sent(candidate);
         PutCommand rest = command.withTimeoutMillis((int) leftMillis);
@@ -172,16 +178,17 @@ public final class ForwardedPut extends Operation {
     @Override
     public void undeliverable(NodeId to, EventContext event) {
         if (!answered && silent.contains(to)) {
-            refusal = new PutOutcome.Failed(Failure.UNAVAILABLE, to + " can't be reached");
+            // The refusal of a node that has answered says more.
+            if (refusal.equals(UNREACHABLE)) {
+                refusal = new PutOutcome.Failed(Failure.UNAVAILABLE, to + " can't be reached");
+            }
             failedAt(to, event);
         }
     }
 
     private void refused(PutOutcome.Failed failed) {
         refusal = failed;
-        if (failed.failure().isSameEverywhere()) {
-            next = candidates.size();
-        }
+        isRefusedEverywhere |= failed.failure().isSameEverywhere();
     }
 
     /** {@code node} will not write the put any more: tries the next candidate, if there is time. */
@@ -197,18 +204,10 @@ public final class ForwardedPut extends Operation {
 
     @Override
     public void viewChanged(EventContext event) {
-        if (!answered && !silent.isEmpty() && isNobodyReachable(event)) {
+        boolean isOverdue = retryNanos == NEVER;
+        if (!answered && (isOverdue || silent.stream().noneMatch(event.cluster().view()::isReadable))) {
             tryNext(event);
         }
-    }
-
-    private boolean isNobodyReachable(EventContext event) {
-        for (NodeId node : silent) {
-            if (event.cluster().view().isReadable(node)) {
-                return false;
-            }
-        }
-        return true;
     }
 
     @Override

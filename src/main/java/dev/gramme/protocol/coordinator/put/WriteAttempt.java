@@ -1,90 +1,69 @@
 package dev.gramme.protocol.coordinator.put;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.ring.PreferenceList;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.core.EventContext;
-import org.jspecify.annotations.Nullable;
 
-/** One node that a put has asked to store its version, as an owner or as a fallback for one. */
+/** One request of a put: that a node store the version for an owner, which is the node itself or gets a hint. */
 final class WriteAttempt {
     enum State {
+        PLANNED,
         WAITING,
-        /** The node did not answer in time. Another one replaces it, but a late answer still counts. */
-        SILENT,
-        /** The node can't store the version yet. Another one replaces it, and the put asks it again. */
+        /** The node has not answered in time. Its place is open, but a late answer still counts. */
+        LATE,
+        /** The node can't store the version yet. Its place is open, and the put asks it again. */
         NOT_YET,
         STORED,
+        /**
+         * The node is an old owner that has ended the change of the ring. Its place needs no copy: nobody who still
+         * reads from the old owners counts its answer, so R of the others meet the write.
+         */
+        FORMER_OWNER,
         REFUSED
     }
 
-    /** How long a put waits before it asks such a node again. Each wait is twice as long as the one before. */
+    /** How long a put waits before it asks a node again. Each wait is twice as long as the one before. */
     private static final int FIRST_RETRY_MILLIS = 20;
 
     private static final int MAX_RETRY_MILLIS = 160;
 
-    final PreferenceList.Entry target;
-    final long timeoutNanos;
-    State state = State.WAITING;
-    /** Another node, or a hint here, takes the place of this one. */
-    boolean replaced;
-    /** The node was asked to keep a hint too, after it had stored the version: see {@link HintRequest}. */
-    boolean keepsHintToo;
+    final NodeId node;
+    final NodeId owner;
+    final boolean isHint;
+    State state = State.PLANNED;
+    /** The id of the message; at the coordinator itself, the token of the write. */
+    long id;
+    /** When a node that is waited for becomes late, or when one that could not store the version is asked again. */
+    long dueNanos = Operation.NEVER;
 
-    private long retryGapNanos = FIRST_RETRY_MILLIS * EventContext.NANOS_PER_MILLI;
-    private long retryNanos;
+    private int retryMillis = FIRST_RETRY_MILLIS;
 
-    WriteAttempt(PreferenceList.Entry target, long timeoutNanos) {
-        this.target = target;
-        this.timeoutNanos = timeoutNanos;
+    WriteAttempt(NodeId node, NodeId owner) {
+        this.node = node;
+        this.owner = owner;
+        this.isHint = !node.equals(owner);
     }
 
-    NodeId node() {
-        return target.node();
+    /** Whether the put relies on this attempt: it has succeeded, or is expected to. */
+    boolean isReliedOn() {
+        return state == State.PLANNED || state == State.WAITING || hasSucceeded();
     }
 
-    /**
-     * The owner for which the node must keep a hint; null if it stores the version for itself alone.
-     *
-     * @param leaving whether the coordinator leaves the ring. It then names the owner even to the owner itself: members
-     *     that have ended the change accept nothing else from it
-     */
-    @Nullable
-    NodeId hintFor(boolean leaving) {
-        return leaving && target.hintFor() == null ? node() : target.hintFor();
+    boolean hasSucceeded() {
+        return state == State.STORED || state == State.FORMER_OWNER;
     }
 
-    /** Whether a message to the node is unanswered. */
     boolean isInFlight() {
-        return state == State.WAITING || state == State.SILENT;
+        return state == State.WAITING || state == State.LATE;
     }
 
     boolean isOver() {
-        return state == State.STORED || state == State.REFUSED;
+        return hasSucceeded() || state == State.REFUSED;
     }
 
-    /** Whether the node may still store the version, as far as this node knows. */
-    boolean isReachable(EventContext event) {
-        return event.cluster().view().isReadable(node());
-    }
-
-    /** Plans to ask the node again. Returns false if that would be after {@code untilNanos}. */
-    boolean retryLater(long nowNanos, long untilNanos) {
-        if (nowNanos + retryGapNanos >= untilNanos) {
-            return false;
-        }
-        state = State.NOT_YET;
-        retryNanos = nowNanos + retryGapNanos;
-        retryGapNanos = Math.min(2 * retryGapNanos, MAX_RETRY_MILLIS * EventContext.NANOS_PER_MILLI);
-        return true;
-    }
-
-    /** When the put must act on this attempt. */
-    long dueNanos() {
-        return switch (state) {
-            case WAITING -> timeoutNanos;
-            case NOT_YET -> retryNanos;
-            case SILENT, STORED, REFUSED -> Operation.NEVER;
-        };
+    /** Sets the time at which the node is asked again. */
+    void scheduleRetry(EventContext event) {
+        dueNanos = event.nanosIn(retryMillis);
+        retryMillis = Math.min(2 * retryMillis, MAX_RETRY_MILLIS);
     }
 }

@@ -1,122 +1,245 @@
 package dev.gramme.protocol.coordinator.put;
 
-import dev.gramme.model.ring.FilledPlaces;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.ring.PreferenceList;
-import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.coordinator.PeerLatency;
-import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.coordinator.QuorumRules;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which nodes a put writes to, decided before anything is written.
+ * Chooses the nodes that store the version of one put (DeCandia et al. 2007, 4.6), and counts what they have stored.
  *
- * @param own the role in which the coordinator stores the version: as an owner, as a fallback for one, or, while the
- *     ring changes, as both
- * @param others the other nodes that get the version at once
- * @param fallbacks further healthy nodes, each of which may replace one that fails; none for a strict quorum
- * @param unserved owners that are down and have no fallback, or whose place the coordinator fills beside its own: it
- *     keeps a hint for each
- * @param quorums sets of owners: W of each must store the version
- * @param strictRing for a strict quorum, the version of the newest ring that these owners are from; else 0
+ * <p>One rule applies, when the put begins and again after each reply, timeout and change of the view. It depends only
+ * on the current view and on the states of the attempts so far:
+ *
+ * <ol>
+ *   <li>Each owner that is up gets the version.
+ *   <li>Each {@linkplain Places open place} goes to the next node that is up and can take it.
+ *   <li>If fewer than W places are held even then, the same is done with the suspects.
+ *   <li>The coordinator keeps a hint for each owner that would not get the version otherwise.
+ * </ol>
+ *
+ * <p>So a put succeeds whenever W nodes answer before its deadline. While the ring changes it needs W places of the
+ * old and W of the new owners, so that a read from either set meets the write, and still only W nodes.
  */
-public record WritePlan(
-        PreferenceList.Entry own,
-        List<PreferenceList.Entry> others,
-        List<NodeId> fallbacks,
-        List<NodeId> unserved,
-        List<List<NodeId>> quorums,
-        long strictRing) {
+public final class WritePlan {
+    private final int partition;
+    private final int needed;
+    private final boolean isStrict;
+    private final NodeId self;
+    private final PeerLatency latency;
+    private final List<WriteAttempt> attempts = new ArrayList<>(4);
+    /** One for each of the {@link #quorums}. */
+    private final List<Places> sets = new ArrayList<>(2);
 
-    static WritePlan of(int partition, boolean strict, NodeId self, ClusterState cluster) {
-        Topology topology = cluster.view().topology();
-        PreferenceList list = cluster.forWrites(partition);
-        PreferenceList.Entry own = own(list, strict, self, topology);
-        List<PreferenceList.Entry> others = new ArrayList<>(list.entries().size());
-        for (PreferenceList.Entry entry : list.entries()) {
-            if (!entry.node().equals(self) && (entry.isPrimary() || !strict)) {
-                others.add(strict ? entry.asOwnerOnly() : entry);
+    private List<List<NodeId>> quorums;
+    /** The owners in any of the quorums. */
+    private List<NodeId> owners;
+
+    /** Makes the first plan, in which the coordinator {@code self} stores the version too. */
+    WritePlan(int partition, int needed, boolean isStrict, NodeId self, ClusterView view, PeerLatency latency) {
+        this.partition = partition;
+        this.needed = needed;
+        this.isStrict = isStrict;
+        this.self = self;
+        this.latency = latency;
+        this.quorums = view.topology().quorums(partition);
+        this.owners = view.topology().owners(partition);
+        createPlaces();
+        update(view);
+        if (firstAt(self) == null) {
+            // One hint too many does no harm. It holds no place while its owner is expected to answer.
+            add(self, owners.getFirst());
+        }
+    }
+
+    private void createPlaces() {
+        sets.clear();
+        for (int i = 0; i < quorums.size(); i++) {
+            sets.add(new Places(quorums.get(i), QuorumRules.neededOf(needed, quorums, i)));
+        }
+    }
+
+    /** All attempts, oldest first. A node has at most one for each owner. */
+    List<WriteAttempt> attempts() {
+        return attempts;
+    }
+
+    /** The sets of owners that count: one, or the old and the new one. */
+    List<List<NodeId>> quorums() {
+        return quorums;
+    }
+
+    /** If a change of the ring was completed or withdrawn, no node reads from the other set, which stops counting. */
+    void ringChanged(List<List<NodeId>> now) {
+        if (quorums.size() > 1 && !quorums.equals(now) && quorums.contains(now.getFirst())) {
+            owners = now.getFirst();
+            quorums = List.of(owners);
+            createPlaces();
+        }
+    }
+
+    /** Applies the rule. The attempts that it adds are {@code PLANNED}. */
+    void update(ClusterView view) {
+        choose(view::isWritable, view);
+        if (tooFewNodes() != null) {
+            choose(view::mayStore, view);
+        }
+        for (NodeId owner : owners) {
+            if (!isServed(owner) && find(self, owner) == null) {
+                add(self, owner);
             }
         }
-        return new WritePlan(
-                own,
-                others,
-                strict ? List.of() : without(self, list.spare()),
-                unserved(list.missing(), own, others),
-                topology.quorums(partition),
-                strict ? topology.latest().version() : 0);
     }
 
-    private static PreferenceList.Entry own(PreferenceList list, boolean strict, NodeId self, Topology topology) {
-        PreferenceList.Entry listed = list.entryOf(self);
-        if (topology.owns(self, list.partition())) {
-            return listed == null || strict ? PreferenceList.Entry.primary(self) : listed;
-        }
-        if (listed != null && !strict) {
-            return listed;
-        }
-        // One hint too many does no harm. It fills no place while its owner may answer, and never one of a strict
-        // quorum.
-        NodeId owner = list.missing().isEmpty()
-                ? topology.owners(list.partition()).get(0)
-                : list.missing().get(0);
-        return strict || list.missing().isEmpty()
-                ? new PreferenceList.Entry(self, false, owner, List.of())
-                : PreferenceList.Entry.fallback(self, owner);
-    }
-
-    private static List<NodeId> without(NodeId self, List<NodeId> nodes) {
-        if (!nodes.contains(self)) {
-            return nodes;
-        }
-        List<NodeId> others = new ArrayList<>(nodes);
-        others.remove(self);
-        return others;
-    }
-
-    private static List<NodeId> unserved(
-            List<NodeId> missing, PreferenceList.Entry own, List<PreferenceList.Entry> others) {
-        if (missing.isEmpty()) {
-            return missing;
-        }
-        List<NodeId> unserved = new ArrayList<>(missing);
-        unserved.remove(own.node());
-        if (!own.isPrimary()) {
-            unserved.remove(own.hintFor());
-        }
-        for (PreferenceList.Entry other : others) {
-            // A copy that fills the place of another owner needs a hint of its own: the other node may never answer.
-            if (!Objects.equals(other.hintFor(), own.hintFor())) {
-                unserved.remove(other.hintFor());
+    private void choose(Predicate<NodeId> mayBeAsked, ClusterView view) {
+        for (NodeId owner : owners) {
+            if (find(owner, owner) == null && isUsable(owner, mayBeAsked)) {
+                attempts.add(new WriteAttempt(owner, owner));
             }
         }
-        return unserved;
+        assignPlaces();
+        if (isStrict || !isAnyOpen()) {
+            return;
+        }
+        // The coordinator has a copy anyway. Nodes without a place go first, because they make further copies.
+        List<NodeId> nodes = new ArrayList<>(view.walk(partition));
+        nodes.remove(self);
+        nodes.addFirst(self);
+        for (boolean mayHoldOne : new boolean[] {false, true}) {
+            for (int i = 0; i < nodes.size() && isAnyOpen(); i++) {
+                NodeId node = nodes.get(i);
+                if ((mayHoldOne || !holdsAnyPlace(node)) && !hasFailed(node) && isUsable(node, mayBeAsked)) {
+                    standIn(node);
+                }
+            }
+        }
     }
 
-    /** The owner for which the coordinator stores the version as a hint; null if it owns the key itself. */
+    private boolean isUsable(NodeId node, Predicate<NodeId> mayBeAsked) {
+        return node.equals(self) || (mayBeAsked.test(node) && latency.hasRoom(node));
+    }
+
+    /** Gives the node an open place, if it can take one. It prefers an owner without a hint, then one of both rings. */
+    private void standIn(NodeId node) {
+        NodeId best = null;
+        int bestRank = 0;
+        for (NodeId owner : owners) {
+            if (sets.stream().anyMatch(places -> places.canTake(node, owner))) {
+                boolean isInAll = quorums.stream().allMatch(quorum -> quorum.contains(owner));
+                int rank = 1 + (isServed(owner) ? 0 : 2) + (isInAll ? 1 : 0);
+                if (rank > bestRank) {
+                    best = owner;
+                    bestRank = rank;
+                }
+            }
+        }
+        if (best != null) {
+            add(node, best);
+        }
+    }
+
+    private void add(NodeId node, NodeId owner) {
+        attempts.add(new WriteAttempt(node, owner));
+        assignPlaces();
+    }
+
+    private void assignPlaces() {
+        for (Places places : sets) {
+            places.assign(attempts, isStrict);
+        }
+    }
+
+    private @Nullable WriteAttempt find(NodeId node, NodeId owner) {
+        for (WriteAttempt attempt : attempts) {
+            if (attempt.node.equals(node) && attempt.owner.equals(owner)) {
+                return attempt;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the oldest attempt at {@code node}; null if there is none. */
     @Nullable
-    NodeId ownHintFor() {
-        return own.isPrimary() ? null : own.hintFor();
+    WriteAttempt firstAt(NodeId node) {
+        for (WriteAttempt attempt : attempts) {
+            if (attempt.node.equals(node)) {
+                return attempt;
+            }
+        }
+        return null;
     }
 
-    /** How many places of the {@code set}-th quorum can be filled now. */
-    public int reachable(int set, PeerLatency latency) {
-        List<NodeId> quorum = quorums.get(set);
-        boolean mayStandIn = own.places().isEmpty() && strictRing == 0;
-        int reachable = mayStandIn || FilledPlaces.in(quorum, own.places()) != null ? 1 : 0;
-        for (PreferenceList.Entry other : others) {
-            if (FilledPlaces.in(quorum, other.places()) != null && latency.hasRoom(other.node())) {
-                reachable++;
+    /** Whether the owner is expected to get the version, directly or by a hint. */
+    private boolean isServed(NodeId owner) {
+        for (WriteAttempt attempt : attempts) {
+            if (attempt.isReliedOn() && attempt.owner.equals(owner)) {
+                return true;
             }
         }
-        for (NodeId fallback : fallbacks) {
-            if (latency.hasRoom(fallback)) {
-                reachable++;
+        return false;
+    }
+
+    private boolean hasFailed(NodeId node) {
+        return attempts.stream().anyMatch(attempt -> attempt.node.equals(node) && !attempt.isReliedOn());
+    }
+
+    private boolean holdsAnyPlace(NodeId node) {
+        return sets.getFirst().holderAt(node) != null || sets.getLast().holderAt(node) != null;
+    }
+
+    private boolean isAnyOpen() {
+        return sets.getFirst().isAnyOpen() || sets.getLast().isAnyOpen();
+    }
+
+    /** Returns the number of nodes that hold places in a set that has too few of them; null if each has enough. */
+    public @Nullable Integer tooFewNodes() {
+        for (Places places : sets) {
+            if (places.held() < places.needed) {
+                return places.held();
             }
         }
-        return reachable;
+        return null;
+    }
+
+    boolean isAnyWaitedFor() {
+        for (WriteAttempt attempt : attempts) {
+            if (attempt.state == WriteAttempt.State.WAITING) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether enough places of each set are filled. */
+    boolean isWritten() {
+        for (Places places : sets) {
+            if (places.filled() < places.needed) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** How many places are filled in the set with the fewest. */
+    int filled() {
+        return Math.min(sets.getFirst().filled(), sets.getLast().filled());
+    }
+
+    /** How many nodes have a copy that fills a place. */
+    int copies() {
+        int copies = 0;
+        for (WriteAttempt attempt : attempts) {
+            // A node with a place in each set counts once.
+            WriteAttempt first = sets.getFirst().holderAt(attempt.node);
+            WriteAttempt counted = first != null && first.state == WriteAttempt.State.STORED
+                    ? first
+                    : sets.getLast().holderAt(attempt.node);
+            copies += attempt == counted && attempt.state == WriteAttempt.State.STORED ? 1 : 0;
+        }
+        return copies;
     }
 }

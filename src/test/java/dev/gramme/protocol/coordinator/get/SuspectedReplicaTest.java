@@ -23,8 +23,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A node freezes while requests wait for it. Once the failure detector suspects it, requests no longer wait until their
- * deadline.
+ * A node freezes while requests wait for it. Once the failure detector suspects it, requests turn to other nodes. Those
+ * that need it wait until it is down.
  */
 class SuspectedReplicaTest {
     private static final Liveness SUSPECT = new Liveness(Liveness.State.SUSPECT, true);
@@ -42,8 +42,9 @@ class SuspectedReplicaTest {
             three.silentlyDown(frozen);
             long request = send(three, three.ids.get(0), 3, strict);
             three.pass(1_000);
-            assertNull(three.puts.get(request), "it may only be slow");
             three.publish(frozen, SUSPECT);
+            assertNull(three.puts.get(request), "it may only be slow");
+            three.publish(frozen, Liveness.DOWN);
             PutOutcome.Indeterminate outcome =
                     assertInstanceOf(PutOutcome.Indeterminate.class, three.puts.get(request));
             assertTrue(outcome.detail().contains("no answer from [n3]"), outcome.detail());
@@ -104,6 +105,56 @@ class SuspectedReplicaTest {
     }
 
     @Test
+    void requests_that_began_without_a_suspect_turn_to_it_when_it_recovers_and_another_node_freezes() {
+        for (boolean strict : List.of(false, true)) {
+            MiniCluster three = new MiniCluster(3, 3);
+            NodeId at = three.ids.get(0);
+            three.publish(three.ids.get(1), SUSPECT);
+            three.silentlyDown(three.ids.get(2));
+            long put = send(three, at, 2, strict);
+            long get = three.send(at, new GetCommand(KEY, options(2, 0, strict, 5_000)));
+
+            three.publish(three.ids.get(1), Liveness.UP);
+            three.publish(three.ids.get(2), SUSPECT);
+
+            assertInstanceOf(PutOutcome.Written.class, three.puts.get(put));
+            assertInstanceOf(GetOutcome.Read.class, three.gets.get(get));
+        }
+    }
+
+    @Test
+    void requests_ask_a_suspect_that_stays_suspected_when_another_owner_is_silent() {
+        MiniCluster five = new MiniCluster(5, 3);
+        List<NodeId> owners = five.owners(KEY);
+        five.publish(owners.get(1), SUSPECT);
+        five.silentlyDown(owners.get(2));
+        RequestOptions strict = options(2, 2, true, 1_000);
+        NodeId at = owners.get(0);
+
+        assertInstanceOf(
+                PutOutcome.Written.class, five.put(at, with(five.command(KEY, CausalContext.EMPTY, "v"), strict)));
+        assertInstanceOf(GetOutcome.Read.class, five.get(at, KEY, strict));
+    }
+
+    @Test
+    void a_strict_put_is_forwarded_to_a_suspect_if_all_owners_are_suspected() {
+        MiniCluster five = new MiniCluster(5, 3);
+        five.owners(KEY).forEach(owner -> five.publish(owner, SUSPECT));
+        assertInstanceOf(PutOutcome.Written.class, five.puts.get(send(five, five.nonOwner(KEY), 2, true)));
+    }
+
+    @Test
+    void a_put_asks_again_until_its_deadline_while_a_node_that_it_needs_has_no_connection() {
+        MiniCluster three = new MiniCluster(3, 3);
+        three.refused = flight -> true;
+        long request = send(three, three.ids.get(0), 2, false);
+        three.pass(2_000);
+        three.refused = flight -> false;
+        three.pass(200);
+        assertInstanceOf(PutOutcome.Written.class, three.puts.get(request));
+    }
+
+    @Test
     void a_put_whose_possible_coordinators_are_all_down_is_answered_at_once() {
         MiniCluster four = new MiniCluster(4, 3);
         List<NodeId> owners = four.owners(KEY);
@@ -123,8 +174,9 @@ class SuspectedReplicaTest {
         three.silentlyDown(frozen);
         long request = three.send(three.ids.get(0), new GetCommand(KEY, options(3, 0, true, 5_000)));
         three.pass(50);
-        assertNull(three.gets.get(request));
         three.publish(frozen, SUSPECT);
+        assertNull(three.gets.get(request), "it may only be slow");
+        three.publish(frozen, Liveness.DOWN);
         assertEquals(Failure.UNAVAILABLE, ((GetOutcome.Failed) three.gets.get(request)).failure());
     }
 

@@ -17,6 +17,7 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.Bytes;
@@ -213,6 +214,23 @@ class ListingTest {
             cluster.lost = flight -> flight.to().equals(silent) && flight.message() instanceof ListRequest;
             assertEquals(List.of("key"), listed(STRICT));
         }
+    }
+
+    @Test
+    void a_strict_listing_asks_a_suspect_in_place_of_a_silent_owner() {
+        cluster.put(asked, KEY, CausalContext.EMPTY, "v");
+        cluster.publish(cluster.owners(KEY).get(0), new Liveness(Liveness.State.SUSPECT, true));
+        cluster.silentlyDown(cluster.owners(KEY).get(1));
+        assertEquals(List.of("key"), listed(STRICT));
+    }
+
+    @Test
+    void a_strict_listing_says_that_owners_are_incomplete_and_not_that_they_are_unreachable() {
+        cluster.lost = flight -> flight.message() instanceof Message.RepairRequest;
+        cluster.owners(KEY).forEach(owner -> cluster.disks.get(owner).losses.markIncomplete(partition));
+        ListOutcome outcome = cluster.list(asked, command(partition, 100, false, STRICT));
+        String detail = assertInstanceOf(ListOutcome.Failed.class, outcome).detail();
+        assertTrue(detail.contains("3 more with a copy that is still being compared"), detail);
     }
 
     @Test

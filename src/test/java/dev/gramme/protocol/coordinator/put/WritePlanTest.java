@@ -1,73 +1,278 @@
 package dev.gramme.protocol.coordinator.put;
 
-import static dev.gramme.protocol.coordinator.FiveNodes.OTHERS;
-import static dev.gramme.protocol.coordinator.FiveNodes.OWNERS;
-import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.ring.PreferenceList.Entry;
-import dev.gramme.protocol.coordinator.FiveNodes;
+import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.protocol.coordinator.PeerLatency;
-import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.coordinator.QuorumRules;
+import dev.gramme.protocol.coordinator.put.WriteAttempt.State;
+import dev.gramme.testing.generators.RandomCluster;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Random;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+/** The nodes are named by letters: a, b and c own the key. An attempt "s>b" is a hint at s for b. */
 class WritePlanTest {
-    private static final NodeId SELF = OWNERS.get(0);
-    private static final NodeId SECOND = OWNERS.get(1);
-    private static final NodeId THIRD = OWNERS.get(2);
+    private static final Liveness SUSPECT = new Liveness(Liveness.State.SUSPECT, true);
+    private static final Topology SETTLED = Topology.settled(ring(1, "abc"));
+    /** d replaces c. */
+    private static final Topology CHANGING = changing(ring(1, "abc"), ring(2, "abd"));
 
-    private static WritePlan plan(boolean strict, NodeId self, ClusterState cluster) {
-        return WritePlan.of(FiveNodes.PARTITION, strict, self, cluster);
+    private final PeerLatency latency = new PeerLatency(1);
+    private ClusterView view;
+    private WritePlan plan;
+
+    private void begin(Topology topology, String self, int w, boolean strict, String up, String suspects) {
+        view = view(topology, up, suspects);
+        plan = new WritePlan(0, w, strict, new NodeId(self), view, latency);
+    }
+
+    private void begin(Topology topology, String self, int w, String up) {
+        begin(topology, self, w, false, up, "");
+    }
+
+    private List<String> attempts() {
+        return plan.attempts().stream().map(WritePlanTest::name).toList();
+    }
+
+    private static String name(WriteAttempt attempt) {
+        return attempt.isHint ? attempt.node + ">" + attempt.owner : attempt.node.name();
+    }
+
+    private void set(State state, String... names) {
+        for (String name : names) {
+            plan.attempts().get(attempts().indexOf(name)).state = state;
+            plan.update(view);
+        }
     }
 
     @Test
-    void an_owner_sends_the_version_to_the_other_owners() {
-        WritePlan plan = plan(false, SELF, FiveNodes.without());
-        assertNull(plan.ownHintFor());
-        assertEquals(List.of(Entry.primary(SECOND), Entry.primary(THIRD)), plan.others());
-        assertEquals(OTHERS, plan.fallbacks());
-        assertEquals(List.of(OWNERS), plan.quorums());
+    void healthy_owners_get_the_version_and_w_of_them_make_it_written() {
+        begin(SETTLED, "a", 2, "abcst");
+        set(State.STORED, "c");
+        assertThat(plan.isWritten()).isFalse();
+        set(State.STORED, "a");
+        assertThat(plan.isWritten()).isTrue();
+        assertThat(attempts()).containsExactly("a", "b", "c");
     }
 
     @Test
-    void a_fallback_takes_the_place_of_an_owner_that_is_down() {
-        WritePlan plan = plan(false, SELF, FiveNodes.without(THIRD));
-        assertEquals(List.of(Entry.primary(SECOND), Entry.fallback(OTHERS.get(0), THIRD)), plan.others());
-        assertEquals(List.of(OTHERS.get(1)), plan.fallbacks());
-        assertEquals(List.of(), plan.unserved());
+    void the_next_node_replaces_one_that_is_down_late_or_refuses() {
+        begin(SETTLED, "a", 2, "abst");
+        assertThat(attempts()).containsExactly("a", "b", "s>c");
+        set(State.LATE, "s>c");
+        set(State.REFUSED, "b");
+        assertThat(attempts()).containsExactly("a", "b", "s>c", "t>c", "a>b");
     }
 
     @Test
-    void the_coordinator_keeps_the_hint_if_no_healthy_node_is_left_or_only_owners_count() {
-        ClusterState three = FiveNodes.without(THIRD, OTHERS.get(0), OTHERS.get(1));
-        assertEquals(List.of(THIRD), plan(false, SELF, three).unserved());
-        WritePlan strict = plan(true, SELF, FiveNodes.without(THIRD));
-        assertEquals(List.of(THIRD), strict.unserved());
-        assertEquals(List.of(Entry.primary(SECOND)), strict.others());
-        assertEquals(List.of(), strict.fallbacks());
-        assertTrue(strict.strictRing() > 0);
+    void a_strict_put_has_no_fallbacks_and_counts_no_hints() {
+        begin(SETTLED, "s", 2, true, "abst", "");
+        assertThat(attempts()).containsExactly("a", "b", "s>c");
+        set(State.STORED, "a", "s>c");
+        assertThat(plan.isWritten()).isFalse();
     }
 
     @Test
-    void a_node_that_owns_nothing_coordinates_as_a_fallback() {
-        WritePlan listed = plan(false, OTHERS.get(0), FiveNodes.without(SECOND));
-        assertEquals(SECOND, listed.ownHintFor());
-        assertEquals(List.of(Entry.primary(SELF), Entry.primary(THIRD)), listed.others());
-        WritePlan unlisted = plan(false, OTHERS.get(0), FiveNodes.without());
-        assertEquals(SELF, unlisted.ownHintFor());
-        assertEquals(List.of(OTHERS.get(1)), unlisted.fallbacks());
+    void the_hint_of_a_coordinator_that_owns_nothing_counts_only_when_its_owner_has_failed() {
+        begin(SETTLED, "t", 2, "abcst");
+        set(State.STORED, "t>a", "b");
+        assertThat(plan.isWritten()).isFalse();
+        set(State.LATE, "a");
+        assertThat(plan.isWritten()).isTrue();
     }
 
     @Test
-    void nodes_with_too_many_unanswered_messages_are_not_reachable() {
-        PeerLatency latency = new PeerLatency(1);
-        WritePlan plan = plan(false, SELF, FiveNodes.without(OTHERS.get(1)));
-        assertEquals(4, plan.reachable(0, latency));
-        latency.sent(SECOND);
-        latency.sent(OTHERS.get(0));
-        assertEquals(2, plan.reachable(0, latency));
+    void a_late_owner_takes_its_place_back_and_its_fallback_takes_another_one() {
+        begin(SETTLED, "a", 3, "abs");
+        set(State.STORED, "a", "s>c");
+        set(State.LATE, "b");
+        view = view(SETTLED, "acs", "");
+        plan.update(view);
+        set(State.STORED, "c");
+        assertThat(plan.filled()).as("c and the hint for c are one copy").isEqualTo(2);
+        set(State.STORED, "s>b");
+        assertThat(plan.isWritten()).isTrue();
+    }
+
+    @Test
+    void a_suspect_is_asked_when_the_others_are_too_few() {
+        begin(SETTLED, "a", 2, false, "ab", "c");
+        assertThat(attempts()).containsExactly("a", "b", "a>c");
+        set(State.LATE, "b");
+        assertThat(attempts()).contains("c");
+    }
+
+    @Test
+    void a_node_with_too_many_unanswered_messages_is_not_asked() {
+        latency.sent(new NodeId("b"));
+        latency.sent(new NodeId("s"));
+        begin(SETTLED, "a", 3, "abcs");
+        assertThat(attempts()).containsExactly("a", "c", "a>b");
+        assertThat(plan.tooFewNodes()).isEqualTo(2);
+    }
+
+    @Test
+    void while_the_ring_changes_w_of_the_old_and_w_of_the_new_owners_are_needed() {
+        begin(CHANGING, "a", 2, "abcdst");
+        set(State.STORED, "a", "c");
+        assertThat(plan.isWritten()).isFalse();
+        set(State.STORED, "d");
+        assertThat(plan.isWritten()).isTrue();
+        assertThat(plan.copies()).isEqualTo(3);
+    }
+
+    @Test
+    void an_owner_in_one_ring_takes_a_place_in_the_other_only_if_no_other_node_is_left() {
+        begin(CHANGING, "a", 2, "acds");
+        assertThat(attempts()).containsExactly("a", "c", "d", "s>b");
+        begin(CHANGING, "c", 2, "cd");
+        assertThat(attempts()).containsExactly("c", "d", "c>a", "d>b");
+        set(State.STORED, "c", "c>a");
+        assertThat(plan.filled()).as("one node is one copy").isEqualTo(1);
+        assertThat(plan.copies()).isEqualTo(1);
+    }
+
+    @Test
+    void the_place_of_an_owner_that_has_ended_the_change_needs_no_copy() {
+        begin(CHANGING, "a", 2, "abcd");
+        set(State.STORED, "a", "d");
+        assertThat(plan.isWritten()).isFalse();
+        set(State.FORMER_OWNER, "c");
+        assertThat(plan.isWritten()).isTrue();
+    }
+
+    @Test
+    void after_a_change_of_the_ring_only_the_remaining_owners_count() {
+        for (String remaining : List.of("abc", "abd")) {
+            begin(CHANGING, "a", 2, "abcd");
+            set(State.STORED, "a", "c");
+            plan.ringChanged(List.of(ids(remaining)));
+            plan.update(view);
+            assertThat(plan.isWritten()).isEqualTo(remaining.equals("abc"));
+        }
+    }
+
+    @Test
+    void a_growing_cluster_needs_all_old_owners_if_they_are_fewer_than_w() {
+        begin(changing(ring(1, "a"), ring(2, "abc")), "a", 2, "abc");
+        set(State.STORED, "b", "c");
+        assertThat(plan.isWritten()).isFalse();
+        set(State.STORED, "a");
+        assertThat(plan.isWritten()).isTrue();
+    }
+
+    @Test
+    void a_request_overrides_the_quorum_of_its_bucket_and_none_is_larger_than_n() {
+        assertThat(QuorumRules.effective(0, 2)).isEqualTo(2);
+        assertThat(QuorumRules.effective(3, 2)).isEqualTo(3);
+        assertThat(Stream.of(-1, 3, 4).map(w -> QuorumRules.isPossible(w, 3))).containsExactly(false, true, false);
+    }
+
+    /** The view says nothing true: the nodes that answer are up or suspected, and so are those that stay silent. */
+    @Test
+    void a_put_is_written_exactly_if_w_nodes_answer_in_any_order_and_every_owner_gets_it() {
+        for (long seed = 0; seed < 3_000; seed++) {
+            Random random = new Random(seed / 10);
+            Topology topology = randomChange(seed / 10, random);
+            random.setSeed(seed);
+            int partition = random.nextInt(topology.settled().partitions());
+            List<NodeId> members = List.copyOf(topology.members());
+            NodeId self = members.get(random.nextInt(members.size()));
+            List<NodeId> answering = members.stream()
+                    .filter(node -> node.equals(self) || random.nextInt(3) == 0)
+                    .toList();
+            int w = 1 + random.nextInt(topology.quorums(partition).getLast().size());
+
+            view = randomView(topology, answering, random);
+            plan = new WritePlan(partition, w, false, self, view, latency);
+            answerInRandomOrder(topology, answering, random);
+
+            assertThat(plan.isWritten()).as("seed %d: %s", seed, attempts()).isEqualTo(answering.size() >= w);
+            assertThat(plan.attempts().stream()
+                            .filter(WriteAttempt::hasSucceeded)
+                            .map(attempt -> attempt.owner))
+                    .as("seed %d: %s", seed, attempts())
+                    .containsAll(topology.owners(partition));
+        }
+    }
+
+    private void answerInRandomOrder(Topology topology, List<NodeId> answering, Random random) {
+        while (true) {
+            List<WriteAttempt> pending = plan.attempts().stream()
+                    .filter(attempt -> attempt.state == State.PLANNED
+                            || (attempt.state == State.LATE && answering.contains(attempt.node)))
+                    .toList();
+            if (pending.isEmpty()) {
+                return;
+            }
+            WriteAttempt attempt = pending.get(random.nextInt(pending.size()));
+            attempt.state = answering.contains(attempt.node) && random.nextBoolean() ? State.STORED : State.LATE;
+            view = random.nextInt(4) == 0 ? randomView(topology, answering, random) : view;
+            plan.update(view);
+        }
+    }
+
+    private static ClusterView randomView(Topology topology, List<NodeId> answering, Random random) {
+        SortedMap<NodeId, Liveness> liveness = new TreeMap<>();
+        for (NodeId node : topology.members()) {
+            int choices = answering.contains(node) ? 2 : 3;
+            liveness.put(node, List.of(Liveness.UP, SUSPECT, Liveness.DOWN).get(random.nextInt(choices)));
+        }
+        return new ClusterView(topology, liveness);
+    }
+
+    private static Topology randomChange(long seed, Random random) {
+        RandomCluster cluster =
+                new RandomCluster(seed, 3 + random.nextInt(7), 1 + random.nextInt(3), random.nextBoolean());
+        List<RingMember> before = new ArrayList<>(cluster.members());
+        List<RingMember> after = new ArrayList<>(before);
+        for (int i = random.nextInt(3); i > 0; i--) {
+            before.remove(random.nextInt(before.size()));
+        }
+        for (int i = random.nextInt(2); i > 0; i--) {
+            after.remove(random.nextInt(after.size()));
+        }
+        Ring settled = Claim.first(16, 1 + random.nextInt(4), before);
+        return changing(settled, Claim.change(settled, after));
+    }
+
+    private static ClusterView view(Topology topology, String up, String suspects) {
+        SortedMap<NodeId, Liveness> liveness = new TreeMap<>();
+        ids(up).forEach(node -> liveness.put(node, Liveness.UP));
+        ids(suspects).forEach(node -> liveness.put(node, SUSPECT));
+        return new ClusterView(topology, liveness);
+    }
+
+    private static Topology changing(Ring settled, Ring target) {
+        Proposal proposal = new Proposal(1, target.members().firstKey(), settled.version(), target, new TreeSet<>());
+        return new Topology(1, settled, proposal, Phase.PREPARED, true, new BitSet());
+    }
+
+    /** A ring of one partition, in which s and t own nothing. */
+    private static Ring ring(long version, String owners) {
+        SortedMap<NodeId, RingMember> members = new TreeMap<>();
+        ids(owners.length() == 1 ? owners : owners + "st").forEach(id -> members.put(id, new RingMember(id, "z", 100)));
+        return new Ring(version, 3, members, List.of(ids(owners)));
+    }
+
+    private static List<NodeId> ids(String letters) {
+        return letters.chars()
+                .mapToObj(letter -> new NodeId(Character.toString(letter)))
+                .toList();
     }
 }

@@ -125,22 +125,6 @@ class RoutingInTransitionTest {
     }
 
     @Test
-    void owners_in_both_quorums_get_fallbacks_first() {
-        TransitionCluster six = TransitionCluster.of(6, 5);
-        six.propose(six.nodes.ids);
-        six.setPhaseOfAll(Phase.PREPARED, true);
-        Key key = six.movingKey(six.id(6), null);
-        int partition = six.settled.partitionOf(key);
-        six.settled.owners(partition).forEach(six.nodes::down);
-        PreferenceList list = six.nodes.view(six.id(6)).forWrites(partition);
-        NodeId leaving = six.settled.owners(partition).stream()
-                .filter(n -> !six.target().owns(n, partition))
-                .findFirst()
-                .orElseThrow();
-        assertEquals(leaving, list.missing().get(2));
-    }
-
-    @Test
     void reads_go_to_the_old_owners_until_the_reader_is_ready_and_then_to_the_new() {
         Key key = startTransition();
         NodeId stayingOwner = stayingOwners(key).get(0);

@@ -1,0 +1,81 @@
+package dev.gramme.protocol.coordinator.put;
+
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Invariants;
+import dev.gramme.protocol.coordinator.put.WriteAttempt.State;
+import dev.gramme.protocol.core.WriteResult;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Says how a put ends once its coordinator {@code self} has written the version:
+ *
+ * <ul>
+ *   <li>Written: the places of W owners are filled by durable copies.
+ *   <li>Indeterminate: the deadline has passed, or every node that was asked has answered or is down. A node that
+ *       refused or did not answer may have the version all the same.
+ * </ul>
+ *
+ * @param needed W
+ */
+record PutVerdict(WritePlan plan, int needed, WriteResult.Written version, NodeId self) {
+    /** The outcome while there is time left; null if the put is undecided. */
+    @Nullable
+    PutOutcome outcome(ClusterView view) {
+        if (plan.isWritten()) {
+            return written();
+        }
+        return isAnyAnswerPossible(view) ? null : indeterminate();
+    }
+
+    /**
+     * While the ring changes, even a node that is down is waited for: a node that leaves goes down as soon as it has
+     * ended the change, and when this node has ended it too, the other owners are enough.
+     */
+    private boolean isAnyAnswerPossible(ClusterView view) {
+        for (WriteAttempt attempt : plan.attempts()) {
+            if (!attempt.isOver()
+                    && (attempt.node.equals(self) || plan.quorums().size() > 1 || view.mayAnswer(attempt.node))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private PutOutcome written() {
+        int hints = 0;
+        int formerOwners = 0;
+        for (WriteAttempt attempt : plan.attempts()) {
+            boolean isKept = attempt.node.equals(self) ? attempt.isReliedOn() : attempt.hasSucceeded();
+            hints += attempt.isHint && isKept ? 1 : 0;
+            formerOwners += attempt.state == State.FORMER_OWNER ? 1 : 0;
+        }
+        int copies = plan.copies();
+        Invariants.check(copies + formerOwners >= needed, "an acknowledged put is on W distinct nodes");
+        return new PutOutcome.Written(
+                version.dot(),
+                version.time(),
+                version.context(),
+                self,
+                copies,
+                hints,
+                version.siblings(),
+                version.expiresMillis());
+    }
+
+    /** The outcome of a put that waits no longer, although too few places are filled. */
+    PutOutcome indeterminate() {
+        List<NodeId> silent = plan.attempts().stream()
+                .filter(attempt -> attempt.isInFlight() && !attempt.node.equals(self))
+                .map(attempt -> attempt.node)
+                .distinct()
+                .toList();
+        String detail = "stored by " + plan.filled() + " of " + needed
+                + (plan.quorums().size() > 1 ? " of the old or of the new owners" : " nodes")
+                + (silent.isEmpty() ? "" : ", no answer from " + silent)
+                + "; retry with the same idempotency key";
+        return new PutOutcome.Indeterminate(plan.filled(), needed, detail);
+    }
+}

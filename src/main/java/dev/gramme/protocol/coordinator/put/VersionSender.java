@@ -1,0 +1,89 @@
+package dev.gramme.protocol.coordinator.put;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.coordinator.CoordinatorContext;
+import dev.gramme.protocol.coordinator.put.WriteAttempt.State;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.message.Message;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the version of one put to other nodes or keeps it as a hint here, and counts the messages in flight. */
+final class VersionSender {
+    private final PutOperation put;
+    private final Key key;
+    private final VersionSet state;
+    private final long strictRing;
+    private final CoordinatorContext context;
+    private final NodeId self;
+    private Message.@Nullable ReplicaPut lastMessage;
+
+    /** @param strictRing for a strict quorum, the version of the newest ring that the owners are from; else 0 */
+    VersionSender(PutOperation put, Key key, VersionSet state, long strictRing, CoordinatorContext context) {
+        this.put = put;
+        this.key = key;
+        this.state = state;
+        this.strictRing = strictRing;
+        this.context = context;
+        this.self = context.self();
+    }
+
+    /** Carries out an attempt that is planned. */
+    void ask(WriteAttempt attempt, boolean isFirstAtNode, EventContext event) {
+        if (attempt.node.equals(self)) {
+            attempt.id = keepHint(attempt.owner, event);
+            attempt.state = attempt.id == 0 ? State.REFUSED : State.WAITING;
+            if (attempt.id != 0) {
+                event.out().await(attempt.id, put);
+            }
+            return;
+        }
+        if (attempt.isHint) {
+            boolean isOwner = event.cluster().owns(attempt.node, put.partition);
+            event.out().count(isOwner ? MetricEvent.OWNER_ASKED_AS_FALLBACK : MetricEvent.FALLBACK_ASKED);
+        }
+        // A further request to the same node has an id of its own, so that the replies can be told apart.
+        attempt.id = isFirstAtNode ? put.id : context.operations().furtherId(put, event);
+        attempt.dueNanos = event.nanosIn(context.limits().replicaTimeoutMillis());
+        send(attempt, State.WAITING, event);
+    }
+
+    /** Returns the token of the write; 0 if nothing was written. */
+    long keepHint(NodeId owner, EventContext event) {
+        return context.local().keepHint(put.partition, key, owner, state, put.fence, event);
+    }
+
+    /** Nodes that need equal messages get the same one, which is encoded once. */
+    void send(WriteAttempt attempt, State next, EventContext event) {
+        // Members that have ended the change accept only hints from a node that leaves, so it always names the owner.
+        boolean isLeaving =
+                !event.cluster().view().topology().latest().members().containsKey(self);
+        NodeId hintFor = attempt.isHint || isLeaving ? attempt.owner : null;
+        long ring = event.cluster().strictRing(strictRing, attempt.node);
+        Message.ReplicaPut message = lastMessage;
+        if (message == null
+                || message.id() != attempt.id
+                || message.ring() != ring
+                || !Objects.equals(message.hintFor(), hintFor)) {
+            message = new Message.ReplicaPut(attempt.id, key, state, hintFor, put.fence, ring);
+            lastMessage = message;
+        }
+        attempt.state = next;
+        context.latency().sent(attempt.node);
+        event.out().send(attempt.node, message);
+    }
+
+    /** Takes the result of a request to another node. A second copy of "not yet" changes nothing. */
+    void settle(WriteAttempt attempt, State result, EventContext event) {
+        if (attempt.isInFlight()) {
+            context.latency().ended(attempt.node);
+            if (result == State.NOT_YET) {
+                attempt.scheduleRetry(event);
+            }
+        }
+        attempt.state = result;
+    }
+}
