@@ -728,7 +728,7 @@ paths:
       tags: [buckets]
       operationId: putBucket
       summary: Set a bucket's properties
-      description: Properties that the body leaves out stay as they are. The other nodes learn of the change soon after. A bucket can become strong only while it is empty and all members are up. `records` can be turned on at any time once all members understand it, and never off (409). `indexes` replaces all indexes of the bucket, and `droppedIndexes` in the answer names those that it left out.
+      description: Properties that the body leaves out stay as they are, also if another node sets them at the same time. The bucket of a table accepts no changes. The other nodes learn of the change soon after. A bucket can become strong only while it is empty and all members are up. `records` can be turned on at any time once all members understand it, and never off (409). `indexes` replaces all indexes of the bucket, and `droppedIndexes` in the answer names those that it left out.
       requestBody:
         required: true
         content:

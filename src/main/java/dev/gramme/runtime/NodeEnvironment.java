@@ -2,6 +2,7 @@ package dev.gramme.runtime;
 
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
@@ -17,8 +18,7 @@ import dev.gramme.runtime.metrics.NodeMetrics;
 import dev.gramme.runtime.security.OpenAccess;
 import dev.gramme.storage.NodeStorage;
 import java.io.UncheckedIOException;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.jboss.logging.Logger;
@@ -33,12 +33,13 @@ public final class NodeEnvironment implements AutoCloseable {
 
     private final NodeId self;
     private final NodeStorage storage;
+    private final PersistedBuckets persistedBuckets;
     private final NodeMetrics metrics;
     private final BiConsumer<String, @Nullable Throwable> onStop;
     private final TopologyWriter topologyWriter;
     private final OperatorReports reports;
     private volatile ClusterView view;
-    private volatile SortedMap<String, BucketProperties> buckets = new TreeMap<>();
+    private volatile Catalogue buckets = Catalogue.EMPTY;
     private volatile @Nullable AccessKeyTable accessKeys;
     private volatile @Nullable Connections connections;
     /** The size of the large values that wait for the data loops. */
@@ -55,12 +56,14 @@ public final class NodeEnvironment implements AutoCloseable {
     NodeEnvironment(
             ServerSettings settings,
             NodeStorage storage,
+            PersistedBuckets persistedBuckets,
             NodeMetrics metrics,
             ClusterView view,
             @Nullable AccessKeyTable accessKeys,
             BiConsumer<String, @Nullable Throwable> onStop) {
         this.self = settings.self();
         this.storage = storage;
+        this.persistedBuckets = persistedBuckets;
         this.metrics = metrics;
         this.onStop = onStop;
         this.view = view;
@@ -110,15 +113,16 @@ public final class NodeEnvironment implements AutoCloseable {
         topologyWriter.afterWrites(task);
     }
 
-    public void publishBuckets(SortedMap<String, BucketProperties> published) {
+    public void publishBuckets(Catalogue published, List<BucketProperties> changed) {
         buckets = published;
-        afterWrites(() -> save(published));
+        persistedBuckets.changed(published, changed);
+        afterWrites(this::saveBuckets);
         connections().loops().executeOnAll(new Event.BucketsChanged(published));
     }
 
-    private void save(SortedMap<String, BucketProperties> published) {
+    private void saveBuckets() {
         try {
-            storage.saveBuckets(PersistedBuckets.encode(published));
+            persistedBuckets.save();
         } catch (UncheckedIOException e) {
             // A full disk must not stop the node. It uses the properties, and after a restart it gets them again from
             // the other nodes.
@@ -186,7 +190,7 @@ public final class NodeEnvironment implements AutoCloseable {
     }
 
     /** The properties of all buckets that have their own, by name. */
-    SortedMap<String, BucketProperties> buckets() {
+    Catalogue buckets() {
         return buckets;
     }
 

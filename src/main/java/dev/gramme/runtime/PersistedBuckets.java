@@ -1,35 +1,115 @@
 package dev.gramme.runtime;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.storage.NodeStorage;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes bucket properties for the disk, as the same message by which nodes exchange them. */
+/**
+ * Keeps the bucket properties on the disk, as the same message by which nodes exchange them.
+ *
+ * <p>One file has all buckets, and three smaller ones have those that changed since. A change rewrites the smallest
+ * file, and a file that is full passes its buckets on to the next, as in a log-structured merge tree. So a change
+ * writes a few dozen buckets on average, however many there are. Reading merges the files, so they may be outdated.
+ */
 final class PersistedBuckets {
-    private PersistedBuckets() {}
+    /** The most buckets in each file of changes. */
+    private static final List<Integer> CAPACITIES = List.of(16, 256, 4_096);
 
-    static byte[] encode(SortedMap<String, BucketProperties> buckets) {
-        return MessageCodec.encode(new Message.BucketTable(new ArrayList<>(buckets.values())))
-                .array();
+    private final NodeStorage storage;
+
+    /** For each file of changes, the buckets that no larger file is known to have. */
+    private final List<Set<String>> levels = new ArrayList<>();
+
+    private final Set<String> unsaved = new HashSet<>();
+    private Catalogue latest = Catalogue.EMPTY;
+
+    PersistedBuckets(NodeStorage storage) {
+        this.storage = storage;
     }
 
-    /** @throws StartRefusedException if the bytes are not bucket properties */
-    static SortedMap<String, BucketProperties> decode(byte @Nullable [] blob) {
+    /**
+     * Must be called first.
+     *
+     * @throws StartRefusedException if a file holds something else
+     */
+    SortedMap<String, BucketProperties> load() {
         SortedMap<String, BucketProperties> buckets = new TreeMap<>();
+        decode(storage.loadBuckets()).forEach(bucket -> buckets.put(bucket.bucket(), bucket));
+        for (int level = 0; level < CAPACITIES.size(); level++) {
+            levels.add(new HashSet<>());
+            for (BucketProperties bucket : decode(storage.loadBucketChanges(level))) {
+                buckets.merge(bucket.bucket(), bucket, BucketProperties::merge);
+                levels.getLast().add(bucket.bucket());
+            }
+        }
+        return buckets;
+    }
+
+    /** Notes changes for the next {@link #save}. Any thread may call this. */
+    synchronized void changed(Catalogue all, List<BucketProperties> changed) {
+        latest = all;
+        changed.forEach(bucket -> unsaved.add(bucket.bucket()));
+    }
+
+    /**
+     * Writes all changes so far. Only one thread may call this.
+     *
+     * @return the number of bytes written
+     * @throws java.io.UncheckedIOException if the disk refuses them. The next change then tries again
+     */
+    int save() {
+        Catalogue all;
+        synchronized (this) {
+            if (unsaved.isEmpty()) {
+                return 0;
+            }
+            all = latest;
+            levels.getFirst().addAll(unsaved);
+            unsaved.clear();
+        }
+        for (int level = 0; level < levels.size(); level++) {
+            Set<String> names = levels.get(level);
+            if (level > 0) {
+                names.addAll(levels.get(level - 1));
+            }
+            if (names.size() <= CAPACITIES.get(level) && all.size() > 2 * CAPACITIES.get(level)) {
+                byte[] blob = encode(names.stream()
+                        .flatMap(name -> Stream.ofNullable(all.get(name)))
+                        .toList());
+                storage.saveBucketChanges(level, blob);
+                levels.subList(0, level).forEach(Set::clear);
+                return blob.length;
+            }
+        }
+        byte[] blob = encode(all.list(Catalogue.Kind.ANY));
+        storage.saveBuckets(blob);
+        levels.forEach(Set::clear);
+        return blob.length;
+    }
+
+    private static byte[] encode(List<BucketProperties> buckets) {
+        return MessageCodec.encode(new Message.BucketTable(buckets)).array();
+    }
+
+    private static List<BucketProperties> decode(byte @Nullable [] blob) {
         if (blob == null) {
-            return buckets;
+            return List.of();
         }
         try {
             if (MessageCodec.decode(Bytes.of(blob)) instanceof Message.BucketTable table) {
-                table.buckets().forEach(b -> buckets.put(b.bucket(), b));
-                return Collections.unmodifiableSortedMap(buckets);
+                return table.buckets();
             }
             throw new StartRefusedException(
                     "the data directory's bucket properties can't be read: they hold another kind of message");

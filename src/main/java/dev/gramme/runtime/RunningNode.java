@@ -135,11 +135,13 @@ final class RunningNode {
         ControlSettings controlSettings = settings.controlSettings();
         NewKeyFile newKeys = new NewKeyFile(settings.storage().directory());
         StoredAccessKeys accessKeys = storedAccessKeys(newKeys, controlSettings.runId());
-        ControlPlane controlPlane = new ControlPlane(
-                controlSettings, PersistedBuckets.decode(storage.loadBuckets()), accessKeys, persistedTopology);
+        PersistedBuckets persistedBuckets = new PersistedBuckets(storage);
+        ControlPlane controlPlane =
+                new ControlPlane(controlSettings, persistedBuckets.load(), accessKeys, persistedTopology);
         environment = new NodeEnvironment(
                 settings,
                 storage,
+                persistedBuckets,
                 metrics,
                 controlPlane.view(),
                 accessKeys.isSaved() ? accessKeys.table() : null,
@@ -254,7 +256,7 @@ final class RunningNode {
     }
 
     Buckets buckets() {
-        return new LocalBuckets(settings.replicas(), settings.partitions(), control, environment);
+        return new LocalBuckets(settings.replicas(), settings.partitions(), control, loops, environment);
     }
 
     AccessKeys accessKeys() {

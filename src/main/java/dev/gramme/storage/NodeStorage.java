@@ -171,6 +171,16 @@ public final class NodeStorage implements AutoCloseable {
         return engine.metadataFiles.load("buckets", () -> {});
     }
 
+    /** Saves recent changes of the buckets' properties in the file with this number, as {@link #saveBuckets} does. */
+    public void saveBucketChanges(int number, byte[] blob) {
+        engine.metadataFiles.save("buckets-" + number, blob);
+    }
+
+    /** Returns what {@link #saveBucketChanges} saved last, as {@link #loadBuckets} does. */
+    public byte @Nullable [] loadBucketChanges(int number) {
+        return engine.metadataFiles.load("buckets-" + number, () -> {});
+    }
+
     /** Saves the keys of clients, as {@link #saveBuckets} saves the buckets' properties. */
     public void saveAccessKeys(byte[] blob) {
         engine.metadataFiles.save("access-keys", blob);

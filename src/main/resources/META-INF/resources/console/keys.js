@@ -34,3 +34,6 @@ const segment = ([text, base64]) =>
   text === undefined
     ? [...atob(base64)].map((byte) => `%${byte.charCodeAt(0).toString(16).padStart(2, '0')}`).join('')
     : encodeURIComponent(text);
+
+/** Whether the bucket belongs to a table of DynamoDB's API, whose definition decides its properties and its values. */
+export const isOfTable = (bucket) => /^dynamodb\..{3,28}\.[0-9a-f]{16}\.[^.]*$/.test(bucket);

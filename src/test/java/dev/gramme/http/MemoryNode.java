@@ -26,6 +26,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.claim.Claim;
+import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
@@ -34,6 +35,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.codec.ContextToken;
 import dev.gramme.protocol.codec.StateDigest;
@@ -74,6 +76,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -631,6 +634,26 @@ public class MemoryNode
     }
 
     @Override
+    public Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperties.Property> named) {
+        return set(properties);
+    }
+
+    @Override
+    public synchronized Uni<TableAgreement.Outcome> changeTable(String prefix, TableAgreement.Change change) {
+        List<BucketProperties> tables = TableBuckets.inUse(prefix, catalogue());
+        BucketProperties before = tables.isEmpty() ? null : tables.getLast();
+        BucketProperties after = change.applyTo(before);
+        if (after != null) {
+            buckets.put(after.bucket(), after);
+        }
+        return Uni.createFrom().item(new TableAgreement.Agreed(before, after));
+    }
+
+    @Override
+    public Uni<?> emptied(BucketProperties retired) {
+        return set(TableAgreement.emptied(retired));
+    }
+
     public synchronized Uni<BucketProperties> set(BucketProperties properties) {
         if (failure != null) {
             return Uni.createFrom().failure(failure);

@@ -49,8 +49,16 @@ final class ArchitectureRules {
     private static final List<Class<?>> JSON_STREAMS =
             List.of(IOException.class, UncheckedIOException.class, OutputStream.class, ByteArrayOutputStream.class);
 
-    private static final List<String> STATE_MACHINES =
-            List.of("coordinator", "replica", "hints", "antientropy", "tombstone", "membership", "deletion", "index");
+    private static final List<String> STATE_MACHINES = List.of(
+            "coordinator",
+            "replica",
+            "hints",
+            "antientropy",
+            "tombstone",
+            "membership",
+            "deletion",
+            "index",
+            "catalogue");
 
     private final String root;
 

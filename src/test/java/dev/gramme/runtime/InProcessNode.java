@@ -6,6 +6,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.BulkDeletes;
+import dev.gramme.runtime.beans.CausalContexts;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.beans.RingAdmin;
@@ -66,6 +67,10 @@ public final class InProcessNode implements LocalNode, AutoCloseable {
 
     public AccessKeys accessKeys() {
         return node.accessKeys();
+    }
+
+    public CausalContexts contexts() {
+        return node.contexts();
     }
 
     public BulkDeletes bulkDeletes() {

@@ -2,6 +2,8 @@ package dev.gramme.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
@@ -22,7 +24,6 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -47,7 +48,9 @@ class StalledDiskTest {
 
     private static NodeEnvironment environment(ServerSettings settings, NodeStorage storage) {
         NodeMetrics metrics = new NodeMetrics(new SimpleMeterRegistry());
-        return new NodeEnvironment(settings, storage, metrics, null, null, (why, cause) -> {});
+        PersistedBuckets buckets = new PersistedBuckets(storage);
+        buckets.load();
+        return new NodeEnvironment(settings, storage, buckets, metrics, null, null, (why, cause) -> {});
     }
 
     @Test
@@ -56,8 +59,10 @@ class StalledDiskTest {
         try (NodeStorage storage = NodeStorage.open(settings.storage());
                 NodeEnvironment environment = environment(settings, storage)) {
             environment.connect(new DataLoops(List.of(), 1), null, null, null);
+            BucketProperties bucket = BucketProperties.defaults("b", 3).at(1);
             synchronized (AtomicFile.class) { // As if another write waited for the disk.
-                CompletableFuture.runAsync(() -> environment.publishBuckets(new TreeMap<>()))
+                CompletableFuture.runAsync(
+                                () -> environment.publishBuckets(Catalogue.EMPTY.with(bucket), List.of(bucket)))
                         .orTimeout(5, TimeUnit.SECONDS)
                         .join();
             }

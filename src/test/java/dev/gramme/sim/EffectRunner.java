@@ -59,10 +59,10 @@ final class EffectRunner {
             case Effect.PublishView publish -> publish(publish.view());
             case Effect.PublishBuckets publish -> {
                 node.saveBuckets(publish.buckets());
-                process.note(publish);
+                process.note("publishes " + publish.changed());
                 process.postToDataPlanes(new Event.BucketsChanged(publish.buckets()));
             }
-            case Effect.BucketSet set -> process.note(set);
+            case Effect.BucketSet set -> process.answer(set);
             case Effect.PublishAccessKeys publish -> process.note(publish);
             case Effect.AccessKeysCompared compared -> process.note(compared);
             case Effect.Contact contact -> cluster.network().contact(node.id(), contact.address(), contact.message());
@@ -135,6 +135,9 @@ final class EffectRunner {
     }
 
     private void send(Effect.Send send) {
+        if (send.message() instanceof Message.Exchange exchange && exchange.buckets() != null) {
+            cluster.catalogue().sent(exchange.buckets());
+        }
         if (send.to().equals(node.id())) {
             if (!(send.message() instanceof IndexRequest || send.message() instanceof IndexReply)) {
                 throw new IllegalStateException(node.id() + " sends to itself: " + send.message());

@@ -146,6 +146,18 @@ final class FeatureScenarios {
                     .with(Workload.LISTED),
             of("records beside crashes", Fault.CRASH, Fault.STALL_AND_CRASH, Fault.DROP, Fault.REORDER)
                     .with(Workload.RECORDS),
+            of("the catalogue during network partitions", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.DROP, Fault.DELAY)
+                    .with(Workload.CATALOGUE),
+            of(
+                            "the catalogue during crashes and pauses",
+                            Fault.CRASH,
+                            Fault.PAUSE,
+                            Fault.DUPLICATE,
+                            Fault.REORDER,
+                            Fault.CLOCK_SKEW)
+                    .with(Workload.CATALOGUE),
+            changing("the catalogue while nodes join", Fault.JOIN, Fault.CRASH, Fault.DELAY)
+                    .with(Workload.CATALOGUE),
             of("indexes", Fault.DUPLICATE, Fault.REORDER).with(Workload.INDEXED),
             of("indexes while all nodes crash", Fault.CRASH_ALL, Fault.CRASH, Fault.DELAY)
                     .with(Workload.INDEXED),

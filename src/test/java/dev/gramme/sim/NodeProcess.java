@@ -41,10 +41,14 @@ import dev.gramme.sim.faults.BusySpells;
 import dev.gramme.sim.history.Bucket;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +83,10 @@ public final class NodeProcess {
     /** The time of each plane's next tick; the control plane comes first. */
     private final long[] ticksAt;
 
+    /** By the number of the request, from 2 on. Nobody waits for the answers to number 1. */
+    private final Map<Long, Consumer<Effect.BucketSet>> bucketRequests = new HashMap<>();
+
+    private long lastBucketRequest = 1;
     private boolean ended;
 
     /** @param hasSeeds whether the configuration names addresses at which the node can find the cluster */
@@ -248,6 +256,17 @@ public final class NodeProcess {
 
     public void administer(ClusterCommand command, Consumer<ClusterCommandOutcome> answer) {
         post(CONTROL, new Event.Administer(requests.administer(answer), command));
+    }
+
+    /** @param event makes the event from the number of the request */
+    public void changeBuckets(LongFunction<Event> event, Consumer<Effect.BucketSet> answer) {
+        bucketRequests.put(++lastBucketRequest, answer);
+        post(CONTROL, event.apply(lastBucketRequest));
+    }
+
+    void answer(Effect.BucketSet set) {
+        note(set);
+        Optional.ofNullable(bucketRequests.remove(set.request())).ifPresent(requester -> requester.accept(set));
     }
 
     void receive(NodeId from, Message message) {

@@ -22,6 +22,7 @@ import dev.gramme.protocol.tombstone.PurgeLimits;
 import dev.gramme.sim.checks.AcknowledgementsAreDurable;
 import dev.gramme.sim.checks.AvailabilityRule;
 import dev.gramme.sim.checks.BackgroundWorkIsAdmitted;
+import dev.gramme.sim.checks.CatalogueKeepsChanges;
 import dev.gramme.sim.checks.IdempotencyKeysNameOneWrite;
 import dev.gramme.sim.checks.ItemUpdatesCountOnce;
 import dev.gramme.sim.checks.LiveChecker;
@@ -90,6 +91,7 @@ public final class SimCluster {
     private long lastDisturbedNanos;
     private boolean hasStrongBucket;
     private Consumer<SimNode> onWaitingWrite = node -> {};
+    private final CatalogueKeepsChanges catalogue = new CatalogueKeepsChanges();
 
     SimCluster(Scenario scenario, long seed, Tampering tampering, Trace trace) {
         this.scenario = scenario;
@@ -154,6 +156,10 @@ public final class SimCluster {
     /** Returns null if this simulation has no background deletes. */
     public @Nullable BulkDeleter bulkDeleter() {
         return bulkDeleter;
+    }
+
+    public CatalogueKeepsChanges catalogue() {
+        return catalogue;
     }
 
     public Tampering tampering() {

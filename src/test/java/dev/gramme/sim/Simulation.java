@@ -5,6 +5,7 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.node.Event;
+import dev.gramme.sim.checks.CatalogueKeepsChanges;
 import dev.gramme.sim.checks.ClusterConverges;
 import dev.gramme.sim.checks.IndexesEqualTheirValues;
 import dev.gramme.sim.checks.ItemUpdatesCountOnce;
@@ -14,6 +15,7 @@ import dev.gramme.sim.checks.history.DotsAreUnique;
 import dev.gramme.sim.checks.history.ListingsAreComplete;
 import dev.gramme.sim.clients.Batcher;
 import dev.gramme.sim.clients.BulkDeleter;
+import dev.gramme.sim.clients.CatalogueClient;
 import dev.gramme.sim.clients.Client;
 import dev.gramme.sim.clients.DocumentClient;
 import dev.gramme.sim.clients.ExpiryClient;
@@ -156,6 +158,8 @@ public final class Simulation {
         itemClients.forEach(ItemClient::begin);
         List<IndexedBucket> indexed = IndexedBucket.of(cluster);
         indexed.forEach(IndexedBucket::begin);
+        List<CatalogueClient> catalogueClients = CatalogueClient.of(cluster);
+        catalogueClients.forEach(CatalogueClient::begin);
         faultInjector.begin();
         advance(cluster.scenario().faultSeconds() * Timeline.SECOND);
         faultInjector.heal();
@@ -169,6 +173,7 @@ public final class Simulation {
         strongClients.forEach(StrongClient::finish);
         itemClients.forEach(ItemClient::finish);
         indexed.forEach(IndexedBucket::finish);
+        catalogueClients.forEach(CatalogueClient::finish);
         advance(DRAIN_NANOS);
         BulkDeletion endless = deleter == null ? null : deleter.finish();
         if (endless != null) {
@@ -176,6 +181,7 @@ public final class Simulation {
         }
         report(ClusterConverges.class, new ClusterConverges(cluster, faultInjector.ringChanges()).await());
         report(IndexesEqualTheirValues.class, new IndexesEqualTheirValues(cluster, indexed).await());
+        catalogueClients.forEach(client -> report(CatalogueKeepsChanges.class, client.settleAndCheck()));
         cluster.ringChangeRules().ringSettled();
         cluster.readability().hintsDelivered();
         report(RepeatsChangeNothing.class, new RepeatsChangeNothing(cluster).check(restClients));

@@ -2,6 +2,7 @@ package dev.gramme.sim;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.antientropy.MerkleTrees;
+import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.OutboxStore;
 import dev.gramme.protocol.deletion.LocalClient;
@@ -60,6 +61,11 @@ public interface Tampering {
     /** The client with which a node carries out background deletes. */
     default LocalClient deletes(LocalClient client) {
         return client;
+    }
+
+    /** The node as a change of a table sees it. */
+    default TableAgreement.Node tables(TableAgreement.Node node) {
+        return node;
     }
 
     /** Changes an event before a plane handles it. */

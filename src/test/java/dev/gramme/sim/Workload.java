@@ -94,5 +94,8 @@ public record Workload(
     /** Like {@link #INDEXED}, but the indexes are over arrays. */
     public static final Workload INDEXED_ARRAYS = new Workload(1, 1, 2, 400, 0.6, 0, 0.6, 0, 1);
 
+    /** Mostly changes of buckets and tables ({@link dev.gramme.sim.clients.CatalogueClient}). */
+    public static final Workload CATALOGUE = new Workload(1, 1, 2, 700, 0.6, 0, 0.6, 0, 1);
+
     static final List<Workload> ALL = List.of(MIXED, FEW_KEYS, WEAK_QUORUMS, BLIND_WRITES);
 }

@@ -96,20 +96,8 @@ class TableOperations implements Operations {
         TableRules.checkDefinition(definition);
         TableParameters.refuseWhatIsNotThere(input);
         return tables.change(call, name, () -> {
-            StoredTable present = tables.find(name);
-            // A table with the same id is from an earlier attempt of this call.
-            if (present != null
-                    && !present.table()
-                            .definition()
-                            .path(Table.DESCRIPTION)
-                            .path("TableId")
-                            .equals(description.path("TableId"))) {
-                throw new Refusal(Refusal.Kind.IN_USE, "Table already exists: " + name);
-            }
             Table table = Table.of(definition);
-            Uni<?> created =
-                    present == null ? tables.create(table) : Uni.createFrom().voidItem();
-            return created.map(done -> Replies.object().set(CHANGED, shown(table, "CREATING")));
+            return tables.create(table).map(done -> Replies.object().set(CHANGED, shown(table, "CREATING")));
         });
     }
 
@@ -198,37 +186,47 @@ class TableOperations implements Operations {
     private Uni<ObjectNode> update(Call call) {
         String name = nameOf(call);
         TableUpdate update = new TableUpdate(call.input());
-        return tables.change(call, name, () -> {
-            StoredTable before = tables.requireByName(name);
-            return tables.update(call, before, definition -> update.applyTo(definition, before.table()))
-                    .chain(() -> withBuilds(
-                            call, tables.requireByName(name), update.changesCapacity() ? "UPDATING" : "ACTIVE"))
-                    .map(shown -> Replies.object().set(CHANGED, shown));
-        });
+        return tables.change(
+                call,
+                name,
+                () -> tables.update(call, name, Tables.notFound(name), update::applyTo)
+                        .chain(() -> withBuilds(
+                                call, tables.requireByName(name), update.changesCapacity() ? "UPDATING" : "ACTIVE"))
+                        .map(shown -> Replies.object().set(CHANGED, shown)));
     }
 
     private Uni<ObjectNode> delete(Call call) {
         String name = nameOf(call);
         return tables.change(call, name, () -> {
-            ObjectNode earlier = earlierAnswer(call, name);
-            if (earlier != null) {
-                return Uni.createFrom().item(earlier);
-            }
-            ObjectNode shown = shown(tables.requireByName(name).table(), "DELETING")
-                    .remove(List.of(
-                            TableParameters.KEY_SCHEMA,
-                            TableParameters.DEFINITIONS,
-                            TableParameters.WARM_THROUGHPUT,
-                            Table.LOCAL_INDEXES,
-                            Table.GLOBAL_INDEXES,
-                            "CreationDateTime"));
-            if (shown.path("DeletionProtectionEnabled").asBoolean()) {
-                throw Refusal.invalid(
-                        "Resource cannot be deleted as it is currently protected against deletion. Disable deletion protection first.");
-            }
-            return tables.delete(name)
-                    .map(done -> remember(call, Replies.object().set(CHANGED, shown)));
+            ObjectNode earlier = earlierAnswer(call);
+            return earlier != null
+                    ? Uni.createFrom().item(earlier)
+                    : tables.delete(name, TableOperations::refuseIfProtected)
+                            .map(deleted -> deleted.map(table -> remember(call, deleting(table)))
+                                    .orElseGet(() -> deletedBefore(call, name)));
         });
+    }
+
+    private static void refuseIfProtected(Table table) {
+        if (table.definition()
+                .path(Table.DESCRIPTION)
+                .path("DeletionProtectionEnabled")
+                .asBoolean()) {
+            throw Refusal.invalid(
+                    "Resource cannot be deleted as it is currently protected against deletion. Disable deletion protection first.");
+        }
+    }
+
+    private static ObjectNode deleting(Table table) {
+        ObjectNode shown = shown(table, "DELETING")
+                .remove(List.of(
+                        TableParameters.KEY_SCHEMA,
+                        TableParameters.DEFINITIONS,
+                        TableParameters.WARM_THROUGHPUT,
+                        Table.LOCAL_INDEXES,
+                        Table.GLOBAL_INDEXES,
+                        "CreationDateTime"));
+        return Replies.object().set(CHANGED, shown);
     }
 
     private synchronized ObjectNode remember(Call call, ObjectNode answer) {
@@ -239,16 +237,21 @@ class TableOperations implements Operations {
         return answer;
     }
 
-    /** Returns null unless an earlier attempt has deleted the table. Of one at another node, only the name is known. */
-    private synchronized @Nullable ObjectNode earlierAnswer(Call call, String name) {
-        ObjectNode answer = deletes.get(call.id());
-        if (answer == null && call.attempt() > 1 && tables.find(name) == null && tables.remembers(name)) {
-            answer = Replies.object();
-            answer.putObject(CHANGED)
-                    .put("TableName", name)
-                    .put("TableArn", arnOf(call, name))
-                    .put("TableStatus", "DELETING");
+    /** Returns null unless an earlier attempt at this node has deleted the table. */
+    private synchronized @Nullable ObjectNode earlierAnswer(Call call) {
+        return deletes.get(call.id());
+    }
+
+    /** An earlier attempt at another node may have deleted the table. Then only its name is known. */
+    private ObjectNode deletedBefore(Call call, String name) {
+        if (call.attempt() <= 1 || !tables.remembers(name)) {
+            throw new Refusal(Refusal.Kind.NOT_FOUND, Tables.notFound(name));
         }
+        ObjectNode answer = Replies.object();
+        answer.putObject(CHANGED)
+                .put("TableName", name)
+                .put("TableArn", arnOf(call, name))
+                .put("TableStatus", "DELETING");
         return answer;
     }
 }

@@ -66,19 +66,18 @@ class TableSettings implements Operations {
     }
 
     private Uni<ObjectNode> changeTags(Call call, String name, Consumer<ObjectNode> change) {
-        return tables.change(call, name, () -> {
-            StoredTable before = tagged(call, name);
-            return tables.update(call, before, definition -> {
-                        change.accept(definition.withObjectProperty(Table.TAGS));
-                        if (Table.of(definition).isAlwaysWritable()
-                                != before.table().isAlwaysWritable()) {
-                            throw Refusal.invalid(
-                                    "The tag " + Table.ALWAYS_WRITABLE
-                                            + " can only be given in CreateTable, and stays. Create another table, and copy the items.");
-                        }
-                    })
-                    .replaceWith(Replies.object());
-        });
+        return tables.change(
+                call,
+                name,
+                () -> tables.update(call, name, unknownArn(call), (definition, before) -> {
+                            change.accept(definition.withObjectProperty(Table.TAGS));
+                            if (Table.of(definition).isAlwaysWritable() != before.isAlwaysWritable()) {
+                                throw Refusal.invalid(
+                                        "The tag " + Table.ALWAYS_WRITABLE
+                                                + " can only be given in CreateTable, and stays. Create another table, and copy the items.");
+                            }
+                        })
+                        .replaceWith(Replies.object()));
     }
 
     private static String nameInArn(Call call) {
@@ -91,11 +90,9 @@ class TableSettings implements Operations {
         return name;
     }
 
-    private StoredTable tagged(Call call, String name) {
-        return tables.require(
-                name,
-                "Requested resource not found: ResourcArn: "
-                        + call.input().get("ResourceArn").text() + " not found");
+    private static String unknownArn(Call call) {
+        return "Requested resource not found: ResourcArn: "
+                + call.input().get("ResourceArn").text() + " not found";
     }
 
     private Uni<ObjectNode> listTags(Call call) {
@@ -103,7 +100,7 @@ class TableSettings implements Operations {
         call.requireToSee(name);
         ObjectNode answer = Replies.object();
         ArrayNode tags = answer.putArray("Tags");
-        tagged(call, name)
+        tables.require(name, unknownArn(call))
                 .table()
                 .definition()
                 .path(Table.TAGS)
@@ -127,8 +124,9 @@ class TableSettings implements Operations {
                 name,
                 () -> tables.update(
                                 call,
-                                tables.requireByName(name),
-                                definition -> setTimeToLive(definition, attribute, isEnabled))
+                                name,
+                                Tables.notFound(name),
+                                (definition, before) -> setTimeToLive(definition, attribute, isEnabled))
                         .replaceWith(answer));
     }
 

@@ -3,13 +3,15 @@ package dev.gramme.http.dynamodb;
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.listing.ListPosition;
 import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.expression.Condition;
 import dev.gramme.model.item.ItemExpiry;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.table.Item;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.table.TableBuckets;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.protocol.deletion.DeleteAnswer;
 import dev.gramme.runtime.beans.Buckets;
@@ -22,7 +24,6 @@ import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,6 +36,9 @@ import org.jboss.logging.Logger;
 /**
  * Deletes the items of deleted tables, and those that have expired. Every node takes part, whether it serves the API or
  * not: it looks for expired items in the partitions of which it is the first owner that is up.
+ *
+ * <p>One node also compares the tables with their strong keys, a few at a time. That finishes a change whose node
+ * stopped before it could tell the others.
  */
 @Singleton
 class TableUpkeep {
@@ -50,6 +54,8 @@ class TableUpkeep {
     /** Leaves room among the background deletes for those of clients. */
     private static final int MAX_DELETES = 4;
 
+    private static final int COMPARED_AT_ONCE = 16;
+
     private final Vertx vertx;
     private final Buckets buckets;
     private final Tables tables;
@@ -59,6 +65,8 @@ class TableUpkeep {
     private final LocalNode node;
     private final IdempotencyKeys idempotencyKeys;
     private final AtomicLong reads = new AtomicLong();
+    private volatile List<BucketProperties> emptying = List.of();
+    private volatile String comparedUpTo = "";
 
     TableUpkeep(
             Vertx vertx,
@@ -81,6 +89,7 @@ class TableUpkeep {
 
     void start(@Observes Router router) {
         repeat(this::emptyDeletedTables, tookMillis -> LEAST_PAUSE_MILLIS, LEAST_PAUSE_MILLIS);
+        repeat(this::finishChanges, tookMillis -> LEAST_PAUSE_MILLIS, LEAST_PAUSE_MILLIS);
         repeat(this::deleteExpiredItems, tookMillis -> restMillis(tookMillis, reads.getAndSet(0)), LEAST_PAUSE_MILLIS);
     }
 
@@ -120,14 +129,32 @@ class TableUpkeep {
                 .last();
     }
 
+    /** Whether this node does the tasks for which one node is enough. */
+    private boolean isFirst() {
+        return node.id().equals(ring.view().firstWritableOwner(0));
+    }
+
+    Uni<?> finishChanges() {
+        tables.forgetOutdated();
+        List<BucketProperties> next = buckets.catalogue()
+                .tailMap(comparedUpTo + '\0')
+                .list(Catalogue.Kind.USED, TableBuckets.PREFIX, isFirst() ? COMPARED_AT_ONCE : 0);
+        comparedUpTo = next.size() < COMPARED_AT_ONCE ? "" : next.getLast().bucket();
+        return forEach(
+                next.stream().filter(bucket -> bucket.table() != null).toList(),
+                bucket -> buckets.changeTable(TableBuckets.prefixOf(bucket.bucket()), present -> null));
+    }
+
     Uni<?> emptyDeletedTables() {
-        List<BucketProperties> deleted = buckets.all().values().stream()
-                .filter(bucket -> TableDefinition.DELETED_WITH_ITEMS.equals(bucket.table()))
-                .sorted(Comparator.comparingLong(BucketProperties::time))
-                .limit(MAX_DELETES)
-                .toList();
-        // One node is enough.
-        return forEach(node.id().equals(ring.view().firstWritableOwner(0)) ? deleted : List.of(), this::empty);
+        Catalogue all = buckets.catalogue();
+        if (emptying.stream().noneMatch(bucket -> bucket.equals(all.get(bucket.bucket())))) {
+            emptying = all.list(Catalogue.Kind.TO_EMPTY, "", MAX_DELETES);
+        }
+        return forEach(
+                emptying.stream()
+                        .filter(bucket -> isFirst() && bucket.equals(all.get(bucket.bucket())))
+                        .toList(),
+                this::empty);
     }
 
     /** Begins a background delete, or finds the one that was begun before. */
@@ -141,13 +168,13 @@ class TableUpkeep {
                 .chain(answer -> answer instanceof DeleteAnswer.Found found
                                 && found.delete().isOver()
                                 && bucket.equals(buckets.properties(bucket.bucket()))
-                        ? buckets.set(bucket.with(TableDefinition.DELETED))
+                        ? buckets.emptied(bucket)
                         : Uni.createFrom().nullItem());
     }
 
     Uni<?> deleteExpiredItems() {
         return forEach(
-                tables.all().values().stream()
+                tables.containing(Table.TIME_TO_LIVE).values().stream()
                         .filter(stored -> stored.table().timeToLive() != null)
                         .toList(),
                 stored -> {

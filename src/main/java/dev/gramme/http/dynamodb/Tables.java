@@ -3,29 +3,29 @@ package dev.gramme.http.dynamodb;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.http.AuditLog;
 import dev.gramme.http.Client;
+import dev.gramme.http.TableChanges;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.model.bucket.Index;
-import dev.gramme.model.bucket.Indexes;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableBuckets;
-import dev.gramme.model.table.TableIndex;
-import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.Buckets;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Finds tables among the buckets, and stores their definitions. */
@@ -36,7 +36,6 @@ class Tables {
     private final Buckets buckets;
     private final AccessKeys keys;
     private final AuditLog auditLog;
-    private final Turns<String> changes = new Turns<>();
 
     /** By the name of the bucket, so that no request parses a definition. */
     private final Map<String, StoredTable> parsed = new ConcurrentHashMap<>();
@@ -49,7 +48,8 @@ class Tables {
 
     @Nullable
     StoredTable find(String name) {
-        for (BucketProperties bucket : TableBuckets.of(name, buckets.all()).reversed()) {
+        for (BucketProperties bucket : TableBuckets.inUse(TableBuckets.prefix(name), buckets.catalogue())
+                .reversed()) {
             StoredTable table = in(bucket);
             if (table != null) {
                 return table;
@@ -66,7 +66,11 @@ class Tables {
 
     /** For operations on tables. */
     StoredTable requireByName(String name) {
-        return require(name, "Requested resource not found: Table: " + name + " not found");
+        return require(name, notFound(name));
+    }
+
+    static String notFound(String name) {
+        return "Requested resource not found: Table: " + name + " not found";
     }
 
     StoredTable require(String name, String otherwise) {
@@ -79,23 +83,38 @@ class Tables {
 
     /** Whether the cluster remembers a table of this name, also a deleted one. */
     boolean remembers(String name) {
-        return !TableBuckets.of(name, buckets.all()).isEmpty();
+        return !buckets.catalogue()
+                .list(Catalogue.Kind.ANY, TableBuckets.prefix(name), 1)
+                .isEmpty();
     }
 
     /** By their names. */
     SortedMap<String, StoredTable> all() {
+        return containing("");
+    }
+
+    /** Returns the tables whose definitions contain a text, by their names. The others are not parsed. */
+    SortedMap<String, StoredTable> containing(String text) {
         SortedMap<String, StoredTable> all = new TreeMap<>();
-        buckets.all().values().stream()
+        buckets.catalogue().list(Catalogue.Kind.USED, TableBuckets.PREFIX, Integer.MAX_VALUE).stream()
+                .filter(bucket ->
+                        bucket.table() != null && bucket.table().text().contains(text))
                 .map(this::in)
                 .filter(Objects::nonNull)
                 .forEach(table -> all.put(table.table().name(), table));
         return all;
     }
 
-    private @Nullable StoredTable in(BucketProperties bucket) {
-        TableDefinition definition = bucket.table();
-        if (definition == null || definition.isDeleted()) {
-            parsed.remove(bucket.bucket());
+    /** Frees the parsed definitions of tables that have been changed or deleted. */
+    void forgetOutdated() {
+        Catalogue all = buckets.catalogue();
+        parsed.values()
+                .removeIf(known -> !known.bucket().equals(all.get(known.bucket().bucket())));
+    }
+
+    private @Nullable StoredTable in(@Nullable BucketProperties bucket) {
+        TableDefinition definition = bucket == null ? null : bucket.table();
+        if (bucket == null || definition == null || definition.isDeleted()) {
             return null;
         }
         return parsed.compute(bucket.bucket(), (name, known) -> {
@@ -108,8 +127,8 @@ class Tables {
     }
 
     /**
-     * Carries out a change of a table, after this node's earlier ones. Like all that needs the right {@code admin}, it
-     * is logged, and most members must confirm the client's key first.
+     * Carries out a change of a table. Like all that needs the right {@code admin}, it is logged, and most members must
+     * confirm the client's key first.
      */
     Uni<ObjectNode> change(Call call, String name, Supplier<Uni<ObjectNode>> change) {
         call.require(Right.ADMIN, name, null);
@@ -119,75 +138,83 @@ class Tables {
                         Replies.object().put("operation", call.operation()).put("table", name)));
         auditLog.logWhenAnswered(call.http());
         Client client = call.client();
-        return changes.run(
-                name,
-                () -> client == null
-                        ? change.get()
-                        : keys.compare(false).chain(compared -> {
-                            if (!compared.isMajority()) {
-                                throw new Refusal(
-                                        Refusal.Kind.UNAVAILABLE,
-                                        "Most members must confirm the access key first. Not heard from: "
-                                                + compared.others());
-                            }
-                            if (keys.table().named(client.name()).isEmpty()) {
-                                throw new Refusal(Refusal.Kind.ACCESS_DENIED, "The access key was removed.");
-                            }
-                            return change.get();
-                        }));
+        return client == null
+                ? change.get()
+                : keys.compare(false).chain(compared -> {
+                    if (!compared.isMajority()) {
+                        throw new Refusal(
+                                Refusal.Kind.UNAVAILABLE,
+                                "Most members must confirm the access key first. Not heard from: " + compared.others());
+                    }
+                    if (keys.table().named(client.name()).isEmpty()) {
+                        throw new Refusal(Refusal.Kind.ACCESS_DENIED, "The access key was removed.");
+                    }
+                    return change.get();
+                });
     }
 
+    /** Creates a table, unless an earlier attempt of this call has, which gave it the same id. */
     Uni<?> create(Table table) {
-        boolean merges = table.isAlwaysWritable();
-        String name = TableBuckets.next(table.name(), merges, buckets.all(), System.currentTimeMillis());
-        int majority = buckets.replicas() / 2 + 1;
-        BucketProperties bucket = new BucketProperties(
-                name, merges ? ConflictPolicy.MERGE : ConflictPolicy.STRONG, majority, majority, 0);
-        // Nobody has written to this bucket, so it may become strong at once, and its indexes are built.
-        return store(bucket.withRecords(), table, Index::built);
+        return agree(table.name(), bucket -> {
+            StoredTable present = in(bucket);
+            if (present == null) {
+                String name = TableBuckets.next(
+                        table.name(), table.isAlwaysWritable(), buckets.all(), System.currentTimeMillis());
+                return TableBuckets.properties(name, table, true, buckets.replicas());
+            }
+            if (!idOf(present.table()).equals(idOf(table))) {
+                throw new Refusal(Refusal.Kind.IN_USE, "Table already exists: " + table.name());
+            }
+            return null;
+        });
+    }
+
+    private static String idOf(Table table) {
+        return table.definition().path(Table.DESCRIPTION).path("TableId").asText();
     }
 
     /**
      * Changes a table, unless an earlier attempt of this call was its last change.
      *
-     * @param change changes a copy of the definition
+     * @param ifMissing the message if there is no such table
+     * @param change is given a copy of the definition to change, and the table as it is
      */
-    Uni<?> update(Call call, StoredTable before, Consumer<ObjectNode> change) {
-        if (before.table().definition().path(LAST_CHANGE).asText().equals(call.id())) {
-            return Uni.createFrom().voidItem();
-        }
-        ObjectNode definition = before.table().definition().deepCopy().put(LAST_CHANGE, call.id());
-        change.accept(definition);
-        TableRules.checkDefinition(definition);
-        return store(before.bucket(), Table.of(definition), index -> index);
-    }
-
-    private Uni<?> store(BucketProperties bucket, Table table, UnaryOperator<Index> asked) {
-        Indexes indexes = Indexes.of(
-                table.indexes().stream().map(TableIndex::inBucket).map(asked).toList());
-        return set(bucket.with(indexes)
-                .with(new TableDefinition(StoredItems.bytes(table.definition()).text(), false)));
+    Uni<?> update(Call call, String name, String ifMissing, BiConsumer<ObjectNode, Table> change) {
+        return agree(name, bucket -> {
+            StoredTable before = in(bucket);
+            if (before == null) {
+                throw new Refusal(Refusal.Kind.NOT_FOUND, ifMissing);
+            }
+            if (before.table().definition().path(LAST_CHANGE).asText().equals(call.id())) {
+                return null;
+            }
+            ObjectNode definition = before.table().definition().deepCopy().put(LAST_CHANGE, call.id());
+            change.accept(definition, before.table());
+            TableRules.checkDefinition(definition);
+            return TableBuckets.properties(before.bucket().bucket(), Table.of(definition), false, buckets.replicas());
+        });
     }
 
     /**
-     * Deletes the table, and any that another node has created under its name at the same time. {@link TableUpkeep}
-     * deletes the items.
+     * Deletes a table, and returns it if there was one. {@link TableUpkeep} deletes the items.
+     *
+     * @param check may refuse the deletion by an exception
      */
-    Uni<?> delete(String name) {
-        Uni<?> all = Uni.createFrom().voidItem();
-        for (BucketProperties bucket : TableBuckets.of(name, buckets.all())) {
-            if (in(bucket) != null) {
-                all = all.chain(() -> set(bucket.with(Indexes.NONE).with(TableDefinition.DELETED_WITH_ITEMS)));
-            }
-        }
-        return all;
+    Uni<Optional<Table>> delete(String name, Consumer<Table> check) {
+        return agree(name, bucket -> {
+                    StoredTable present = in(bucket);
+                    if (present == null) {
+                        return null;
+                    }
+                    check.accept(present.table());
+                    return present.bucket().retired();
+                })
+                .map(agreed -> Optional.ofNullable(in(agreed.before())).map(StoredTable::table));
     }
 
-    /** Waits until all members that are up know of it, because the client's next request may go to any of them. */
-    private Uni<?> set(BucketProperties bucket) {
-        return buckets.set(bucket)
+    private Uni<TableAgreement.Agreed> agree(String name, TableAgreement.Change change) {
+        return TableChanges.agree(buckets, keys, TableBuckets.prefix(name), change)
                 .onFailure(IllegalArgumentException.class)
-                .transform(refused -> new Refusal(Refusal.Kind.LIMIT_EXCEEDED, String.valueOf(refused.getMessage())))
-                .call(() -> keys.compare(true));
+                .transform(refused -> new Refusal(Refusal.Kind.LIMIT_EXCEEDED, String.valueOf(refused.getMessage())));
     }
 }

@@ -2,10 +2,15 @@ package dev.gramme.model.bucket;
 
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.version.ConflictPolicy;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a bucket, which are the same on every node. Of two settings, the one with the higher time holds.
+ * The settings of a bucket, which are the same on every node. Each {@link Property} merges on its own.
  *
  * @param r the default R of its gets, 1 to N
  * @param w the default W of its puts, 1 to N
@@ -14,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param resolvesToLatest whether reads return the latest of several siblings by default, and not all of them
  * @param hasRecords whether records may lie beneath its keys. Once true, it stays so
  * @param table null unless the bucket belongs to DynamoDB's API
- * @param time the hybrid logical time of the change; 0 for the defaults
+ * @param time the hybrid logical time of the last change; 0 for the defaults
+ * @param times when each {@link Property} was set, in their order; empty if all were set at {@code time}
  */
 public record BucketProperties(
         String bucket,
@@ -26,8 +32,37 @@ public record BucketProperties(
         boolean hasRecords,
         Indexes indexes,
         @Nullable TableDefinition table,
-        long time) {
-    public static final int MAX_BUCKETS_WITH_PROPERTIES = 1_024;
+        long time,
+        List<Long> times) {
+    /** The parts that can be set on their own. Of two values, the one that was set later holds. */
+    public enum Property {
+        POLICY,
+        R,
+        W,
+        TTL,
+        RESOLVE,
+        /** All indexes, and the definition of the table from which they follow. */
+        INDEXES
+    }
+
+    public BucketProperties {
+        times = times.stream().allMatch(each -> each == time) ? List.of() : List.copyOf(times);
+    }
+
+    /** Properties that were all set at the same time. */
+    public BucketProperties(
+            String bucket,
+            ConflictPolicy policy,
+            int r,
+            int w,
+            int ttlSeconds,
+            boolean resolvesToLatest,
+            boolean hasRecords,
+            Indexes indexes,
+            @Nullable TableDefinition table,
+            long time) {
+        this(bucket, policy, r, w, ttlSeconds, resolvesToLatest, hasRecords, indexes, table, time, List.of());
+    }
 
     /** A bucket without records and indexes. */
     public BucketProperties(
@@ -52,16 +87,18 @@ public record BucketProperties(
     }
 
     public BucketProperties withRecords() {
-        return new BucketProperties(bucket, policy, r, w, ttlSeconds, resolvesToLatest, true, indexes, table, time);
+        return new BucketProperties(
+                bucket, policy, r, w, ttlSeconds, resolvesToLatest, true, indexes, table, time, times);
     }
 
     public BucketProperties with(Indexes other) {
-        return new BucketProperties(bucket, policy, r, w, ttlSeconds, resolvesToLatest, hasRecords, other, table, time);
+        return new BucketProperties(
+                bucket, policy, r, w, ttlSeconds, resolvesToLatest, hasRecords, other, table, time, times);
     }
 
     public BucketProperties with(TableDefinition other) {
         return new BucketProperties(
-                bucket, policy, r, w, ttlSeconds, resolvesToLatest, hasRecords, indexes, other, time);
+                bucket, policy, r, w, ttlSeconds, resolvesToLatest, hasRecords, indexes, other, time, times);
     }
 
     /** Whether this was the bucket of a table, which nobody uses any more. */
@@ -69,8 +106,114 @@ public record BucketProperties(
         return table != null && table.isDeleted();
     }
 
+    /** Returns the bucket of this table as it is after the table's deletion. */
+    public BucketProperties retired() {
+        return with(new Indexes(List.of(), indexes.wereAny())).with(TableDefinition.DELETED_WITH_ITEMS);
+    }
+
+    /** Returns these properties as if all of them were set at this time. */
     public BucketProperties at(long changed) {
         return new BucketProperties(
                 bucket, policy, r, w, ttlSeconds, resolvesToLatest, hasRecords, indexes, table, changed);
+    }
+
+    public long timeOf(Property property) {
+        return times.isEmpty() ? time : times.get(property.ordinal());
+    }
+
+    /** Estimates how many bytes these properties take in a message. */
+    public int sizeBytes() {
+        int bytes = 32 + bucket.length() + 8 * times.size();
+        for (Index index : indexes.all()) {
+            bytes += 16
+                    + index.name().length()
+                    + index.fields().stream().mapToInt(String::length).sum();
+        }
+        return table == null ? bytes : bytes + table.text().length();
+    }
+
+    /** Returns a change that sets only the named properties: all others are defaults that were never set. */
+    public BucketProperties only(Set<Property> named, int replicas) {
+        BucketProperties unset = defaults(bucket, replicas);
+        return combined(property -> named.contains(property) ? this : unset, hasRecords, time);
+    }
+
+    /**
+     * Merges two versions of one bucket's properties. Records stay, a strong bucket stays strong, and built indexes
+     * stay built. An index begins anew if the other side may have spoiled its entries: by dropping it, or by another
+     * conflict policy, under which readers see other values in the same states.
+     */
+    public BucketProperties merge(BucketProperties other) {
+        BucketProperties ofPolicy = later(other, Property.POLICY);
+        int order = compare(other, Property.INDEXES);
+        boolean hasIndexes = order > 0 || (order == 0 && policy == ofPolicy.policy);
+        BucketProperties winner = hasIndexes ? this : other;
+        BucketProperties loser = hasIndexes ? other : this;
+        long latest = Math.max(time, other.time);
+        Indexes kept = winner.indexes.knowing(loser.indexes);
+        Indexes merged = kept.begunAnew(
+                index -> winner.policy != ofPolicy.policy || loser.hasDropped(index.name(), index.createdTime()),
+                latest + 1);
+        return combined(
+                        property -> property == Property.INDEXES ? winner : later(other, property),
+                        hasRecords || other.hasRecords,
+                        merged.equals(kept) ? latest : latest + 1)
+                .with(merged);
+    }
+
+    /** Whether this index is known to be dropped. It is not if these properties are from before the index. */
+    public boolean hasDropped(String name, long createdTime) {
+        Index index = indexes.named(name);
+        return (index != null && index.createdTime() >= createdTime)
+                ? index.createdTime() > createdTime
+                : timeOf(Property.INDEXES) >= createdTime;
+    }
+
+    private BucketProperties later(BucketProperties other, Property property) {
+        return compare(other, property) >= 0 ? this : other;
+    }
+
+    /**
+     * A strong bucket keeps its policy and its quorums; otherwise by time. The values only break ties, and in the same
+     * way as in older versions, which compare whole buckets.
+     */
+    private int compare(BucketProperties other, Property property) {
+        boolean strongWins = property == Property.POLICY || property == Property.R || property == Property.W;
+        Comparator<BucketProperties> byTime = Comparator.comparing(
+                        (BucketProperties each) -> strongWins && each.policy == ConflictPolicy.STRONG)
+                .thenComparingLong(each -> each.timeOf(property));
+        Comparator<BucketProperties> order = switch (property) {
+            case POLICY -> byTime.thenComparing(BucketProperties::policy);
+            case R -> byTime.thenComparingInt(BucketProperties::r);
+            case W -> byTime.thenComparingInt(BucketProperties::w);
+            case TTL -> byTime.thenComparingInt(BucketProperties::ttlSeconds);
+            case RESOLVE -> byTime.thenComparing(BucketProperties::resolvesToLatest);
+            case INDEXES ->
+                byTime.thenComparing(each -> each.indexes.all().stream()
+                                .map(index -> index.name() + index.fields() + index.createdTime())
+                                .toList()
+                                .toString())
+                        .thenComparing(each -> String.valueOf(each.table));
+        };
+        return order.compare(this, other);
+    }
+
+    /** Takes each property with its time from the version that {@code source} names. */
+    private BucketProperties combined(Function<Property, BucketProperties> source, boolean withRecords, long changed) {
+        BucketProperties ofIndexes = source.apply(Property.INDEXES);
+        return new BucketProperties(
+                bucket,
+                source.apply(Property.POLICY).policy,
+                source.apply(Property.R).r,
+                source.apply(Property.W).w,
+                source.apply(Property.TTL).ttlSeconds,
+                source.apply(Property.RESOLVE).resolvesToLatest,
+                withRecords,
+                ofIndexes.indexes,
+                ofIndexes.table,
+                changed,
+                Stream.of(Property.values())
+                        .map(property -> source.apply(property).timeOf(property))
+                        .toList());
     }
 }

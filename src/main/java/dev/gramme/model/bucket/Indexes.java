@@ -3,6 +3,7 @@ package dev.gramme.model.bucket;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +19,7 @@ public record Indexes(List<Index> all, boolean wereAny) {
     /** A table of DynamoDB's API may have five local ones more. */
     private static final int MAX_OF_TABLE = 25;
 
-    /** So that the properties of all buckets fit into one message. */
+    /** Each index costs background work in every partition. */
     public static final int MAX_OF_CLUSTER = 2_048;
 
     public Indexes {
@@ -58,6 +59,15 @@ public record Indexes(List<Index> all, boolean wereAny) {
                                     index.name(), index.fields(), time, index.isBuilt() && index.createdTime() == 0));
         }
         return new Indexes(next, wereAny);
+    }
+
+    /** Returns these indexes, of which some begin again at {@code time} without entries. */
+    Indexes begunAnew(Predicate<Index> which, long time) {
+        return new Indexes(
+                all.stream()
+                        .map(index -> which.test(index) ? new Index(index.name(), index.fields(), time, false) : index)
+                        .toList(),
+                wereAny);
     }
 
     /** Adds what {@code other} knows for good: that there were indexes, and which of these are built. */

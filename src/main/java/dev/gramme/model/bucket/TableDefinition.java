@@ -8,7 +8,4 @@ package dev.gramme.model.bucket;
 public record TableDefinition(String text, boolean isDeleted) {
     public static final TableDefinition DELETED_WITH_ITEMS = new TableDefinition("items", true);
     public static final TableDefinition DELETED = new TableDefinition("", true);
-
-    /** The definitions of all tables together, so that the properties of all buckets fit into one message. */
-    public static final int MAX_CHARACTERS_OF_CLUSTER = 2 << 20;
 }

@@ -1,4 +1,7 @@
-/** The properties of a bucket: conflict policy, quorums, expiry, indexes, and the table that it holds, if any. */
+/**
+ * The properties of a bucket: conflict policy, quorums, expiry, indexes, and the table that it holds, if any. The
+ * {@link dev.gramme.model.bucket.Catalogue} has those of all buckets.
+ */
 @NullMarked
 package dev.gramme.model.bucket;
 

@@ -1,12 +1,18 @@
 package dev.gramme.model.table;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.bucket.Indexes;
+import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.ConflictPolicy;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -20,6 +26,11 @@ public final class TableBuckets {
     private static final int NAME_CHARACTERS = 28;
     private static final int HASH_BYTES = 8;
     private static final Pattern HASH = Pattern.compile("\\.[0-9a-f]{16}\\.");
+    private static final Pattern OF_TABLE = Pattern.compile("dynamodb\\..{3,28}\\.[0-9a-f]{16}\\.[^.]*");
+
+    /** The end of a name. Its first digit leaves room for later tables. */
+    private static final Pattern NUMBER = Pattern.compile(".*\\.([0-9a-y][0-9a-z]{5})[sw]");
+
     private static final int RADIX = 36;
     private static final int DIGITS = 6;
 
@@ -30,26 +41,62 @@ public final class TableBuckets {
         return PREFIX + table.substring(0, Math.min(table.length(), NAME_CHARACTERS)) + '.' + hash(table) + '.';
     }
 
-    /** Returns the buckets that tables of this name have had, the oldest first. */
-    public static List<BucketProperties> of(String table, SortedMap<String, BucketProperties> all) {
-        String prefix = prefix(table);
-        return all.subMap(prefix, prefix + '~').values().stream()
-                .filter(bucket -> bucket.table() != null)
+    /** Whether a bucket's name is reserved for a table, whether or not that exists. */
+    public static boolean isReserved(String bucket) {
+        return bucket.startsWith(PREFIX) && OF_TABLE.matcher(bucket).matches();
+    }
+
+    /** Returns the {@link #prefix} of a {@linkplain #isReserved reserved} name. */
+    public static String prefixOf(String bucket) {
+        return bucket.substring(0, bucket.lastIndexOf('.') + 1);
+    }
+
+    /** Returns the buckets with this prefix that hold a table, the oldest first. Only older versions make several. */
+    public static List<BucketProperties> inUse(String prefix, Catalogue all) {
+        return all.list(Catalogue.Kind.USED, prefix, Integer.MAX_VALUE).stream()
+                .filter(bucket -> bucket.table() != null && bucket.bucket().indexOf('.', prefix.length()) < 0)
                 .toList();
     }
 
+    /** Whether {@link #next} could have chosen this name for the table. */
+    public static boolean fits(String bucket, Table table) {
+        return prefixOf(bucket).equals(prefix(table.name()))
+                && NUMBER.matcher(bucket).matches()
+                && bucket.endsWith(table.isAlwaysWritable() ? "w" : "s");
+    }
+
     /**
-     * Names the bucket of a new table. The number is the present minute if it can be, so two nodes that create the
-     * table at the same time choose the same bucket, and nodes need not remember deleted tables for ever.
+     * Returns the properties that follow from the definition of a table.
+     *
+     * @param isEmpty whether the bucket is new, so that its indexes are built
+     */
+    public static BucketProperties properties(String bucket, Table table, boolean isEmpty, int replicas) {
+        ConflictPolicy policy = table.isAlwaysWritable() ? ConflictPolicy.MERGE : ConflictPolicy.STRONG;
+        int majority = replicas / 2 + 1;
+        List<Index> indexes = table.indexes().stream()
+                .map(index -> isEmpty ? index.inBucket().built() : index.inBucket())
+                .toList();
+        return new BucketProperties(bucket, policy, majority, majority, 0)
+                .withRecords()
+                .with(Indexes.of(indexes))
+                .with(new TableDefinition(StoredItems.bytes(table.definition()).text(), false));
+    }
+
+    /**
+     * Names the bucket of a new table. The number is the present minute if it can be, so nodes need not remember
+     * deleted tables for ever.
      */
     public static String next(
             String table, boolean isAlwaysWritable, SortedMap<String, BucketProperties> all, long wallMillis) {
         String prefix = prefix(table);
         long number = TimeUnit.MILLISECONDS.toMinutes(wallMillis);
-        for (BucketProperties before : of(table, all)) {
-            String digits = before.bucket().substring(prefix.length());
-            if (digits.matches("[0-9a-z]{" + (DIGITS + 1) + "}")) {
-                number = Math.max(number, Long.parseLong(digits, 0, DIGITS, RADIX) + 1);
+        for (var before = all.subMap(prefix, prefix + '~');
+                !before.isEmpty();
+                before = before.headMap(before.lastKey())) {
+            Matcher last = NUMBER.matcher(before.lastKey());
+            if (last.matches() && prefixOf(before.lastKey()).equals(prefix)) {
+                number = Math.max(number, Long.parseLong(last.group(1), RADIX) + 1);
+                break;
             }
         }
         String digits = Long.toString(number, RADIX);
@@ -67,9 +114,8 @@ public final class TableBuckets {
             return bucket;
         }
         int last = PREFIX.length() + NAME_CHARACTERS;
-        for (int end = bucket.indexOf('.', PREFIX.length());
-                end >= 0 && end <= last;
-                end = bucket.indexOf('.', end + 1)) {
+        // The longest name first, because that of one table may consist of another's name and hash.
+        for (int end = bucket.lastIndexOf('.', last); end >= PREFIX.length(); end = bucket.lastIndexOf('.', end - 1)) {
             String name = bucket.substring(PREFIX.length(), end);
             if (bucket.startsWith(prefix(name))) {
                 return name;

@@ -18,7 +18,11 @@ public final class WireItems {
     private WireItems() {}
 
     public static Item item(JsonNode json) {
-        Item item = map(json);
+        return checked(map(json));
+    }
+
+    /** Returns the item if it is within the limits of all tables. */
+    public static Item checked(Item item) {
         item.attributes().keySet().forEach(Item::checkName);
         item.checkDepth();
         if (item.itemBytes() > Item.MAX_BYTES) {

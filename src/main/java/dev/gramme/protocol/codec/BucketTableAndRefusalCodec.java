@@ -9,6 +9,7 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /** Encodes bucket tables and refusals. */
 final class BucketTableAndRefusalCodec {
@@ -21,6 +22,7 @@ final class BucketTableAndRefusalCodec {
     private static final int RECORDS = 2;
     private static final int INDEXES = 4;
     private static final int TABLE = 8;
+    private static final int TIMES = 16;
 
     private static final ConflictPolicy[] POLICIES = ConflictPolicy.values();
 
@@ -39,7 +41,8 @@ final class BucketTableAndRefusalCodec {
                 out.u8((bucket.resolvesToLatest() ? RESOLVES : 0)
                         | (bucket.hasRecords() ? RECORDS : 0)
                         | (bucket.indexes().wereAny() ? INDEXES : 0)
-                        | (table == null ? 0 : TABLE));
+                        | (table == null ? 0 : TABLE)
+                        | (bucket.times().isEmpty() ? 0 : TIMES));
             }
             if (bucket.indexes().wereAny()) {
                 IndexCodec.write(out, bucket.indexes());
@@ -48,6 +51,11 @@ final class BucketTableAndRefusalCodec {
                 out.text(table.text()).flag(table.isDeleted());
             }
             out.int64(bucket.time());
+            bucket.times().forEach(out::int64);
+        }
+        if (format >= MessageCodec.FORMAT_OF_CATALOGUES) {
+            out.count(m.segments().size());
+            m.segments().forEach(out::int64);
         }
     }
 
@@ -61,11 +69,16 @@ final class BucketTableAndRefusalCodec {
             int w = in.count("w", Integer.MAX_VALUE);
             int ttlSeconds = format > 1 ? in.count("seconds to live", Integer.MAX_VALUE) : 0;
             int flags = format >= MessageCodec.FORMAT_OF_RESOLVING
-                    ? in.count("flags", RESOLVES | RECORDS | INDEXES | TABLE)
+                    ? in.count("flags", RESOLVES | RECORDS | INDEXES | TABLE | TIMES)
                     : 0;
             Indexes indexes = (flags & INDEXES) == 0 ? Indexes.NONE : IndexCodec.readIndexes(in);
             TableDefinition table =
                     (flags & TABLE) == 0 ? null : new TableDefinition(in.text("a table"), in.flag("deleted"));
+            long time = in.int64("time");
+            List<Long> times = readNumbers(in, (flags & TIMES) == 0 ? 0 : BucketProperties.Property.values().length);
+            if (!times.isEmpty() && times.stream().allMatch(each -> each == time)) {
+                throw in.malformed("the times of a bucket's properties only repeat the bucket's time");
+            }
             buckets.add(new BucketProperties(
                     name,
                     policy,
@@ -76,9 +89,17 @@ final class BucketTableAndRefusalCodec {
                     (flags & RECORDS) != 0,
                     indexes,
                     table,
-                    in.int64("time")));
+                    time,
+                    times));
         }
-        return new Message.BucketTable(List.copyOf(buckets));
+        int segments = format >= MessageCodec.FORMAT_OF_CATALOGUES ? in.items("segments", Long.BYTES) : 0;
+        return new Message.BucketTable(List.copyOf(buckets), readNumbers(in, segments));
+    }
+
+    private static List<Long> readNumbers(ByteReader in, int count) {
+        return LongStream.range(0, count)
+                .mapToObj(i -> in.int64("a time or a hash"))
+                .toList();
     }
 
     static void writeRefusal(ByteWriter out, Message.Refusal m) {

@@ -101,6 +101,9 @@ public final class MessageCodec {
     /** Adds the command that restores a strong key. */
     public static final int FORMAT_OF_RESTORES = 14;
 
+    /** The first format with a time for each property of a bucket, and with segments of the catalogue. */
+    public static final int FORMAT_OF_CATALOGUES = 14;
+
     /**
      * The first release sends each message in the oldest format that can express it, as this program does. So formats
      * older than that release are still in use.
@@ -312,6 +315,8 @@ public final class MessageCodec {
             case Message.KeyRequest m -> SMALL_MESSAGE_BYTES;
             case Message.PartitionRequest m -> SMALL_MESSAGE_BYTES;
             case Message.KeyReply m -> SMALL_MESSAGE_BYTES;
+            case Message.Exchange m ->
+                SMALL_MESSAGE_BYTES + (m.buckets() == null ? 0 : m.buckets().sizeBytes());
             case Message.Control m -> SMALL_MESSAGE_BYTES;
             case Message.Load m -> SMALL_MESSAGE_BYTES;
         };

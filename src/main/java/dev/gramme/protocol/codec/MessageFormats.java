@@ -225,11 +225,13 @@ final class MessageFormats {
     }
 
     private static int ofBuckets(Message.BucketTable table) {
-        int format = FIRST;
+        int format = when(!table.segments().isEmpty(), MessageCodec.FORMAT_OF_CATALOGUES);
         for (BucketProperties bucket : table.buckets()) {
             format = max(
                     format,
-                    MessageCodec.formatFor(bucket),
+                    max(
+                            MessageCodec.formatFor(bucket),
+                            when(!bucket.times().isEmpty(), MessageCodec.FORMAT_OF_CATALOGUES)),
                     when(bucket.resolvesToLatest(), FORMAT_OF_RESOLVING),
                     when(bucket.ttlSeconds() != 0, FORMAT_OF_EXPIRY));
         }

@@ -68,6 +68,8 @@
  *       neither, and appends are refused while one of them is known. It also adds indexes over the elements of arrays.
  *       It also adds writes of items with their conditions and updates, for keys whose owners all understand them.
  *       The command that restores a strong key has this format too, and goes only to owners that understand it.
+ *       Each property of a bucket has its own time, and large catalogues are compared by segments; older members get
+ *       one time for each bucket, and the whole catalogue.
  * </ul>
  */
 @NullMarked

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.core;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -13,13 +14,13 @@ import java.util.SortedMap;
  * The cluster as one loop knows it while it handles an event. Every decision gets it as an argument, so none looks up a
  * hidden "current ring".
  *
- * @param buckets the properties of the buckets that have any; unmodifiable
+ * @param buckets the properties of the buckets that have any
  * @param purgeFences of the loop's partitions; not a snapshot, but always up to date
  */
-public record ClusterState(ClusterView view, SortedMap<String, BucketProperties> buckets, PurgeFences purgeFences) {
+public record ClusterState(ClusterView view, Catalogue buckets, PurgeFences purgeFences) {
     /** Of a cluster that never purges tombstones. */
     public ClusterState(ClusterView view, SortedMap<String, BucketProperties> buckets) {
-        this(view, buckets, PurgeFences.NONE);
+        this(view, Catalogue.of(buckets), PurgeFences.NONE);
     }
 
     public ClusterState withView(ClusterView next) {
@@ -27,7 +28,7 @@ public record ClusterState(ClusterView view, SortedMap<String, BucketProperties>
     }
 
     public ClusterState withBuckets(SortedMap<String, BucketProperties> next) {
-        return new ClusterState(view, next, purgeFences);
+        return new ClusterState(view, Catalogue.of(next), purgeFences);
     }
 
     public int partitionOf(Key key) {
@@ -54,11 +55,13 @@ public record ClusterState(ClusterView view, SortedMap<String, BucketProperties>
     }
 
     public ConflictPolicy policy(Key key) {
-        return bucket(key.bucket()).policy();
+        return key.bucket().equals(Catalogue.AGREEMENTS)
+                ? ConflictPolicy.STRONG
+                : bucket(key.bucket()).policy();
     }
 
     public boolean hasStrongBuckets() {
-        return buckets.values().stream().anyMatch(bucket -> bucket.policy() == ConflictPolicy.STRONG);
+        return buckets.hasAny(Catalogue.Kind.STRONG);
     }
 
     /**

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.index;
 
-import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.ring.FullName;
@@ -41,7 +40,7 @@ public final class Entries {
 
     private Entries() {}
 
-    /** Whether the bucket belongs to indexes, and so to no client. */
+    /** Whether the bucket belongs to no client, like those of indexes. */
     public static boolean isHidden(String bucket) {
         return bucket.startsWith(HIDDEN);
     }
@@ -58,13 +57,7 @@ public final class Entries {
      */
     static boolean isDropped(String hidden, ClusterState cluster) {
         String[] parts = hidden.split(HIDDEN, -1);
-        if (parts.length != 4) {
-            return false;
-        }
-        BucketProperties bucket = cluster.bucket(parts[1]);
-        Index index = bucket.indexes().named(parts[2]);
-        long createdTime = Long.parseLong(parts[3], TIME_RADIX);
-        return bucket.time() >= createdTime && (index == null || index.createdTime() != createdTime);
+        return parts.length == 4 && cluster.bucket(parts[1]).hasDropped(parts[2], Long.parseLong(parts[3], TIME_RADIX));
     }
 
     /**

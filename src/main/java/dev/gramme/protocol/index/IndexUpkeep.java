@@ -1,6 +1,7 @@
 package dev.gramme.protocol.index;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -63,8 +64,7 @@ public final class IndexUpkeep {
 
     /** Must be called with each new view and each change of the buckets. */
     public void clusterChanged(ClusterState cluster) {
-        isInUse = cluster.buckets().values().stream()
-                .anyMatch(bucket -> bucket.indexes().wereAny());
+        isInUse = cluster.buckets().hasAny(Catalogue.Kind.ONCE_INDEXED);
         outbox.searchAgain();
         passes.lookAgain();
     }

@@ -1,6 +1,7 @@
 package dev.gramme.protocol.index;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.request.BucketPage;
@@ -141,7 +142,10 @@ final class Passes {
         }
         try {
             List<Pass.Step> steps = new ArrayList<>();
-            event.cluster().buckets().values().forEach(bucket -> addDue(bucket, partition, steps, event));
+            event.cluster()
+                    .buckets()
+                    .list(Catalogue.Kind.INDEXED)
+                    .forEach(bucket -> addDue(bucket, partition, steps, event));
             addRemovals(partition, steps, event);
             repairs.remove(partition);
             if (!steps.isEmpty()) {

@@ -42,7 +42,7 @@
  * </ul>
  *
  * <p>{@link Discovery} finds the cluster by configured members, by their last known addresses and
- * by seeds. {@link BucketTable} spreads the properties of buckets in the same way.
+ * by seeds.
  */
 @NullMarked
 package dev.gramme.protocol.membership;

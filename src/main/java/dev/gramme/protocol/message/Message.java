@@ -400,8 +400,28 @@ public sealed interface Message
         }
     }
 
-    /** All bucket properties that the sender knows. The receiver merges them by time. */
-    record BucketTable(List<BucketProperties> buckets) implements Control {}
+    /**
+     * Some or all of the bucket properties that the sender knows. The receiver merges them.
+     *
+     * @param segments the hashes of all segments of the sender's catalogue, if it is too large to be sent whole and is
+     *     to be compared; otherwise empty
+     */
+    record BucketTable(List<BucketProperties> buckets, List<Long> segments) implements Control {
+        public BucketTable(List<BucketProperties> buckets) {
+            this(buckets, List.of());
+        }
+
+        /** Estimates how many bytes this takes. */
+        public int sizeBytes() {
+            return buckets.stream().mapToInt(BucketProperties::sizeBytes).sum() + Long.BYTES * segments.size();
+        }
+
+        /** Returns this as older members understand it. They have one time for all properties of a bucket. */
+        public BucketTable forOlderMembers() {
+            return new BucketTable(
+                    buckets.stream().map(bucket -> bucket.at(bucket.time())).toList());
+        }
+    }
 
     /**
      * Tells a process that it can't be part of this cluster. Only the process with this run id may obey. So a refusal

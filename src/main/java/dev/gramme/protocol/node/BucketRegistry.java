@@ -1,19 +1,23 @@
 package dev.gramme.protocol.node;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperties.Property;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Now;
+import dev.gramme.protocol.catalogue.BucketTable;
 import dev.gramme.protocol.codec.MessageCodec;
-import dev.gramme.protocol.membership.BucketTable;
+import dev.gramme.protocol.membership.TableHash;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The bucket properties that this node knows: set by clients, merged with those of other members, published on change.
@@ -21,13 +25,19 @@ import java.util.SortedSet;
 final class BucketRegistry {
     private final int replicas;
     private final HybridLogicalClock clock = new HybridLogicalClock();
-    private BucketTable table;
-    private long hash;
+    private final BucketTable table = new BucketTable();
+
+    /** The changes that other members are yet to be told of. */
+    private final List<BucketProperties> changes = new ArrayList<>();
+
+    /** The table as older members have it, and its hash there; null until it is needed. */
+    private Message.@Nullable BucketTable ofOlderMembers;
+
+    private long hashOfOlderMembers;
 
     BucketRegistry(int replicas, SortedMap<String, BucketProperties> persisted) {
         this.replicas = replicas;
-        this.table = new BucketTable(persisted);
-        this.hash = table.hash();
+        table.merge(persisted.values(), replicas);
     }
 
     BucketTable table() {
@@ -35,13 +45,52 @@ final class BucketRegistry {
     }
 
     long hash() {
-        return hash;
+        return table.hash();
+    }
+
+    /** Whether the member's version sends its table whole, and has one time for all properties of a bucket. */
+    static boolean isOlder(MemberRecord member) {
+        return member.wireFormat() < MessageCodec.FORMAT_OF_CATALOGUES;
+    }
+
+    /** Takes a pass over the table after each change. */
+    long hashOfOlderMembers() {
+        ofOlderMembers();
+        return hashOfOlderMembers;
+    }
+
+    private Message.BucketTable ofOlderMembers() {
+        if (ofOlderMembers == null) {
+            Message.BucketTable theirs = table.ofOlderMembers();
+            hashOfOlderMembers = TableHash.of(MessageCodec.encode(theirs));
+            ofOlderMembers = theirs;
+        }
+        return ofOlderMembers;
+    }
+
+    /** @param theirs what the member has just sent. It may use tables that were deleted earlier than it remembers */
+    Message.BucketTable forOlderMember(Message.@Nullable BucketTable theirs) {
+        List<BucketProperties> all = new ArrayList<>(ofOlderMembers().buckets());
+        for (BucketProperties bucket : theirs == null ? List.<BucketProperties>of() : theirs.buckets()) {
+            BucketProperties ours = table.catalogue().get(bucket.bucket());
+            if (ours != null && ours.isRetired() && !bucket.isRetired()) {
+                all.add(ours.at(ours.time()));
+            }
+        }
+        return new Message.BucketTable(all);
+    }
+
+    /** Returns the changes since the last call. */
+    Message.BucketTable takeChanges() {
+        Message.BucketTable taken = new Message.BucketTable(List.copyOf(changes));
+        changes.clear();
+        return taken;
     }
 
     void start(Now now, List<Effect> effects) {
-        observe(now);
-        if (!table.byBucket().isEmpty()) {
-            effects.add(new Effect.PublishBuckets(table.byBucket()));
+        observe(table.catalogue().values(), now);
+        if (!table.catalogue().isEmpty()) {
+            effects.add(new Effect.PublishBuckets(table.catalogue(), List.of()));
         }
     }
 
@@ -57,53 +106,64 @@ final class BucketRegistry {
             SortedSet<NodeId> ringMembers,
             Now now,
             List<Effect> effects) {
+        Effect.BucketSet answer = prepare(set, 0, members, ringMembers, now);
+        if (answer.error().isEmpty()) {
+            changes.addAll(publish(List.of(answer.properties()), effects));
+        }
+        effects.add(answer);
+        return answer.error().isEmpty();
+    }
+
+    /** Answers as {@link #set} does, but changes nothing. */
+    Effect.BucketSet draft(
+            Event.DraftBucket draft, SortedMap<NodeId, MemberRecord> members, SortedSet<NodeId> ringMembers, Now now) {
+        BucketProperties asked = draft.properties();
+        return prepare(new Event.SetBucket(draft.request(), asked), asked.time(), members, ringMembers, now);
+    }
+
+    /** @param after the change gets a later time than this */
+    private Effect.BucketSet prepare(
+            Event.SetBucket set,
+            long after,
+            SortedMap<NodeId, MemberRecord> members,
+            SortedSet<NodeId> ringMembers,
+            Now now) {
         BucketProperties asked = set.properties();
+        BucketProperties present =
+                table.catalogue().getOrDefault(asked.bucket(), BucketProperties.defaults(asked.bucket(), replicas));
+        // Later than the present time, even if that came from a clock too far ahead to follow: no change may be without
+        // effect. The reading in between is for TableAgreement.emptied.
+        long time = Math.max(clock.tick(now.wallMillis()), Math.max(after, present.time()) + 2);
+        boolean changesPolicy = set.named().contains(Property.POLICY) && asked.policy() != present.policy();
+        // Under another conflict policy, readers see other values in the same states.
+        Indexes indexes = asked.indexes().after(changesPolicy ? Indexes.NONE : present.indexes(), time);
+        BucketProperties next = present.merge(asked.with(indexes).at(time).only(set.named(), replicas));
+
         String objection = BucketTable.objection(asked, replicas);
-        if (objection.isEmpty() && !table.hasRoomFor(asked.bucket())) {
-            objection = BucketProperties.MAX_BUCKETS_WITH_PROPERTIES
-                    + " buckets have properties of their own already, which is the most: use one of those, or the"
-                    + " defaults";
-        }
-        if (objection.isEmpty() && !table.hasRoomForIndexes(asked)) {
-            objection = "a cluster has at most " + Indexes.MAX_OF_CLUSTER + " indexes: drop some first";
-        }
-        if (objection.isEmpty() && !table.hasRoomForDefinition(asked)) {
-            objection = "the definitions of all tables would be too large: delete some tables or tags first";
+        if (objection.isEmpty()) {
+            boolean isMixed = members.values().stream().anyMatch(BucketRegistry::isOlder);
+            objection = table.objectionToSize(next, isMixed ? BucketTable.Size.MAX_OF_OLDER : BucketTable.Size.MAX);
         }
         if (objection.isEmpty()) {
-            objection = objectionToFormat(members.values(), asked);
+            objection = objectionToFormat(members.values(), next.at(time));
         }
-        BucketProperties present =
-                table.byBucket().getOrDefault(asked.bucket(), BucketProperties.defaults(asked.bucket(), replicas));
-        if (objection.isEmpty() && present.policy() == ConflictPolicy.STRONG && asked.policy() != present.policy()) {
+        if (objection.isEmpty() && changesPolicy && present.policy() == ConflictPolicy.STRONG) {
             objection = "the bucket " + asked.bucket() + " is strong, and stays so: use another bucket";
         }
-        if (objection.isEmpty() && MessageCodec.formatFor(asked) > MessageCodec.formatFor(present)) {
-            objection = objectionToUnknown(members, ringMembers, asked);
+        if (objection.isEmpty() && MessageCodec.formatFor(next) > MessageCodec.formatFor(present)) {
+            objection = objectionToUnknown(members, ringMembers, next);
         }
-        if (!objection.isEmpty()) {
-            effects.add(new Effect.BucketSet(set.request(), asked, objection));
-            return false;
-        }
-        long time = nextTime(asked.bucket(), now);
-        // Under another conflict policy, readers see other values in the same states.
-        Indexes kept = asked.policy() == present.policy() ? present.indexes() : Indexes.NONE;
-        BucketProperties timed = (present.hasRecords() ? asked.withRecords() : asked)
-                .with(asked.indexes().after(kept, time).knowing(present.indexes()))
-                .at(time);
-        replaceTable(table.merge(List.of(timed), replicas), effects);
-        effects.add(new Effect.BucketSet(set.request(), timed, ""));
-        return true;
+        return new Effect.BucketSet(set.request(), objection.isEmpty() ? next : asked, objection);
     }
 
     /** Notes that an index is built. That changes no property, so it overrides no change at another node. */
     void built(Event.IndexBuilt built, List<Effect> effects) {
-        BucketProperties present = table.byBucket().get(built.bucket());
+        BucketProperties present = table.catalogue().get(built.bucket());
         if (present != null) {
             Indexes known =
                     present.indexes().knowing(Indexes.of(List.of(built.index().built())));
             if (!known.equals(present.indexes())) {
-                replaceTable(table.merge(List.of(present.with(known)), replicas), effects);
+                changes.addAll(publish(List.of(present.with(known)), effects));
             }
         }
     }
@@ -156,7 +216,14 @@ final class BucketRegistry {
      * know documents would show its clients their encoding, and let them overwrite what others have changed.
      */
     String objectionTo(MemberRecord node) {
-        for (BucketProperties bucket : table.byBucket().values()) {
+        if (node.wireFormat() >= MessageCodec.FORMAT) {
+            return "";
+        }
+        if (isOlder(node) && !table.fitsOlderMembers()) {
+            return "its program (" + node.program() + ") can't hold as many buckets and tables as the cluster has."
+                    + " Start the new program there";
+        }
+        for (BucketProperties bucket : table.catalogue().values()) {
             if (node.wireFormat() < MessageCodec.formatFor(bucket)) {
                 return "its program (" + node.program() + ") does not know " + newestProperty(bucket)
                         + ", which the bucket " + bucket.bucket() + " has. Start the new program there";
@@ -165,31 +232,28 @@ final class BucketRegistry {
         return "";
     }
 
-    void merge(Message.BucketTable other, Now now, List<Effect> effects) {
-        BucketTable merged = table.merge(other.buckets(), replicas);
-        if (!merged.equals(table)) {
-            replaceTable(merged, effects);
-            observe(now);
+    /** Returns whether anything has changed. */
+    boolean merge(Message.BucketTable other, Now now, List<Effect> effects) {
+        List<BucketProperties> changed = publish(other.buckets(), effects);
+        observe(changed, now);
+        // The other members have most of a page already.
+        if (other.segments().isEmpty()) {
+            changes.addAll(changed);
         }
+        return !changed.isEmpty();
     }
 
-    /**
-     * Later than the bucket's present time, even if that came from a clock too far ahead to follow: no set may be
-     * without effect.
-     */
-    private long nextTime(String bucket, Now now) {
-        BucketProperties before = table.byBucket().get(bucket);
-        long tick = clock.tick(now.wallMillis());
-        return before == null ? tick : Math.max(tick, before.time() + 1);
+    /** Merges properties into the table, and returns those that have changed. */
+    private List<BucketProperties> publish(List<BucketProperties> buckets, List<Effect> effects) {
+        List<BucketProperties> changed = table.merge(buckets, replicas);
+        if (!changed.isEmpty()) {
+            ofOlderMembers = null;
+            effects.add(new Effect.PublishBuckets(table.catalogue(), changed));
+        }
+        return changed;
     }
 
-    private void replaceTable(BucketTable next, List<Effect> effects) {
-        table = next;
-        hash = next.hash();
-        effects.add(new Effect.PublishBuckets(next.byBucket()));
-    }
-
-    private void observe(Now now) {
-        table.byBucket().values().forEach(bucket -> clock.observe(bucket.time(), now.wallMillis()));
+    private void observe(Collection<BucketProperties> buckets, Now now) {
+        buckets.forEach(bucket -> clock.observe(bucket.time(), now.wallMillis()));
     }
 }

@@ -220,12 +220,12 @@ final class ControlMessageHandler implements MembershipEffects {
         discovery.memberHeard(from);
         MemberRecord ours = recordOf(settings.self(), gossip);
         isAccepted |= ours != null && ours.runId() == settings.runId();
-        tables.merge(from, exchange, now, effects);
+        int answers = tables.merge(from, exchange, now, effects);
         noteRing(from, gossip);
         lookForRingMembers();
-        if (exchange.answersToFollow() > 0) {
+        if (answers > 0) {
             boolean withAllMembers = gossip.membersHash() != swim.membersHash();
-            send(from, tables.message(from, withAllMembers, gossip, exchange.answersToFollow() - 1));
+            send(from, tables.reply(from, withAllMembers, exchange, answers - 1, now.nanos()));
         }
     }
 
@@ -245,6 +245,11 @@ final class ControlMessageHandler implements MembershipEffects {
     /** See {@link TableExchange#areAccessKeysKnown}. */
     boolean areAccessKeysKnown() {
         return tables.areAccessKeysKnown();
+    }
+
+    /** Whether more pages of a member's catalogue are to come. */
+    boolean isFetchingBuckets() {
+        return tables.isFetchingBuckets();
     }
 
     /** Sends tables that have changed here to other members. Must be called at the end of each event. */
@@ -312,12 +317,12 @@ final class ControlMessageHandler implements MembershipEffects {
 
     @Override
     public void exchange(NodeId to, boolean withAllMembers) {
-        send(to, tables.message(to, withAllMembers, null, EXCHANGE_REPLIES));
+        send(to, tables.introduction(to, withAllMembers, EXCHANGE_REPLIES));
     }
 
     @Override
     public void contact(String address, boolean withAllMembers) {
-        effects.add(new Effect.Contact(address, tables.message(null, withAllMembers, null, EXCHANGE_REPLIES)));
+        effects.add(new Effect.Contact(address, tables.introduction(null, withAllMembers, EXCHANGE_REPLIES)));
     }
 
     @Override

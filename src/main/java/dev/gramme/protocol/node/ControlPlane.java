@@ -105,6 +105,14 @@ public final class ControlPlane {
             case Event.SelfChanged changed -> self.changed(changed);
             case Event.SetBucket set ->
                 buckets.set(set, messages.swim().records(), ring.topology().members(), now, effects);
+            case Event.DraftBucket draft ->
+                effects.add(buckets.draft(
+                        draft, messages.swim().records(), ring.topology().members(), now));
+            case Event.LearnBuckets agreed -> {
+                buckets.merge(new Message.BucketTable(agreed.buckets()), now, effects);
+                effects.add(
+                        new Effect.BucketSet(agreed.request(), agreed.buckets().getFirst(), ""));
+            }
             case Event.IndexBuilt built -> buckets.built(built, effects);
             case Event.ChangeAccessKeys asked -> {
                 ClusterCommandOutcome outcome = accessKeys.change(
@@ -159,7 +167,7 @@ public final class ControlPlane {
         MemberStatusEvaluator inUse = memberStatusView(messages);
         RingStatus status = ring.status(new TreeMap<>(messages.swim().records()), inUse.livenessOfAll(), now);
         return new MemberStatusEvaluator(settings, messages.swim(), messages.discovery(), status.topology())
-                .snapshot(hasJoined(inUse, now), messages.memberWarnings(), List.of(), status, now.nanos());
+                .snapshot(hasJoined(inUse, messages, now), messages.memberWarnings(), List.of(), status, now.nanos());
     }
 
     /** Created by the first event, because nothing was sent or received before it. */
@@ -286,8 +294,9 @@ public final class ControlPlane {
                         now);
     }
 
-    private boolean hasJoined(MemberStatusEvaluator memberStatusEvaluator, Now now) {
-        joined |= published && (memberStatusEvaluator.isMajorityHeard() || hasWaitedForMembers(now));
+    private boolean hasJoined(MemberStatusEvaluator members, ControlMessageHandler messages, Now now) {
+        joined |=
+                published && ((members.isMajorityHeard() && !messages.isFetchingBuckets()) || hasWaitedForMembers(now));
         return joined;
     }
 

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.node;
 
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.antientropy.MerkleTrees;
@@ -32,9 +33,7 @@ import dev.gramme.protocol.tombstone.PartitionFences;
 import dev.gramme.protocol.tombstone.TombstonePurge;
 import dev.gramme.protocol.transfer.TransferSource;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,7 +113,7 @@ public final class DataPlane {
                 incompletePartitions,
                 settings.purges().keptBytes());
         PartitionFences fences = new PartitionFences(settings.self(), view.topology(), purgeStore);
-        this.clusterState = new ClusterState(view, Collections.unmodifiableSortedMap(new TreeMap<>()), fences);
+        this.clusterState = new ClusterState(view, Catalogue.EMPTY, fences);
         this.purge = new TombstonePurge(
                 settings.self(),
                 loop,

@@ -2,6 +2,7 @@ package dev.gramme.protocol.node;
 
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutOutcome;
@@ -60,8 +61,12 @@ public sealed interface Effect {
     /** Give this view to every plane of this node. */
     record PublishView(ClusterView view) implements OfControl {}
 
-    /** Store the bucket properties for the next start, and give them to every plane of this node. */
-    record PublishBuckets(SortedMap<String, BucketProperties> buckets) implements OfControl {}
+    /**
+     * Store the bucket properties for the next start, and give them to every plane of this node.
+     *
+     * @param changed the buckets that are not stored in this form yet
+     */
+    record PublishBuckets(Catalogue buckets, List<BucketProperties> changed) implements OfControl {}
 
     /**
      * Store the keys of clients for the next start, and check requests by them from now on. {@link
@@ -69,7 +74,7 @@ public sealed interface Effect {
      */
     record PublishAccessKeys(AccessKeyTable accessKeys) implements OfControl {}
 
-    /** Answers {@link Event.SetBucket}. {@code error} is empty if the properties were set. */
+    /** Answers {@link Event.SetBucket} and the like. {@code error} is empty unless the properties were refused. */
     record BucketSet(long request, BucketProperties properties, String error) implements OfControl {}
 
     /**

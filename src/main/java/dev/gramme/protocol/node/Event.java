@@ -17,7 +17,9 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.admin.BackupRequest;
 import dev.gramme.protocol.node.admin.ClusterCommand;
 import dev.gramme.protocol.node.admin.RestoreOptions;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -94,8 +96,23 @@ public sealed interface Event {
     /** The control plane published new bucket properties. The map, by bucket, is unmodifiable. */
     record BucketsChanged(SortedMap<String, BucketProperties> buckets) implements ForData {}
 
-    /** Set the properties of a bucket. The time in them is ignored. {@link Effect.BucketSet} answers. */
-    record SetBucket(long request, BucketProperties properties) implements ForControl {}
+    /**
+     * Set the named properties of a bucket, and allow records if {@code properties} does. The time in them is ignored.
+     * {@link Effect.BucketSet} answers.
+     */
+    record SetBucket(long request, BucketProperties properties, Set<BucketProperties.Property> named)
+            implements ForControl {
+        /** Sets all properties. */
+        public SetBucket(long request, BucketProperties properties) {
+            this(request, properties, EnumSet.allOf(BucketProperties.Property.class));
+        }
+    }
+
+    /** See {@link dev.gramme.protocol.catalogue.TableAgreement.Node#draft}. {@link Effect.BucketSet} answers. */
+    record DraftBucket(long request, BucketProperties properties) implements ForControl {}
+
+    /** Merge these buckets of tables, on which nodes have agreed. {@link Effect.BucketSet} answers. */
+    record LearnBuckets(long request, List<BucketProperties> buckets) implements ForControl {}
 
     /** All partitions have the entries of this index. */
     record IndexBuilt(String bucket, Index index) implements ForControl {}

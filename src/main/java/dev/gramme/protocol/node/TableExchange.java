@@ -18,12 +18,13 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the ring table, the bucket table and the keys of clients equal on all members. A member sends a table that it
  * has changed to some others, and exchanges tables with members whose digests differ from its own. Buckets and keys
- * share a digest.
+ * share a digest. Of the bucket table, only the differences are sent: see {@link dev.gramme.protocol.catalogue}.
  */
 final class TableExchange {
     /** A changed table goes to this many members at once. The others receive it from them, or notice by its digest. */
@@ -54,6 +55,12 @@ final class TableExchange {
     private long pushedRingHash;
     private long pushedBucketsHash;
     private long lastPushNanos;
+    private boolean isFetchingBuckets;
+
+    /** Whether a member is from before format 14, and the {@link Swim#changes} for which that was found out. */
+    private boolean isMixed;
+
+    private long mixedChanges = -1;
     /** The digest of the ring table that was received last. */
     private long receivedRingHash;
 
@@ -91,7 +98,20 @@ final class TableExchange {
     void updateDigests() {
         long keysHash = accessKeys.savedHash();
         boolean lacksKeys = keysHash != 0 && keyAgreement.mayLack();
-        swim.setTableHashes(ring.tableHash(), buckets.hash() ^ keysHash ^ (lacksKeys ? LACKING : 0));
+        long ownHash = isMixed() ? buckets.hashOfOlderMembers() : buckets.hash();
+        swim.setTableHashes(ring.tableHash(), ownHash ^ keysHash ^ (lacksKeys ? LACKING : 0));
+    }
+
+    private boolean isMixed() {
+        if (mixedChanges != swim.changes()) {
+            mixedChanges = swim.changes();
+            isMixed = swim.records().values().stream().anyMatch(BucketRegistry::isOlder);
+        }
+        return isMixed;
+    }
+
+    boolean isFetchingBuckets() {
+        return isFetchingBuckets;
     }
 
     private long bucketsHash() {
@@ -104,8 +124,12 @@ final class TableExchange {
         accessKeysFrom.retainAll(swim.records().keySet());
     }
 
-    /** Merges the tables that a member has sent. */
-    void merge(NodeId from, Message.Exchange exchange, Now now, List<Effect> effects) {
+    /**
+     * Merges the tables that a member has sent.
+     *
+     * @return how many messages are to follow, from each side in turn
+     */
+    int merge(NodeId from, Message.Exchange exchange, Now now, List<Effect> effects) {
         Gossip gossip = exchange.gossip();
         RingSnapshot theirs = exchange.ring();
         boolean joins = clusterJoin.isUnderWay();
@@ -125,8 +149,15 @@ final class TableExchange {
         }
         Message.BucketTable table = exchange.buckets();
         AccessKeyTable theirKeys = exchange.accessKeys();
+        int answers = exchange.answersToFollow();
         if (table != null && !isOfAnotherRing(from, gossip)) {
-            buckets.merge(table, now, effects);
+            boolean hasNews = buckets.merge(table, now, effects);
+            if (!table.segments().isEmpty()) {
+                // Pages follow each other for as long as they bring news.
+                isFetchingBuckets = (hasNews || (answers > 0 && table.buckets().isEmpty()))
+                        && buckets.table().differsFrom(table.segments());
+                answers = isFetchingBuckets ? Math.max(answers, 2) : answers;
+            }
         }
         if (theirKeys != null && !isOfAnotherRing(from, gossip) && !isBehind(from)) {
             accessKeys.merge(theirKeys, effects);
@@ -135,6 +166,7 @@ final class TableExchange {
             accessKeysFrom.add(from);
         }
         noteSameKeys(from, gossip);
+        return answers;
     }
 
     /**
@@ -153,12 +185,19 @@ final class TableExchange {
             return false;
         }
         accessKeysFrom.add(from);
-        keyAgreement.sameKeys(from, gossip.bucketsHash() == bucketsHash());
+        isFetchingBuckets = false;
+        keyAgreement.sameKeys(from, isOurs(gossip.bucketsHash()));
         return true;
     }
 
     private boolean hasSameBuckets(Gossip gossip) {
-        return gossip.bucketsHash() == bucketsHash() || gossip.bucketsHash() == (bucketsHash() ^ LACKING);
+        return isOurs(gossip.bucketsHash()) || isOurs(gossip.bucketsHash() ^ LACKING);
+    }
+
+    /** The sender may not know of an older member that this node knows. Then it uses the newer hash. */
+    private boolean isOurs(long digest) {
+        long ofBuckets = digest ^ accessKeys.hash();
+        return ofBuckets == buckets.hash() || (isMixed() && ofBuckets == buckets.hashOfOlderMembers());
     }
 
     /** A member has answered a ping. */
@@ -219,21 +258,56 @@ final class TableExchange {
         boolean bucketsDiffer = !hasSameBuckets(gossip) && !isOfAnotherRing(from, gossip);
         if (isDue && (ringsDiffer || bucketsDiffer)) {
             lastExchangeNanos.put(from, nowNanos);
-            out.send(from, message(from, false, gossip, 1));
+            out.send(from, message(from, false, 1, ringsDiffer(gossip), differences(from, gossip, null, nowNanos)));
         }
     }
 
     /**
-     * A message with this node's member record and the tables that the receiver lacks.
+     * A message with this node's member record alone.
      *
      * @param to null if the receiver's id is not known
-     * @param theirs the receiver's digests; null if they are not known
      * @param answers how often the two sides shall still reply
      */
-    Message.Exchange message(@Nullable NodeId to, boolean withAllMembers, @Nullable Gossip theirs, int answers) {
+    Message.Exchange introduction(@Nullable NodeId to, boolean withAllMembers, int answers) {
+        return message(to, withAllMembers, answers, false, null);
+    }
+
+    /** A message with this node's member record and what the sender of {@code theirs} lacks. */
+    Message.Exchange reply(NodeId to, boolean withAllMembers, Message.Exchange theirs, int answers, long nowNanos) {
+        Gossip gossip = theirs.gossip();
+        return message(
+                to, withAllMembers, answers, ringsDiffer(gossip), differences(to, gossip, theirs.buckets(), nowNanos));
+    }
+
+    private boolean ringsDiffer(Gossip theirs) {
+        return theirs.ringHash() != ring.tableHash();
+    }
+
+    private Message.@Nullable BucketTable differences(
+            NodeId to, Gossip gossip, Message.@Nullable BucketTable theirs, long nowNanos) {
+        if (hasSameBuckets(gossip)) {
+            return null;
+        }
+        return isOlder(to)
+                ? buckets.forOlderMember(theirs)
+                : buckets.table().differences(theirs, TimeUnit.NANOSECONDS.toMillis(nowNanos));
+    }
+
+    private boolean isOlder(NodeId member) {
+        MemberRecord record = swim.records().get(member);
+        return record != null && BucketRegistry.isOlder(record);
+    }
+
+    /** @param table null if the receiver has the same buckets and keys */
+    private Message.Exchange message(
+            @Nullable NodeId to,
+            boolean withAllMembers,
+            int answers,
+            boolean lacksRing,
+            Message.@Nullable BucketTable table) {
         updateDigests();
-        boolean sendsRing = theirs != null && theirs.ringHash() != ring.tableHash() && !clusterJoin.isUnderWay();
-        boolean sendsBuckets = theirs != null && !hasSameBuckets(theirs) && !clusterJoin.isUnderWay();
+        boolean sendsRing = lacksRing && !clusterJoin.isUnderWay();
+        boolean sendsBuckets = table != null && !clusterJoin.isUnderWay();
         return new Message.Exchange(
                 settings.cluster(),
                 settings.partitions(),
@@ -242,7 +316,7 @@ final class TableExchange {
                 answers,
                 withAllMembers ? swim.fullGossip() : swim.introduction(to),
                 sendsRing ? ring.table() : null,
-                sendsBuckets ? buckets.table().asMessage() : null,
+                sendsBuckets ? table : null,
                 sendsBuckets && !accessKeys.table().isOpen() ? accessKeys.table() : null);
     }
 
@@ -266,12 +340,16 @@ final class TableExchange {
         if (!ringChanged && !bucketsChanged) {
             return;
         }
-        lastPushNanos = nowNanos;
+        // A stream of changes of buckets must not put off the exchange with a member that has missed one.
+        if (ringChanged || nowNanos - lastPushNanos >= 2 * EXCHANGE_INTERVAL_NANOS) {
+            lastPushNanos = nowNanos;
+        }
+        Message.BucketTable changes = buckets.takeChanges();
         boolean isKnownToAll = !bucketsChanged && ring.tableHash() == receivedRingHash;
         if (!isKnownToAll || swim.someAlive(PUSH_FANOUT + 1).size() > PUSH_FANOUT) {
-            Gossip before = new Gossip(0, pushedRingHash, pushedBucketsHash, 0, List.of());
             for (NodeId peer : swim.someAlive(PUSH_FANOUT)) {
-                out.send(peer, message(peer, false, before, 0));
+                Message.BucketTable understood = isOlder(peer) ? changes.forOlderMembers() : changes;
+                out.send(peer, message(peer, false, 0, ringChanged, bucketsChanged ? understood : null));
             }
         }
         pushedRingHash = ringChanged ? ring.tableHash() : pushedRingHash;

@@ -1,9 +1,12 @@
 package dev.gramme.runtime.beans;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.catalogue.TableAgreement;
 import io.smallrye.mutiny.Uni;
+import java.util.Set;
 import java.util.SortedMap;
 
 /** The properties of the buckets. A bucket without properties of its own has the defaults. */
@@ -23,11 +26,26 @@ public interface Buckets {
     /** The properties of all buckets that have their own, by name. */
     SortedMap<String, BucketProperties> all();
 
+    /** The same, for searches that must not pass over all buckets. */
+    default Catalogue catalogue() {
+        return Catalogue.of(all());
+    }
+
     /**
-     * Sets a bucket's properties; the other nodes learn of them soon after. Fails with {@link IllegalArgumentException}
-     * if the properties are not valid.
+     * Sets the named properties of a bucket that holds no table; the other nodes learn of them soon after. Fails with
+     * {@link IllegalArgumentException} if the properties are not valid.
      */
-    Uni<BucketProperties> set(BucketProperties properties);
+    Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperties.Property> named);
+
+    /**
+     * Creates, updates or deletes a table. Fails with the exception that {@code change} throws, if any.
+     *
+     * @param prefix the beginning of the names of the table's buckets
+     */
+    Uni<TableAgreement.Outcome> changeTable(String prefix, TableAgreement.Change change);
+
+    /** Tells all members that the items of a deleted table are deleted too. */
+    Uni<?> emptied(BucketProperties retired);
 
     /** Tells all members that an index is built, so that none has to ask the partitions again. */
     void built(String bucket, Index index);

@@ -1,10 +1,11 @@
 package dev.gramme.runtime.loops;
 
 import dev.gramme.model.access.AccessKeyChange;
-import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Now;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.ControlPlane;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
@@ -14,6 +15,7 @@ import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.node.admin.ClusterSnapshot;
 import dev.gramme.protocol.node.admin.KeyComparison;
 import dev.gramme.runtime.NodeEnvironment;
+import dev.gramme.runtime.beans.NotReadyException;
 import dev.gramme.runtime.beans.RingAdmin;
 import io.smallrye.mutiny.Uni;
 import java.util.HashMap;
@@ -21,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 
 /**
  * Runs the control plane on a serial loop.
@@ -30,6 +33,9 @@ import java.util.function.Consumer;
  */
 public final class ControlLoop implements RingAdmin, AutoCloseable {
     private static final int MAX_QUEUED_TASKS = 4_096;
+
+    /** The size of the messages that may wait. Their senders notice by the digests what was dropped. */
+    private static final int MAX_QUEUED_BYTES = 8 << 20;
     /** The least time between two snapshots while the members change. */
     private static final long SNAPSHOT_NANOS = 75_000_000L;
     /** The least time between two snapshots while only the times since the members were last heard change. */
@@ -77,14 +83,12 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
         loop.start();
     }
 
-    /** Takes an event that may be lost without harm, such as a message from another node. */
-    void offer(Event event) {
+    /** Takes an event about a message from or to another node. It may be lost without harm. */
+    void offer(Event event, Message message) {
         if (event instanceof Event.Received) {
             received.increment();
         }
-        if (loop.hasRoom()) {
-            execute(event);
-        }
+        loop.offer(() -> handle(event), MessageCodec.sizeHint(message), MAX_QUEUED_BYTES);
     }
 
     /** Takes an event that must not be lost. */
@@ -92,15 +96,19 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
         loop.execute(() -> handle(event));
     }
 
-    public void setBucket(BucketProperties properties, Consumer<Effect.BucketSet> done) {
+    /**
+     * Hands over an event that an {@link Effect.BucketSet} answers, and calls back when its result is on the disk.
+     *
+     * @param event makes the event from the number of the request
+     */
+    public void changeBuckets(LongFunction<Event> event, Consumer<Effect.BucketSet> done) {
         if (!loop.hasRoom()) {
-            done.accept(new Effect.BucketSet(0, properties, OVERLOADED));
-            return;
+            throw new NotReadyException(OVERLOADED);
         }
         loop.execute(() -> {
             long request = nextRequest++;
             bucketsWaiting.put(request, set -> environment.afterWrites(() -> done.accept(set)));
-            handle(new Event.SetBucket(request, properties));
+            handle(event.apply(request));
         });
     }
 
@@ -256,7 +264,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
                 snapshotChanges = -1;
                 environment.publishView(view.view());
             }
-            case Effect.PublishBuckets buckets -> environment.publishBuckets(buckets.buckets());
+            case Effect.PublishBuckets buckets -> environment.publishBuckets(buckets.buckets(), buckets.changed());
             case Effect.PublishAccessKeys keys -> environment.publishAccessKeys(keys.accessKeys());
             case Effect.PersistTopology keep -> environment.persistTopology(keep);
             case Effect.BucketSet set -> answer(set);

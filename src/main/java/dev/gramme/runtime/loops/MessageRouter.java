@@ -24,7 +24,7 @@ public record MessageRouter(DataLoops loops, ControlLoop control, LoadReports lo
             case IndexRequest request ->
                 request.byLoop(loops::numberOf)
                         .forEach((loop, part) -> loops.all().get(loop).offer(new Event.Received(from, part)));
-            case Message.Control ignored -> control.offer(new Event.Received(from, message));
+            case Message.Control ignored -> control.offer(new Event.Received(from, message), message);
             case Message.Load load -> loadReports.received(from, load);
         }
     }
@@ -39,7 +39,7 @@ public record MessageRouter(DataLoops loops, ControlLoop control, LoadReports lo
             case Message.KeyReply ignored -> {
                 // The node that asked notices by its own deadline, and asks again if it needs to.
             }
-            case Message.Control ignored -> control.offer(new Event.Undeliverable(to, message));
+            case Message.Control ignored -> control.offer(new Event.Undeliverable(to, message), message);
             case Message.Load load -> loadReports.undeliverable(load);
         }
     }

@@ -7,6 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -53,6 +54,9 @@ public final class SerialLoop implements AutoCloseable {
      */
     private final AtomicInteger pending = new AtomicInteger();
 
+    /** The size of the {@linkplain #offer offered} tasks that wait. */
+    private final AtomicLong queuedBytes = new AtomicLong();
+
     private final int maxQueued;
     private final Ticks ticks;
     private final Consumer<Throwable> onFailure;
@@ -95,6 +99,20 @@ public final class SerialLoop implements AutoCloseable {
      */
     boolean hasRoom() {
         return !closed && pending.get() < maxQueued;
+    }
+
+    /**
+     * Takes a task that holds on to some bytes, unless there is no {@linkplain #hasRoom room} or such tasks wait with
+     * {@code maxBytes} already.
+     */
+    void offer(Runnable task, int bytes, int maxBytes) {
+        if (hasRoom() && queuedBytes.get() < maxBytes) {
+            queuedBytes.addAndGet(bytes);
+            execute(() -> {
+                queuedBytes.addAndGet(-bytes);
+                task.run();
+            });
+        }
     }
 
     /**

@@ -3,7 +3,7 @@
 import { get, request } from '../api.js';
 import { agrees } from '../dialog.js';
 import { html, nothing } from '../lib.js';
-import { kindOf, linkTo, nameOf } from '../keys.js';
+import { isOfTable, kindOf, linkTo, nameOf } from '../keys.js';
 import { download, fromFile, read, remove, write } from '../values.js';
 import { deletes } from './deletes.js';
 import { pages } from './pages.js';
@@ -18,6 +18,11 @@ const POLICIES = {
   merge: 'merge them (JSON documents)',
   strong: 'allow none (a strong bucket)',
 };
+
+const TABLE = html`<section class="panel" id="table">
+  <h2>A table</h2>
+  <p>This bucket belongs to a table. Change the table and its items through DynamoDB's API.</p>
+</section>`;
 
 export async function showBucket(page, bucket) {
   const path = `v1/kv/${encodeURIComponent(bucket)}`;
@@ -71,7 +76,9 @@ function view(page, properties, prefix, keys, next, running) {
         </section>
         ${pages(page, next && { cursor: next })}
       </div>
-      <div class="stack">${upload(page, bucket)}${settings(page, properties)}${running.panel()}</div>
+      <div class="stack">
+        ${isOfTable(bucket) ? TABLE : [upload(page, bucket), settings(page, properties)]}${running.panel()}
+      </div>
     </div>`;
 }
 
@@ -139,17 +146,18 @@ function settings(page, { bucket, conflictPolicy, resolve, n, r, w, ttlSeconds, 
     const addsRecords = fields.records.checked && !records;
     const stays = 'The bucket will allow records for good, and the cluster will refuse nodes with an older program.';
     if (addsRecords && !(await agrees(stays, 'Allow records'))) return undefined;
-    await request(`v1/buckets/${encodeURIComponent(bucket)}`, {
-      method: 'PUT',
-      json: {
-        conflictPolicy: policy,
-        resolve: fields.resolve.value,
-        r: Number(fields.r.value),
-        w: Number(fields.w.value),
-        ttlSeconds: Number(fields.ttl.value),
-        ...(addsRecords ? { records: true } : {}),
-      },
-    });
+    const shown = { conflictPolicy, resolve, r, w, ttlSeconds };
+    const wanted = {
+      conflictPolicy: policy,
+      resolve: fields.resolve.value,
+      r: Number(fields.r.value),
+      w: Number(fields.w.value),
+      ttlSeconds: Number(fields.ttl.value),
+      ...(addsRecords ? { records: true } : {}),
+    };
+    // Only the edits, so that the form does not undo what others have set since it was shown.
+    const edits = Object.entries(wanted).filter(([name, value]) => value !== shown[name]);
+    await request(`v1/buckets/${encodeURIComponent(bucket)}`, { method: 'PUT', json: Object.fromEntries(edits) });
     page.reload();
     return 'The properties are saved. All nodes know them in a moment.';
   });

@@ -2,7 +2,7 @@
 
 import { bytes, duration, time } from '../format.js';
 import { html, nothing } from '../lib.js';
-import { nameOf } from '../keys.js';
+import { isOfTable, nameOf } from '../keys.js';
 import { download, kept, write } from '../values.js';
 import { linesOf, withLineEndsOf } from '../diff.js';
 
@@ -14,8 +14,12 @@ export function value({ page, bucket, key, found, removal }) {
   if (!only) {
     return html`<section class="panel" id="value">
       <h2>${nameOf(key)} has no value</h2>
-      <p class="quiet">It was never written, or was deleted, or has expired. You can write one.</p>
-      ${editor({ page, bucket, key, found, text: '', base: { contentType: 'text/plain' }, action: 'Write' })}
+      <p class="quiet">It was never written, or was deleted, or has expired.</p>
+      ${
+        isOfTable(bucket)
+          ? nothing
+          : editor({ page, bucket, key, found, text: '', base: { contentType: 'text/plain' }, action: 'Write' })
+      }
     </section>`;
   }
   const isCut = only.text?.length > SHOWN_CHARACTERS;
@@ -37,7 +41,7 @@ ${
       </div>
     </section>
     ${
-      only.text === undefined
+      only.text === undefined || isOfTable(bucket)
         ? nothing
         : html`<details class="panel" id="change">
             <summary>Change the value</summary>

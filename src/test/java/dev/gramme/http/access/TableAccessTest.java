@@ -56,6 +56,16 @@ class TableAccessTest {
     }
 
     @Test
+    void a_table_that_is_named_after_another_one_and_its_hash_is_not_taken_for_it() {
+        String name = TableBuckets.prefix("pay")
+                .substring(TableBuckets.PREFIX.length())
+                .replaceAll("\\.$", "");
+
+        assertThat(client("pay").may(Right.READ, bucketOf(name))).isFalse();
+        assertThat(client(name).may(Right.READ, bucketOf(name))).isTrue();
+    }
+
+    @Test
     void every_bucket_that_could_hold_the_table_counts_and_no_other() {
         assertThatThrownBy(() -> client("d*").require(Right.READ, TableBuckets.prefix("pay") + "x.y", Bytes.EMPTY))
                 .hasMessageContaining("lacks the right read for the table pay");

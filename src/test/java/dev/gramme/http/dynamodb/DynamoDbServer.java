@@ -12,6 +12,7 @@ import dev.gramme.http.access.ClientCertificates;
 import dev.gramme.http.access.IdentityProvider;
 import dev.gramme.http.listing.IndexBuilds;
 import dev.gramme.it.harness.DynamoDb;
+import dev.gramme.http.rest.kv.RestRoutes;
 import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.access.Grant;
@@ -129,6 +130,7 @@ final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, Afte
         toClose.push(node::close);
         node.awaitReady();
         endpoint(config, meters).addRoute(router);
+        RestRoutes.add(router, node, new RestLimits(config, node.ring()), new RequestRunner(meters, auditLog, memory));
 
         HttpClient http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -180,7 +182,7 @@ final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, Afte
 
     @Override
     public void afterEach(ExtensionContext context) {
-        tables.all().keySet().forEach(name -> await(tables.delete(name)));
+        tables.all().keySet().forEach(name -> await(tables.delete(name, evenIfProtected -> {})));
     }
 
     @Override
@@ -247,7 +249,8 @@ final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, Afte
     void runUpkeep() {
         // On an event loop, as its timer would: writes take their turns there.
         await(Uni.createFrom()
-                .deferred(() -> upkeep.deleteExpiredItems().chain(upkeep::emptyDeletedTables))
+                .deferred(() ->
+                        upkeep.deleteExpiredItems().chain(upkeep::finishChanges).chain(upkeep::emptyDeletedTables))
                 .runSubscriptionOn(task -> vertx.runOnContext(ignored -> task.run())));
     }
 

@@ -4,6 +4,8 @@ import static dev.gramme.http.dynamodb.DynamoDbServer.eventually;
 import static dev.gramme.http.dynamodb.TableSpec.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.request.Action;
@@ -11,9 +13,15 @@ import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.table.WireItems;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -118,6 +126,28 @@ class TableUpkeepTest {
         });
 
         assertThat(DynamoDbServer.await(items.get(stored, key, true))).isEmpty();
+    }
+
+    @Test
+    void a_deletion_that_was_agreed_by_a_node_that_then_stopped_is_finished() {
+        dynamo.create(table("doomed", "id:S"));
+        BucketProperties bucket = dynamo.stored("doomed").bucket();
+        Bytes deleted = MessageCodec.encode(
+                new Message.BucketTable(List.of(bucket.retired().at(bucket.time() + 2))));
+        DynamoDbServer.await(dynamo.node()
+                .coordinator()
+                .put(new PutCommand(
+                                Key.of(Catalogue.AGREEMENTS, TableBuckets.prefix("doomed")),
+                                CausalContext.EMPTY,
+                                0,
+                                Content.value(deleted, "").withIdempotencyKey(Bytes.utf8("stopped")),
+                                RequestOptions.DEFAULT)
+                        .withMode(Terms.NONE)));
+        dynamo.send("DescribeTable", "{TableName:'doomed'}").isOk();
+
+        dynamo.runUpkeep();
+
+        dynamo.send("DescribeTable", "{TableName:'doomed'}").isRefused("ResourceNotFoundException");
     }
 
     @Test

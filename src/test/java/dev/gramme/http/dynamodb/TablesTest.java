@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -183,6 +185,23 @@ class TablesTest {
         tags("TagResource", "Tags:[{Key:'b', Value:'3'}]").is("{}");
         tags("UntagResource", "TagKeys:['a']").is("{}");
         dynamo.send("ListTagsOfResource", "{ResourceArn:'%s'}", ARN).is("{Tags:[{Key:'b', Value:'3'}]}");
+    }
+
+    @Test
+    void concurrent_changes_of_a_table_are_all_kept() {
+        String arn = "arn:aws:dynamodb:us-east-1:000000000000:table/shop";
+        dynamo.create(table("shop", "id:S"));
+
+        IntStream.range(0, 8)
+                .mapToObj(i -> CompletableFuture.runAsync(
+                        () -> dynamo.send("TagResource", "{ResourceArn:'%s', Tags:[{Key:'k%d', Value:''}]}", arn, i)
+                                .isOk(),
+                        Thread::startVirtualThread))
+                .toList()
+                .forEach(CompletableFuture::join);
+
+        assertThat(dynamo.stored("shop").table().definition().path("Tags").size())
+                .isEqualTo(8);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.cli.backup.BackupListing;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
@@ -132,7 +133,8 @@ class ReleasedValuesTest {
                  "raw": {"B": "AP8="}, "more": {"M": {"list": {"L": [{"BOOL": true}, {"NULL": true}]}}}}
                 """)));
         for (String name : List.of("stock", "visits")) {
-            BucketProperties bucket = TableBuckets.of(name, BUCKETS).getLast();
+            BucketProperties bucket = TableBuckets.inUse(TableBuckets.prefix(name), Catalogue.of(BUCKETS))
+                    .getLast();
             Table table = Objects.requireNonNull(Table.parse(
                     bucket.bucket(), Objects.requireNonNull(bucket.table()).text()));
             assertThat(table.isAlwaysWritable()).isEqualTo(name.equals("visits"));

@@ -433,9 +433,12 @@ final class RandomMessages {
                                     List.of(new Index(text(), List.of(text(), text()), number(), random.nextBoolean())))
                             : Indexes.NONE,
                     random.nextInt(8) == 0 ? new TableDefinition(text(), random.nextBoolean()) : null,
-                    number()));
+                    number(),
+                    random.nextInt(8) == 0
+                            ? List.of(number(), number(), number(), number(), number(), number())
+                            : List.of()));
         }
-        return new Message.BucketTable(buckets);
+        return new Message.BucketTable(buckets, random.nextInt(8) == 0 ? List.of(random.nextLong(), 0L) : List.of());
     }
 
     private AccessKeyTable accessKeys() {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.ring.NodeId;
@@ -83,13 +84,20 @@ class BucketConvergenceTest {
     }
 
     @Test
-    void the_number_of_buckets_with_properties_is_limited() {
-        Process first = cluster.start(1);
-        for (int i = 0; i < BucketProperties.MAX_BUCKETS_WITH_PROPERTIES; i++) {
-            set(first, "b" + i, 1, 1);
+    void more_buckets_than_an_older_version_can_hold_and_a_member_with_that_version_exclude_each_other() {
+        BucketRegistry registry = new BucketRegistry(3, new TreeMap<>());
+        List<Effect> effects = new ArrayList<>();
+        for (int i = 0; i < 1_024; i++) {
+            assertTrue(set(registry, BucketProperties.defaults("b" + i, 3), List.of(member(13)), effects));
         }
-        assertObjection(first, "more", 1, 1, "1024 buckets have properties");
-        assertEquals(2, set(first, "b7", 2, 1).r());
+
+        assertFalse(set(registry, BucketProperties.defaults("more", 3), List.of(member(13)), effects));
+        assertTrue(((Effect.BucketSet) effects.getLast()).error().startsWith("1024 buckets have properties"));
+        assertTrue(set(registry, BucketProperties.defaults("b7", 3), List.of(member(13)), effects));
+        assertEquals("", registry.objectionTo(member(13)));
+
+        assertTrue(set(registry, BucketProperties.defaults("more", 3), List.of(member(14)), effects));
+        assertTrue(registry.objectionTo(member(13)).contains("can't hold as many buckets"));
     }
 
     @Test
@@ -98,10 +106,10 @@ class BucketConvergenceTest {
         long far = 1_000_000_000L << 16;
         BucketProperties ahead = new BucketProperties("users", ConflictPolicy.SIBLINGS, 1, 1, far);
         registry.merge(new Message.BucketTable(List.of(ahead)), new Now(0, 1_000), new ArrayList<>());
-        assertEquals(ahead, registry.table().byBucket().get("users"));
+        assertEquals(ahead, registry.table().catalogue().get("users"));
         BucketProperties asked = new BucketProperties("users", ConflictPolicy.SIBLINGS, 2, 2, 0);
         set(registry, asked, List.of(), new ArrayList<>());
-        assertEquals(2, registry.table().byBucket().get("users").r());
+        assertEquals(2, registry.table().catalogue().get("users").r());
     }
 
     @Test
@@ -117,7 +125,7 @@ class BucketConvergenceTest {
                 error);
         MemberRecord knows = member(MessageCodec.FORMAT);
         assertTrue(set(registry, asked, List.of(knows), effects));
-        assertTrue(registry.table().byBucket().get("users").resolvesToLatest());
+        assertTrue(registry.table().catalogue().get("users").resolvesToLatest());
     }
 
     @Test
@@ -129,7 +137,7 @@ class BucketConvergenceTest {
                 "n12 runs a program (gramme 12) that does not know conflictPolicy merge yet: start the new program"
                         + " there first, or remove it",
                 ((Effect.BucketSet) effects.getFirst()).error());
-        assertTrue(registry.table().byBucket().isEmpty());
+        assertTrue(registry.table().catalogue().isEmpty());
         assertTrue(set(registry, MERGING, List.of(member(MessageCodec.FORMAT)), effects));
     }
 
@@ -185,7 +193,8 @@ class BucketConvergenceTest {
                 ((Effect.BucketSet) effects.getFirst()).error());
 
         assertTrue(set(registry, tagged, List.of(member(14)), effects));
-        assertEquals(14, MessageCodec.encode(registry.table().asMessage()).array()[0]);
+        assertEquals(
+                14, MessageCodec.encode(registry.table().differences(null, 0)).array()[0]);
         assertTrue(registry.objectionTo(member(13)).contains("indexes over arrays, which the bucket carts has"));
 
         assertTrue(set(registry, plain, List.of(member(13)), effects));
@@ -238,7 +247,7 @@ class BucketConvergenceTest {
         BucketRegistry registry = new BucketRegistry(3, table);
         List<Effect> effects = new ArrayList<>();
         registry.start(new Now(0, 0), effects);
-        assertEquals(List.of(new Effect.PublishBuckets(table)), effects);
+        assertEquals(List.of(new Effect.PublishBuckets(Catalogue.of(table), List.of())), effects);
         effects.clear();
         registry.merge(
                 new Message.BucketTable(List.of(

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
@@ -239,7 +240,7 @@ class QuarantinePlannerTest {
         mint(key(1), null);
         VersionSet state = disk.owned.get(key(1));
         replica = runId();
-        ClusterState clusterState = new ClusterState(cluster.view(), new TreeMap<>(), promised());
+        ClusterState clusterState = new ClusterState(cluster.view(), Catalogue.EMPTY, promised());
         List<Key> kept = new ArrayList<>();
         for (long fence = PROMISED; fence < PROMISED + 3; fence++) {
             Key key = key((int) fence);

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.tombstone;
 
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Liveness;
@@ -112,7 +113,7 @@ final class PurgeFixture {
             topology.members().forEach(member -> liveness.put(member, Liveness.UP));
             ClusterState clusterState = new ClusterState(
                     new ClusterView(topology, liveness, nonMembers, new TreeMap<>(), new TreeMap<>()),
-                    new TreeMap<>(),
+                    Catalogue.EMPTY,
                     fences);
             return new EventContext(clusterState, new Now(nanos, nanos / 1_000_000), store);
         }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -43,7 +44,7 @@ class PartitionCleanupTest {
     private static final NodeId OTHER = new NodeId("n2");
     private static final int PARTITION = 0;
     private static final ClusterState CLUSTER =
-            new ClusterState(new ClusterView(ring(2, OTHER), new TreeMap<>()), new TreeMap<>(), PurgeFences.NONE);
+            new ClusterState(new ClusterView(ring(2, OTHER), new TreeMap<>()), Catalogue.EMPTY, PurgeFences.NONE);
 
     private final Disk disk = new Disk();
     private final PartitionCleanup cleanup =

@@ -57,6 +57,19 @@ class SerialLoopTest {
     }
 
     @Test
+    void offered_tasks_are_dropped_while_others_with_too_many_bytes_wait() throws InterruptedException {
+        for (String name : new String[] {"first", "second", "dropped"}) {
+            loop.offer(() -> done.add(name), 600, 1_000);
+        }
+        loop.start();
+        assertEquals("first", next());
+        assertEquals("second", next());
+
+        loop.offer(() -> done.add("later"), 600, 1_000);
+        assertEquals("later", next());
+    }
+
+    @Test
     void a_task_may_make_the_next_tick_sooner() throws InterruptedException {
         loop.start();
         loop.execute(() -> dueNanos = System.nanoTime());

@@ -18,6 +18,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.codec.ContextToken;
 import dev.gramme.protocol.node.admin.Explanation;
 import dev.gramme.runtime.beans.Buckets;
@@ -30,6 +31,7 @@ import dev.gramme.sim.history.Bucket;
 import dev.gramme.sim.history.Write;
 import io.smallrye.mutiny.Uni;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
@@ -151,8 +153,18 @@ final class RestCoordinator implements RequestCoordinator, Buckets, CausalContex
     }
 
     @Override
-    public Uni<BucketProperties> set(BucketProperties properties) {
+    public Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperties.Property> named) {
         throw new UnsupportedOperationException("writes change no bucket");
+    }
+
+    @Override
+    public Uni<TableAgreement.Outcome> changeTable(String prefix, TableAgreement.Change change) {
+        throw new UnsupportedOperationException("writes change no table");
+    }
+
+    @Override
+    public Uni<?> emptied(BucketProperties retired) {
+        throw new UnsupportedOperationException("writes change no table");
     }
 
     @Override

@@ -72,8 +72,26 @@ public final class OlderPrograms {
             return message;
         }
         int newest = Math.min(formatOf(from), formatOf(to));
-        Message understood = FormatDowngrade.of(message, newest);
+        Message understood = FormatDowngrade.of(
+                newest < MessageCodec.FORMAT_OF_CATALOGUES ? withOlderBuckets(message) : message, newest);
         return MessageCodec.formatOf(understood) > newest ? null : understood;
+    }
+
+    /** The sender does this itself in production, where the records of members tell their versions. */
+    private static Message withOlderBuckets(Message message) {
+        if (!(message instanceof Message.Exchange m) || m.buckets() == null) {
+            return message;
+        }
+        return new Message.Exchange(
+                m.cluster(),
+                m.partitions(),
+                m.replicas(),
+                m.lineage(),
+                m.answersToFollow(),
+                m.gossip(),
+                m.ring(),
+                m.buckets().forOlderMembers(),
+                m.accessKeys());
     }
 
     /** Returns the context that clients get. While programs differ, it has to be one that each of them understands. */

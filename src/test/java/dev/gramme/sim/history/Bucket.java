@@ -1,5 +1,6 @@
 package dev.gramme.sim.history;
 
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.index.Entries;
@@ -30,7 +31,9 @@ public final class Bucket {
     }
 
     public static boolean isStrong(Key key) {
-        return key.bucket().equals(STRONG) || key.bucket().equals(indexed(ConflictPolicy.STRONG));
+        return key.bucket().equals(STRONG)
+                || key.bucket().equals(Catalogue.AGREEMENTS)
+                || key.bucket().equals(indexed(ConflictPolicy.STRONG));
     }
 
     public static boolean hasDocuments(Key key) {

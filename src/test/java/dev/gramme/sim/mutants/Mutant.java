@@ -5,6 +5,7 @@ import dev.gramme.sim.Scenario;
 import dev.gramme.sim.Tampering;
 import dev.gramme.sim.checks.AcknowledgementsAreDurable;
 import dev.gramme.sim.checks.BackgroundWorkIsAdmitted;
+import dev.gramme.sim.checks.CatalogueKeepsChanges;
 import dev.gramme.sim.checks.ClusterConverges;
 import dev.gramme.sim.checks.IdempotencyKeysNameOneWrite;
 import dev.gramme.sim.checks.IndexesEqualTheirValues;
@@ -51,6 +52,22 @@ enum Mutant {
     BUILDS_NOTHING("indexes", IndexesEqualTheirValues.class, IndexMutants.BuildsNothing::new),
     NEVER_CHECKS_ENTRIES(
             "indexes beside a lost disk", IndexesEqualTheirValues.class, IndexMutants.NeverChecksEntries::new),
+    SETS_ALL_PROPERTIES(
+            "the catalogue during network partitions",
+            CatalogueKeepsChanges.class,
+            CatalogueMutants.SetsAllProperties::new),
+    CHANGES_TABLES_ALONE(
+            "the catalogue during network partitions",
+            CatalogueKeepsChanges.class,
+            CatalogueMutants.ChangesTablesAlone::new),
+    OVERWRITES_TABLES(
+            "the catalogue during network partitions",
+            CatalogueKeepsChanges.class,
+            CatalogueMutants.OverwritesTables::new),
+    SENDS_WHOLE_CATALOGUE(
+            "the catalogue during network partitions",
+            CatalogueKeepsChanges.class,
+            CatalogueMutants.SendsWholeCatalogue::new),
     LOSES_HINTS_AT_RESTART(
             "a flapping node crashes", AcknowledgedWritesSurvive.class, DiskMutants.LosesHintsAtRestart::new),
     KEEPS_ACTORS_AFTER_CRASH(

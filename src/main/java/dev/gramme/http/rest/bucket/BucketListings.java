@@ -8,6 +8,7 @@ import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.listing.BucketListing;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.beans.RingAdmin;
@@ -40,8 +41,7 @@ public class BucketListings {
         return new BucketListing(
                         coordinator,
                         partitions,
-                        buckets.all().values().stream()
-                                .filter(bucket -> !bucket.isRetired())
+                        buckets.catalogue().list(Catalogue.Kind.USED).stream()
                                 .map(BucketProperties::bucket)
                                 .collect(Collectors.toSet()),
                         after)

@@ -12,15 +12,20 @@ import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
 import dev.gramme.http.RestLimits;
+import dev.gramme.http.TableChanges;
 import dev.gramme.http.rest.JsonBody;
 import dev.gramme.http.rest.ReadParameters;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperties.Property;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
+import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.Buckets;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.http.HttpHeaders;
@@ -33,6 +38,7 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,6 +58,7 @@ public class BucketResource {
     private static final Set<String> IGNORED = Set.of("bucket", "n", "droppedIndexes");
 
     private final Buckets buckets;
+    private final AccessKeys accessKeys;
     private final StrongBuckets strongBuckets;
     private final BucketListings listings;
     private final RequestRunner requestRunner;
@@ -59,11 +66,13 @@ public class BucketResource {
 
     public BucketResource(
             Buckets buckets,
+            AccessKeys accessKeys,
             StrongBuckets strongBuckets,
             BucketListings listings,
             RequestRunner requestRunner,
             RestLimits limits) {
         this.buckets = buckets;
+        this.accessKeys = accessKeys;
         this.strongBuckets = strongBuckets;
         this.listings = listings;
         this.requestRunner = requestRunner;
@@ -93,19 +102,93 @@ public class BucketResource {
             JsonBody.checkType(http.request().getHeader(HttpHeaders.CONTENT_TYPE));
             return AdminBody.read(http, MAX_BODY_BYTES, limits.bodyMillis(), ProblemKind.BODY_TOO_LARGE)
                     .invoke(body -> AuditLog.describe(http, body))
-                    .map(body -> changed(current, JsonBody.parse(body)))
-                    .chain(wanted -> wanted.policy() == ConflictPolicy.STRONG && current.policy() != wanted.policy()
-                            ? strongBuckets.begin(wanted)
-                            : buckets.set(wanted))
-                    // The client's next request, with a sort key or an index, may go to another member.
-                    .call(set -> set.hasRecords() != current.hasRecords()
-                                    || !set.indexes().equals(current.indexes())
-                            ? strongBuckets.uninformedMembers()
-                            : Uni.createFrom().voidItem())
+                    .chain(body -> set(current, JsonBody.parse(body)))
                     .map(set -> Reply.json(200, json(set, buckets.replicas(), droppedIndexes(current, set))))
                     .onFailure(IllegalArgumentException.class)
                     .transform(failure -> JsonBody.invalid(String.valueOf(failure.getMessage())));
         });
+    }
+
+    private Uni<BucketProperties> set(BucketProperties current, ObjectNode change) {
+        BucketProperties wanted = changed(current, change);
+        Set<Property> named = named(change);
+        if (TableBuckets.isReserved(current.bucket())) {
+            return setOfTable(current, wanted, change, named);
+        }
+        if (!Objects.equals(wanted.table(), current.table())) {
+            throw JsonBody.invalid("only the bucket of a table has the property table: use CreateTable");
+        }
+        boolean becomesStrong = wanted.policy() == ConflictPolicy.STRONG && current.policy() != wanted.policy();
+        if (becomesStrong) {
+            named.addAll(List.of(Property.POLICY, Property.R, Property.W));
+        }
+        return (becomesStrong ? strongBuckets.begin(wanted, named) : buckets.set(wanted, named))
+                // The client's next request, with a sort key or an index, may go to another member.
+                .call(set -> set.hasRecords() != current.hasRecords()
+                                || !set.indexes().equals(current.indexes())
+                        ? strongBuckets.uninformedMembers()
+                        : Uni.createFrom().voidItem());
+    }
+
+    private static Set<Property> named(ObjectNode change) {
+        Set<Property> named = EnumSet.allOf(Property.class);
+        named.removeIf(property -> !change.has(
+                switch (property) {
+                    case POLICY -> "conflictPolicy";
+                    case R -> "r";
+                    case W -> "w";
+                    case TTL -> "ttlSeconds";
+                    case RESOLVE -> "resolve";
+                    case INDEXES -> "indexes";
+                }));
+        return named;
+    }
+
+    /**
+     * The properties of a table's bucket follow from its definition. A request may repeat them, or restore the table. A
+     * backup may also have items of a deleted table, for which the bucket must allow records.
+     */
+    private Uni<BucketProperties> setOfTable(
+            BucketProperties current, BucketProperties wanted, ObjectNode change, Set<Property> named) {
+        String bucket = current.bucket();
+        if (change.hasNonNull("table") && (current.table() == null || current.isRetired())) {
+            return restoreTable(bucket, change.path("table").asText());
+        }
+        if (json(wanted).equals(json(current))) {
+            return Uni.createFrom().item(current);
+        }
+        if (current.table() == null && named.isEmpty() && wanted.policy() == current.policy()) {
+            return buckets.set(wanted, named).call(strongBuckets::uninformedMembers);
+        }
+        throw Problem.of(
+                        ProblemKind.BUCKET_REFUSED,
+                        "the bucket " + bucket + " belongs to a table, which decides its properties")
+                .withHint("Change the table through DynamoDB's API, for example with UpdateTable or UpdateTimeToLive.")
+                .withOutcome(Problem.FAILED)
+                .toException();
+    }
+
+    private Uni<BucketProperties> restoreTable(String bucket, String definition) {
+        Table table = Table.parse(bucket, definition);
+        if (table == null || !TableBuckets.fits(bucket, table)) {
+            throw JsonBody.invalid("table must be the definition that a backup has for the bucket " + bucket);
+        }
+        BucketProperties restored = TableBuckets.properties(bucket, table, false, buckets.replicas());
+        return TableChanges.agree(buckets, accessKeys, TableBuckets.prefixOf(bucket), present -> {
+                    if (present == null) {
+                        return restored;
+                    }
+                    if (present.bucket().equals(bucket) && Objects.equals(present.table(), restored.table())) {
+                        return null;
+                    }
+                    throw Problem.of(
+                                    ProblemKind.BUCKET_REFUSED,
+                                    "the table " + table.name() + " exists already, in the bucket " + present.bucket())
+                            .withHint("Delete that table first.")
+                            .withOutcome(Problem.FAILED)
+                            .toException();
+                })
+                .map(agreed -> buckets.properties(bucket));
     }
 
     /** The current properties with the changes from the body. */

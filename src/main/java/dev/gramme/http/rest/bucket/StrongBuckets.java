@@ -15,6 +15,7 @@ import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
+import java.util.Set;
 
 /** Makes buckets strong. That needs all members: one that has not heard of it would still take plain writes. */
 @ApplicationScoped
@@ -32,7 +33,7 @@ public class StrongBuckets {
     }
 
     /** Sets the properties if all members are up and the bucket is empty, and waits until all members have them. */
-    Uni<BucketProperties> begin(BucketProperties strong) {
+    Uni<BucketProperties> begin(BucketProperties strong, Set<BucketProperties.Property> named) {
         String bucket = strong.bucket();
         return uninformedMembers()
                 .invoke(away -> {
@@ -47,7 +48,7 @@ public class StrongBuckets {
                     }
                 })
                 .chain(() -> refuseUnlessEmpty(everyKeyOf(bucket)))
-                .chain(() -> buckets.set(strong))
+                .chain(() -> buckets.set(strong, named))
                 .call(() -> uninformedMembers().invoke(away -> {
                     if (!away.isEmpty()) {
                         throw Problem.of(

@@ -7,6 +7,7 @@ import dev.gramme.http.MeasuredOperation;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
 import dev.gramme.http.rest.bucket.BucketResource;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.node.admin.BackupReply;
@@ -130,8 +131,7 @@ public class BackupResource {
                 node.hints().values().stream().mapToLong(Long::longValue).sum(),
                 backups.promisedFences(),
                 owned,
-                buckets.all().values().stream()
-                        .filter(each -> !each.isRetired())
+                buckets.catalogue().list(Catalogue.Kind.USED).stream()
                         .map(each -> BucketResource.json(each, buckets.replicas()))
                         .toList(),
                 roots);

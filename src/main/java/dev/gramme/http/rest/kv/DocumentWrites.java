@@ -111,6 +111,7 @@ public class DocumentWrites {
 
     /** Changes parts of a document, and creates it if there is none. */
     Uni<Reply> patch(KvRequest request, Supplier<Uni<Bytes>> body) {
+        TableItems.refuseChange(request.key());
         return KvReplies.withoutReason(patchDocument(request, body), request, true);
     }
 

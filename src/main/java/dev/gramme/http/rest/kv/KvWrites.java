@@ -98,6 +98,7 @@ public class KvWrites {
         var metadata = ContentHeaders.metadata(headers, limits.metadataBytes());
         return body.get().chain(value -> {
             Content content = new Content(false, value, type, metadata, idempotencyKey, request.expiresMillis());
+            TableItems.checkPut(key, value, options.ttlSeconds(), buckets);
             if (isDocument) {
                 PutCommand command =
                         new PutCommand(key, seen.seen(), seen.time(), DocumentWrites.replacement(content), options);
@@ -165,6 +166,7 @@ public class KvWrites {
 
     /** Extends the expiry of the values that a read finds, and changes nothing else: see {@link Renewal}. */
     Uni<Reply> renew(RoutingContext http, Key key) {
+        TableItems.refuseChange(key);
         HttpServerRequest request = http.request();
         MultiMap headers = request.headers();
         // A client that sends a body wants to change the value, which a renewal does not do.

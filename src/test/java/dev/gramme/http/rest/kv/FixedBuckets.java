@@ -2,9 +2,11 @@ package dev.gramme.http.rest.kv;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Index;
+import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.runtime.beans.Buckets;
 import io.smallrye.mutiny.Uni;
 import java.util.Collections;
+import java.util.Set;
 import java.util.SortedMap;
 
 /** Buckets with the default properties, for parsers that ask for nothing else. */
@@ -20,8 +22,18 @@ record FixedBuckets(int replicas, int partitions) implements Buckets {
     }
 
     @Override
-    public Uni<BucketProperties> set(BucketProperties properties) {
+    public Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperties.Property> named) {
         return Uni.createFrom().failure(new IllegalArgumentException("these buckets do not change"));
+    }
+
+    @Override
+    public Uni<TableAgreement.Outcome> changeTable(String prefix, TableAgreement.Change change) {
+        throw new UnsupportedOperationException("these buckets hold no tables");
+    }
+
+    @Override
+    public Uni<?> emptied(BucketProperties retired) {
+        throw new UnsupportedOperationException("these buckets hold no tables");
     }
 
     @Override

@@ -1,0 +1,63 @@
+package dev.gramme.http.rest.kv;
+
+import dev.gramme.http.Problem;
+import dev.gramme.http.ProblemException;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.table.WireItems;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.runtime.beans.Buckets;
+
+/** Keeps writes over REST from damaging a table: they may only put and delete whole items, as an import does. */
+final class TableItems {
+    private TableItems() {}
+
+    /** @throws ProblemException if the key lies in the bucket of a table */
+    static void refuseChange(Key key) {
+        if (TableBuckets.isReserved(key.bucket())) {
+            throw refusal(key, "its items can't be patched or renewed");
+        }
+    }
+
+    /** @throws ProblemException if the key lies in the bucket of a table, and PutItem could not have written this */
+    static void checkPut(Key key, Bytes value, int ttlSeconds, Buckets buckets) {
+        if (!TableBuckets.isReserved(key.bucket())) {
+            return;
+        }
+        TableDefinition definition = buckets.properties(key.bucket()).table();
+        Table table = definition == null ? null : Table.parse(key.bucket(), definition.text());
+        if (table == null) {
+            throw refusal(key, "there is no such table");
+        }
+        if (ttlSeconds != TimeToLive.BUCKET_DEFAULT && ttlSeconds != TimeToLive.UNLIMITED) {
+            throw refusal(key, "its items expire only by the table's own setting");
+        }
+        Item item = StoredItems.decode(value);
+        // Decoding leaves out the attributes that it can't understand.
+        if (item.attributes().size() != StoredItems.parse(value).size()) {
+            throw refusal(key, "each attribute of an item needs a type, as in {\"id\":{\"S\":\"ann\"}}");
+        }
+        try {
+            table.checkItem(WireItems.checked(item));
+        } catch (Refusal refused) {
+            throw refusal(key, "the value is no item of it. " + refused.getMessage());
+        }
+        if (!Key.of(key.bucket(), table.nameOf(item), buckets.partitions()).equals(key)) {
+            throw refusal(key, "the item has another key than the one in the request");
+        }
+    }
+
+    private static ProblemException refusal(Key key, String why) {
+        return Problem.of(ProblemKind.BUCKET_REFUSED, "the bucket " + key.bucket() + " belongs to a table, and " + why)
+                .withHint("Write items through DynamoDB's API, or with gramme import --table.")
+                .withOutcome(Problem.FAILED)
+                .toException();
+    }
+}

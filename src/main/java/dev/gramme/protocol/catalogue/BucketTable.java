@@ -1,0 +1,233 @@
+package dev.gramme.protocol.catalogue;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.bucket.Indexes;
+import dev.gramme.model.request.TimeToLive;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.message.Message;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's catalogue, with the hashes by which it is compared with others. Nodes that merge the same properties in any
+ * order end with the same table. The cost of a change hardly depends on the table's size. Not thread-safe.
+ *
+ * <p>The hash of a bucket's name assigns it to a segment. Each segment remembers its latest {@link #MAX_RETIRED}
+ * deleted tables, which makes about 130,000 in all.
+ */
+public final class BucketTable {
+    static final int SEGMENTS = 1_024;
+    static final int MAX_RETIRED = 128;
+
+    /** A smaller table is sent whole, because that takes little more than the hashes of its segments. */
+    private static final int SMALL_BYTES = 32 << 10;
+
+    /** A page ends with the segment that reaches this size. */
+    static final int PAGE_BYTES = 512 << 10;
+
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+    private static final Comparator<BucketProperties> LATEST_FIRST =
+            Comparator.comparingLong(BucketProperties::time).reversed().thenComparing(BucketProperties::bucket);
+
+    /**
+     * An amount of catalogue.
+     *
+     * @param buckets without those of deleted tables
+     * @param characters of the definitions of tables
+     */
+    public record Size(int buckets, int indexes, long characters) {
+        public static final Size MAX = new Size(32_768, Indexes.MAX_OF_CLUSTER, 32 << 20);
+
+        /** For versions from before format 14, which send their table in one message. */
+        public static final Size MAX_OF_OLDER = new Size(1_024, Indexes.MAX_OF_CLUSTER, 2 << 20);
+
+        private Size plus(int times, @Nullable BucketProperties bucket) {
+            if (bucket == null || bucket.isRetired()) {
+                return this;
+            }
+            return new Size(
+                    buckets + times,
+                    indexes + times * bucket.indexes().all().size(),
+                    characters
+                            + (bucket.table() == null
+                                    ? 0
+                                    : (long) times * bucket.table().text().length()));
+        }
+    }
+
+    private final List<List<BucketProperties>> segments = Stream.<List<BucketProperties>>generate(ArrayList::new)
+            .limit(SEGMENTS)
+            .toList();
+    private final long[] hashes = new long[SEGMENTS];
+    private Catalogue catalogue = Catalogue.EMPTY;
+    private Size size = new Size(0, 0, 0);
+    private long bytes;
+    private long hash;
+
+    public Catalogue catalogue() {
+        return catalogue;
+    }
+
+    /** A hash that is equal for equal tables on all nodes. */
+    public long hash() {
+        return hash;
+    }
+
+    /**
+     * Merges other properties into this table. Invalid ones are left out, on every node alike.
+     *
+     * @return the buckets that have changed, as they are now
+     */
+    public List<BucketProperties> merge(Collection<BucketProperties> others, int replicas) {
+        List<BucketProperties> changed = new ArrayList<>();
+        for (BucketProperties other : others) {
+            BucketProperties present = catalogue.get(other.bucket());
+            if (!other.equals(present) && objection(other, replicas).isEmpty() && hasValidTimes(other)) {
+                BucketProperties merged = present == null ? other : present.merge(other);
+                if (!merged.equals(present) && replace(present, merged)) {
+                    changed.add(merged);
+                }
+            }
+        }
+        return changed;
+    }
+
+    private static boolean hasValidTimes(BucketProperties bucket) {
+        return bucket.time() > 0
+                && bucket.time() < Long.MAX_VALUE
+                && bucket.times().stream().allMatch(time -> time >= 0 && time <= bucket.time());
+    }
+
+    /** Returns false if this is a table that was deleted too long ago to be remembered, and nothing has changed. */
+    private boolean replace(@Nullable BucketProperties present, BucketProperties next) {
+        int segment = Math.floorMod(Catalogue.hashOf(next.bucket()), SEGMENTS);
+        List<BucketProperties> neighbours = segments.get(segment);
+        if (present != null) {
+            count(-1, present, segment);
+        }
+        count(1, next, segment);
+        catalogue = catalogue.with(next);
+        if (next.isRetired()
+                && neighbours.stream().filter(BucketProperties::isRetired).count() > MAX_RETIRED) {
+            BucketProperties oldest = neighbours.stream()
+                    .filter(BucketProperties::isRetired)
+                    .max(LATEST_FIRST)
+                    .orElseThrow();
+            count(-1, oldest, segment);
+            catalogue = catalogue.without(oldest.bucket());
+        }
+        return present != null || catalogue.containsKey(next.bucket());
+    }
+
+    /** @param times 1 to add the bucket to its segment and to the sums, -1 to take it out */
+    private void count(int times, BucketProperties bucket, int segment) {
+        if (times > 0) {
+            segments.get(segment).add(bucket);
+        } else {
+            segments.get(segment).remove(bucket);
+        }
+        long own = ByteBuffer.wrap(MessageCodec.encode(new Message.BucketTable(List.of(bucket)))
+                        .sha256()
+                        .array())
+                .getLong();
+        hashes[segment] ^= own;
+        hash ^= own;
+        size = size.plus(times, bucket);
+        bytes += (long) times * bucket.sizeBytes();
+    }
+
+    /** Whether these are the hashes of another table's segments, and not equal to those here. */
+    public boolean differsFrom(List<Long> theirs) {
+        return theirs.size() == SEGMENTS && !theirs.equals(segmentHashes());
+    }
+
+    private List<Long> segmentHashes() {
+        return Arrays.stream(hashes).boxed().toList();
+    }
+
+    /**
+     * Returns what a member with another table is sent: all of a small table, or else the hashes of the segments and a
+     * page of those that differ.
+     *
+     * @param theirs what the member has just sent; null if it has sent nothing, so that the differences are not known
+     * @param first any number. The page begins there, so that no segment that goes on changing hides the others
+     */
+    public Message.BucketTable differences(Message.@Nullable BucketTable theirs, long first) {
+        if (bytes <= SMALL_BYTES) {
+            return new Message.BucketTable(catalogue.list(Catalogue.Kind.ANY));
+        }
+        List<BucketProperties> page = new ArrayList<>();
+        int pageBytes = 0;
+        for (int i = 0; theirs != null && i < SEGMENTS && pageBytes < PAGE_BYTES; i++) {
+            int segment = Math.floorMod(first + i, SEGMENTS);
+            if (theirs.segments().size() != SEGMENTS || theirs.segments().get(segment) != hashes[segment]) {
+                page.addAll(segments.get(segment));
+                pageBytes += segments.get(segment).stream()
+                        .mapToInt(BucketProperties::sizeBytes)
+                        .sum();
+            }
+        }
+        return new Message.BucketTable(page, segmentHashes());
+    }
+
+    /** Returns the table that a version from before format 14 has when it has merged this one. */
+    public Message.BucketTable ofOlderMembers() {
+        int most = Size.MAX_OF_OLDER.buckets();
+        Stream<BucketProperties> retired = catalogue.list(Catalogue.Kind.ANY).stream()
+                .filter(BucketProperties::isRetired)
+                .sorted(LATEST_FIRST)
+                .limit(most);
+        return new Message.BucketTable(Stream.concat(catalogue.list(Catalogue.Kind.USED, "", most).stream(), retired)
+                        .sorted(Comparator.comparing(BucketProperties::bucket))
+                        .toList())
+                .forOlderMembers();
+    }
+
+    /** Whether a version from before format 14 can hold all buckets that are in use. */
+    public boolean fitsOlderMembers() {
+        return size.buckets() <= Size.MAX_OF_OLDER.buckets() && size.characters() <= Size.MAX_OF_OLDER.characters();
+    }
+
+    /** Returns why the table can't grow by this change of a bucket, as text for the client; empty if it can. */
+    public String objectionToSize(BucketProperties next, Size most) {
+        Size after = size.plus(-1, catalogue.get(next.bucket())).plus(1, next);
+        if (after.buckets() > Math.max(size.buckets(), most.buckets())) {
+            return most.buckets() + " buckets have properties of their own already, which is the most"
+                    + (most.equals(Size.MAX) ? "" : " while a member runs an older version")
+                    + ": use one of those, or the defaults";
+        }
+        if (after.indexes() > Math.max(size.indexes(), most.indexes())) {
+            return "a cluster has at most " + most.indexes() + " indexes: drop some first";
+        }
+        return after.characters() > Math.max(size.characters(), most.characters())
+                ? "the definitions of all tables would be too large: delete some tables or tags first"
+                : "";
+    }
+
+    /** Returns why these properties are invalid, as text for the client that set them; empty if they are valid. */
+    public static String objection(BucketProperties properties, int replicas) {
+        if (!NAME.matcher(properties.bucket()).matches()) {
+            return "a bucket's name has 1 to 64 letters, digits, dots, dashes or underscores, not '"
+                    + properties.bucket() + "'";
+        }
+        if (properties.r() < 1 || properties.r() > replicas) {
+            return "r must be 1 to N = " + replicas + ", not " + properties.r();
+        }
+        if (properties.w() < 1 || properties.w() > replicas) {
+            return "w must be 1 to N = " + replicas + ", not " + properties.w();
+        }
+        if (!TimeToLive.isValidForBucket(properties.ttlSeconds())) {
+            return "ttlSeconds must be 0 (values never expire) or 1 to " + TimeToLive.MAX_SECONDS + ", not "
+                    + properties.ttlSeconds();
+        }
+        return properties.indexes().objection(properties.table() != null);
+    }
+}

@@ -1,0 +1,216 @@
+package dev.gramme.protocol.catalogue;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Terms;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Version;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries out one creation, update or deletion of a table. Each name of a table has a strong key, which holds the
+ * bucket of the last change. The node reads that key, computes the change, writes it unless another change came
+ * between, and only then puts it into its catalogue, from where gossip spreads it.
+ *
+ * <p>A node may stop between the write and the gossip. So every read of the key first brings the catalogue up to date,
+ * and a {@link Change} that changes nothing finishes what another node has begun.
+ *
+ * <p>Older versions change tables in the catalogue alone. Their tables count if the key is missing or older.
+ */
+public final class TableAgreement {
+    /** Each failed attempt means that another change of the table has succeeded. */
+    private static final int MAX_ATTEMPTS = 32;
+
+    /** Port: the node that carries out the change. It calls back once for each request. */
+    public interface Node {
+        Catalogue catalogue();
+
+        void get(GetCommand command, Consumer<GetOutcome> then);
+
+        void put(PutCommand command, Consumer<PutOutcome> then);
+
+        /**
+         * Checks a bucket against the limits of the cluster and gives it a time after its own, without storing it.
+         *
+         * @param then receives the result, and the reason for a refusal or else an empty text
+         */
+        void draft(BucketProperties bucket, BiConsumer<BucketProperties, String> then);
+
+        /** Merges buckets into the catalogue. */
+        void learn(List<BucketProperties> buckets, Runnable then);
+    }
+
+    /** Computes a change. It may be asked several times. */
+    public interface Change {
+        /**
+         * @param present the bucket of the table; null if there is no such table
+         * @return the bucket as it is to be; null to change nothing
+         */
+        @Nullable
+        BucketProperties applyTo(@Nullable BucketProperties present);
+    }
+
+    /** The result of a change. */
+    public sealed interface Outcome {}
+
+    /** @param after null if nothing was to be changed */
+    public record Agreed(
+            @Nullable BucketProperties before, @Nullable BucketProperties after) implements Outcome {}
+
+    /** The change exceeds a limit, or a member's version does not know it. */
+    public record Refused(String why) implements Outcome {}
+
+    /** @param mayHaveActed whether the change may take effect all the same */
+    public record Failed(Failure failure, String detail, boolean mayHaveActed) implements Outcome {}
+
+    private final Node node;
+    private final String prefix;
+    private final Key key;
+    private final String id;
+    private final Change change;
+    private final Consumer<Outcome> done;
+    private int attempts;
+
+    /**
+     * @param prefix the {@linkplain TableBuckets#prefix beginning} of the names of the table's buckets
+     * @param id of this change and no other
+     */
+    public TableAgreement(Node node, String prefix, String id, Change change, Consumer<Outcome> done) {
+        this.node = node;
+        this.prefix = prefix;
+        this.key = Key.of(Catalogue.AGREEMENTS, prefix);
+        this.id = id;
+        this.change = change;
+        this.done = done;
+    }
+
+    public void begin() {
+        if (node.catalogue().hasAny(Catalogue.Kind.STRONG)) {
+            attempt();
+            return;
+        }
+        // Even a read may leave a promise in the key, so all members must know strong keys first.
+        node.draft(new BucketProperties(prefix, ConflictPolicy.STRONG, 1, 1, 0), (drafted, objection) -> {
+            if (objection.isEmpty()) {
+                attempt();
+            } else {
+                done.accept(change.applyTo(null) == null ? new Agreed(null, null) : new Refused(objection));
+            }
+        });
+    }
+
+    private void attempt() {
+        if (++attempts > MAX_ATTEMPTS) {
+            done.accept(new Failed(Failure.OVERLOADED, "too many other changes of this table came first", false));
+            return;
+        }
+        node.get(new GetCommand(key, RequestOptions.DEFAULT), outcome -> {
+            switch (outcome) {
+                case GetOutcome.Read read -> found(read.visible().latestValue());
+                case GetOutcome.Failed failed -> fail(failed.failure(), failed.detail(), false);
+            }
+        });
+    }
+
+    private void found(@Nullable Version last) {
+        if (last == null) {
+            decide(null, new Terms(false, null, Terms.Tags.ANY));
+            return;
+        }
+        BucketProperties agreed = ((Message.BucketTable)
+                        MessageCodec.decode(last.content().value()))
+                .buckets()
+                .getFirst();
+        Terms unchanged = new Terms(false, new Terms.Tags(false, List.of(last.dot())), null);
+        spread(agreed, () -> decide(agreed, unchanged));
+    }
+
+    private void decide(@Nullable BucketProperties agreed, Terms unchanged) {
+        long agreedTime = agreed == null ? 0 : agreed.time();
+        BucketProperties present = TableBuckets.inUse(prefix, node.catalogue()).reversed().stream()
+                .filter(bucket -> !isBefore(bucket, agreedTime))
+                .findFirst()
+                .orElse(null);
+        BucketProperties wanted = change.applyTo(present);
+        if (wanted == null) {
+            done.accept(new Agreed(present, null));
+            return;
+        }
+        node.draft(wanted.at(agreedTime), (drafted, objection) -> {
+            if (objection.isEmpty()) {
+                write(present, drafted, unchanged);
+            } else {
+                done.accept(new Refused(objection));
+            }
+        });
+    }
+
+    private void write(@Nullable BucketProperties before, BucketProperties after, Terms unchanged) {
+        Content content = Content.value(
+                        MessageCodec.encode(new Message.BucketTable(List.of(after))), "application/octet-stream")
+                .withIdempotencyKey(Bytes.utf8(id + '/' + attempts));
+        PutCommand put = new PutCommand(key, CausalContext.EMPTY, 0, content, RequestOptions.DEFAULT);
+        node.put(put.withMode(unchanged), outcome -> {
+            switch (outcome) {
+                case PutOutcome.Written written -> spread(after, () -> done.accept(new Agreed(before, after)));
+                case PutOutcome.Failed failed when failed.failure() == Failure.CONDITION_FAILED -> attempt();
+                case PutOutcome.Failed failed -> fail(failed.failure(), failed.detail(), false);
+                case PutOutcome.Indeterminate unknown -> fail(Failure.UNAVAILABLE, unknown.detail(), true);
+            }
+        });
+    }
+
+    /** A deletion also retires all earlier buckets of the name, of whose end this node may not have heard. */
+    private void spread(BucketProperties agreed, Runnable then) {
+        Catalogue known = node.catalogue();
+        List<BucketProperties> news = new ArrayList<>();
+        BucketProperties same = known.get(agreed.bucket());
+        if (same == null || isBefore(same, agreed.time())) {
+            news.add(agreed);
+        }
+        for (BucketProperties other : TableBuckets.inUse(prefix, known)) {
+            if (agreed.isRetired() && !other.bucket().equals(agreed.bucket()) && isBefore(other, agreed.time())) {
+                news.add(other.retired().at(agreed.time()));
+            }
+        }
+        if (news.isEmpty()) {
+            then.run();
+        } else {
+            node.learn(news, then);
+        }
+    }
+
+    private static boolean isBefore(BucketProperties table, long time) {
+        return table.timeOf(BucketProperties.Property.INDEXES) < time;
+    }
+
+    private void fail(Failure failure, String detail, boolean mayHaveActed) {
+        done.accept(new Failed(failure, "the nodes can't agree on this table now: " + detail, mayHaveActed));
+    }
+
+    /**
+     * Returns the bucket of a deleted table once its items are deleted too. That needs no agreement, because its time
+     * lies between that of the deletion and that of any later change.
+     */
+    public static BucketProperties emptied(BucketProperties retired) {
+        return retired.with(TableDefinition.DELETED).at(retired.time() + 1);
+    }
+}

@@ -1,0 +1,27 @@
+/**
+ * The catalogue of buckets and tables. Every node has all of it, so no request asks another node for it.
+ *
+ * <h2>Properties merge</h2>
+ *
+ * <p>Any node may set the properties of a plain bucket, also during a network partition. Each property is a
+ * last-writer-wins register of its own (Shapiro et al. 2011), so a change touches only the properties that it names.
+ * Records and strong consistency are never taken back, so they need no order either. A bucket becomes strong only
+ * while all members confirm it.
+ *
+ * <h2>Tables are agreed</h2>
+ *
+ * <p>Two creations of one table can't be merged, and neither can a deletion and an update. {@link TableAgreement}
+ * orders all changes of a table by conditional writes of one strong key. Gossip only spreads the result.
+ *
+ * <h2>Nodes exchange differences</h2>
+ *
+ * <p>A node sends its changes to some members at once. Gossip carries a hash of the catalogue, and nodes whose hashes
+ * differ compare the segments of their {@link BucketTable}s and send each other those that differ, page by page.
+ *
+ * <p>While a member runs a version from before format 14, the limits and the hash of that version apply. It gets the
+ * whole catalogue, and merges whole buckets.
+ */
+@NullMarked
+package dev.gramme.protocol.catalogue;
+
+import org.jspecify.annotations.NullMarked;

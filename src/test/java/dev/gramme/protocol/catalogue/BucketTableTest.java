@@ -1,0 +1,105 @@
+package dev.gramme.protocol.catalogue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperties.Property;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.version.ConflictPolicy;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class BucketTableTest {
+    private final Random random = new Random(3);
+
+    private static BucketTable tableOf(List<BucketProperties> buckets) {
+        BucketTable table = new BucketTable();
+        table.merge(buckets, 3);
+        return table;
+    }
+
+    @Test
+    void changes_in_any_order_and_with_repetitions_give_the_same_table() {
+        for (int i = 0; i < 60; i++) {
+            List<BucketProperties> changes = new ArrayList<>();
+            for (int left = 20; left > 0; left--) {
+                Set<Property> named = EnumSet.allOf(Property.class);
+                named.removeIf(property -> random.nextBoolean());
+                changes.add(new BucketProperties(
+                                "b" + random.nextInt(3),
+                                ConflictPolicy.values()[random.nextInt(ConflictPolicy.values().length)],
+                                1 + random.nextInt(3),
+                                1 + random.nextInt(3),
+                                random.nextInt(3),
+                                1 + random.nextInt(4))
+                        .only(named, 3));
+            }
+            BucketTable first = tableOf(changes);
+            Collections.shuffle(changes, random);
+            BucketTable second = tableOf(changes);
+
+            assertThat(second.merge(changes, 3)).isEmpty();
+            assertThat(second.catalogue()).isEqualTo(first.catalogue());
+            assertThat(second.hash()).isEqualTo(first.hash());
+        }
+    }
+
+    @Test
+    void different_tables_have_different_hashes() {
+        BucketProperties one = new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 1, 2);
+
+        assertThat(List.of(
+                        tableOf(List.of(one)).hash(),
+                        tableOf(List.of(one.at(3))).hash(),
+                        new BucketTable().hash()))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void a_segment_forgets_its_oldest_deleted_tables_on_every_node_alike() {
+        List<BucketProperties> deleted = IntStream.iterate(1, i -> i + 1)
+                .filter(i -> Math.floorMod(Catalogue.hashOf("t" + i), BucketTable.SEGMENTS) == 0)
+                .limit(BucketTable.MAX_RETIRED + 2)
+                .mapToObj(i -> BucketProperties.defaults("t" + i, 3).retired().at(i))
+                .toList();
+        BucketTable table = tableOf(deleted);
+
+        assertThat(table.catalogue().values()).containsExactlyInAnyOrderElementsOf(deleted.subList(2, deleted.size()));
+        assertThat(table.merge(deleted, 3)).isEmpty();
+        assertThat(tableOf(deleted.reversed()).hash()).isEqualTo(table.hash());
+    }
+
+    @Test
+    void a_full_table_takes_changes_that_do_not_make_it_grow() {
+        BucketProperties first = BucketProperties.defaults("first", 3).at(1);
+        BucketTable table =
+                tableOf(List.of(first, BucketProperties.defaults("second", 3).at(1)));
+        BucketTable.Size one = new BucketTable.Size(1, 0, 0);
+
+        assertThat(table.objectionToSize(BucketProperties.defaults("third", 3), one))
+                .contains("which is the most");
+        assertThat(table.objectionToSize(first.withRecords(), one)).isEmpty();
+        assertThat(table.objectionToSize(first.retired(), one)).isEmpty();
+    }
+
+    @Test
+    void a_bucket_with_an_invalid_time_to_live_is_refused() {
+        BucketProperties never = new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 1, 0, 2);
+        BucketProperties longest = new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 1, TimeToLive.MAX_SECONDS, 2);
+        assertThat(BucketTable.objection(never, 3)).isEmpty();
+        assertThat(BucketTable.objection(longest, 3)).isEmpty();
+        for (int seconds : new int[] {-1, TimeToLive.MAX_SECONDS + 1, TimeToLive.UNLIMITED}) {
+            BucketProperties wrong = new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 1, seconds, 2);
+            assertThat(BucketTable.objection(wrong, 3))
+                    .isEqualTo("ttlSeconds must be 0 (values never expire) or 1 to 315360000, not " + seconds);
+            assertThat(tableOf(List.of(wrong)).catalogue()).isEmpty();
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package dev.gramme.protocol.catalogue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.table.TableBuckets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** The simulator runs the agreement itself: see {@code CatalogueClient}. */
+class TableAgreementTest {
+    private static final String PREFIX = TableBuckets.prefix("orders");
+    private static final String OBJECTION = "n2 does not know consistency strong";
+
+    private static final class BesideOlderMember implements TableAgreement.Node {
+        @Override
+        public Catalogue catalogue() {
+            return Catalogue.EMPTY;
+        }
+
+        @Override
+        public void get(GetCommand command, Consumer<GetOutcome> then) {
+            throw new AssertionError("reads " + command.key());
+        }
+
+        @Override
+        public void put(PutCommand command, Consumer<PutOutcome> then) {
+            throw new AssertionError("writes " + command.key());
+        }
+
+        @Override
+        public void draft(BucketProperties bucket, BiConsumer<BucketProperties, String> then) {
+            then.accept(bucket, OBJECTION);
+        }
+
+        @Override
+        public void learn(List<BucketProperties> buckets, Runnable then) {
+            throw new AssertionError("learns " + buckets);
+        }
+    }
+
+    @Test
+    void no_strong_key_is_touched_while_a_member_does_not_know_strong_keys() {
+        BucketProperties table = BucketProperties.defaults(PREFIX + "000001s", 3);
+        List<TableAgreement.Outcome> outcomes = new ArrayList<>();
+
+        new TableAgreement(new BesideOlderMember(), PREFIX, "create", present -> table, outcomes::add).begin();
+        new TableAgreement(new BesideOlderMember(), PREFIX, "delete", present -> null, outcomes::add).begin();
+
+        assertThat(outcomes)
+                .containsExactly(new TableAgreement.Refused(OBJECTION), new TableAgreement.Agreed(null, null));
+    }
+}

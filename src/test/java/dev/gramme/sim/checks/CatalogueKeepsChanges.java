@@ -1,0 +1,116 @@
+package dev.gramme.sim.checks;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperties.Property;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.table.TableBuckets;
+import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.message.Message;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All nodes end with the same catalogue. Each property of a bucket has the value of the last request that named it. A
+ * table has all its acknowledged changes until somebody deletes it, and is gone once that is acknowledged. Nodes send
+ * each other only a small part of the catalogue for each change.
+ */
+public final class CatalogueKeepsChanges {
+    private record Setting(BucketProperties asked, Property named, long time) {}
+
+    private final List<Setting> settings = new ArrayList<>();
+    private final List<TableAgreement.Agreed> tableChanges = new ArrayList<>();
+
+    /** The definitions of the tables that a client has tried to delete. */
+    private final Set<String> mayBeDeleted = new HashSet<>();
+
+    private int bucketsBefore;
+    private long messages;
+    private long sentBuckets;
+
+    /** @param buckets how many all nodes know already */
+    public void beginCounting(int buckets) {
+        bucketsBefore = buckets;
+        messages = 0;
+        sentBuckets = 0;
+    }
+
+    public void sent(Message.BucketTable table) {
+        messages++;
+        sentBuckets += table.buckets().size();
+    }
+
+    public void set(BucketProperties asked, Property named, long time) {
+        settings.add(new Setting(asked, named, time));
+    }
+
+    public void mayDelete(BucketProperties table) {
+        mayBeDeleted.add(textOf(table));
+    }
+
+    public void agreed(TableAgreement.Agreed change) {
+        tableChanges.add(change);
+    }
+
+    /** @param catalogues of all nodes, after the faults */
+    public List<String> findings(List<Catalogue> catalogues) {
+        List<String> findings = new ArrayList<>();
+        Catalogue all = catalogues.getFirst();
+        if (!catalogues.stream().allMatch(all::equals)) {
+            findings.add("the nodes have different catalogues");
+        }
+        if (settings.isEmpty() || tableChanges.isEmpty()) {
+            findings.add("no property was set, or no table was changed");
+        }
+        if (sentBuckets > messages * bucketsBefore / 10) {
+            findings.add(messages + " messages have carried " + sentBuckets + " buckets");
+        }
+        settings.forEach(setting -> check(setting, all, findings));
+        tableChanges.forEach(change -> check(change, all, findings));
+        return findings;
+    }
+
+    private void check(Setting setting, Catalogue all, List<String> findings) {
+        String bucket = setting.asked().bucket();
+        Object found = valueOf(setting.named(), Objects.requireNonNull(all.get(bucket)));
+        if (settings.stream()
+                .filter(other -> other.asked().bucket().equals(bucket) && other.named() == setting.named())
+                .noneMatch(other -> other.time() >= setting.time()
+                        && valueOf(other.named(), other.asked()).equals(found))) {
+            findings.add(setting + " is undone: the bucket has " + found);
+        }
+    }
+
+    private static Object valueOf(Property property, BucketProperties bucket) {
+        return switch (property) {
+            case POLICY -> bucket.policy();
+            case R -> bucket.r();
+            case W -> bucket.w();
+            case TTL -> bucket.ttlSeconds();
+            case RESOLVE -> bucket.resolvesToLatest();
+            case INDEXES -> bucket.indexes().all().stream().map(Index::name).toList();
+        };
+    }
+
+    private void check(TableAgreement.Agreed change, Catalogue all, List<String> findings) {
+        BucketProperties after = Objects.requireNonNull(change.after());
+        List<BucketProperties> inUse = TableBuckets.inUse(TableBuckets.prefixOf(after.bucket()), all);
+        String shown = inUse.isEmpty() ? "" : textOf(inUse.getLast());
+        if (after.isRetired()) {
+            if (inUse.stream().anyMatch(table -> table.bucket().equals(after.bucket()))) {
+                findings.add("the deleted table " + textOf(change.before()) + " is there: " + inUse);
+            }
+        } else if (!shown.startsWith(textOf(after))
+                && mayBeDeleted.stream().noneMatch(text -> text.startsWith(textOf(after)))) {
+            findings.add("nobody has deleted the table " + textOf(after) + ", but clients see '" + shown + "'");
+        }
+    }
+
+    private static String textOf(@Nullable BucketProperties table) {
+        return Objects.requireNonNull(Objects.requireNonNull(table).table()).text();
+    }
+}

@@ -1,0 +1,199 @@
+package dev.gramme.sim.clients;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperties.Property;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.bucket.Indexes;
+import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.Workload;
+import dev.gramme.sim.checks.CatalogueKeepsChanges;
+import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.engine.Timeline;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * Sets single properties of plain buckets, and creates, updates and deletes tables, at any node and without waiting for
+ * earlier answers. The definition of a table lists the changes that have made it.
+ */
+public final class CatalogueClient {
+    private static final List<String> TABLES = List.of("orders", "sessions", "users");
+    private static final int BUCKETS = 8;
+
+    /** So many that nodes compare segments. */
+    private static final int DELETED_BEFORE = 800;
+
+    private final SimCluster cluster;
+    private final Randomness random;
+    private final CatalogueKeepsChanges checker;
+    private int changes;
+    private boolean finished;
+
+    private CatalogueClient(SimCluster cluster) {
+        this.cluster = cluster;
+        this.random = cluster.random().fork("catalogue");
+        this.checker = cluster.catalogue();
+    }
+
+    public static List<CatalogueClient> of(SimCluster cluster) {
+        return cluster.workload().equals(Workload.CATALOGUE) ? List.of(new CatalogueClient(cluster)) : List.of();
+    }
+
+    public void begin() {
+        List<BucketProperties> deleted = IntStream.range(0, DELETED_BEFORE)
+                .mapToObj(i -> TableAgreement.emptied(defaults(TableBuckets.prefix("old" + i) + "000001s")))
+                .toList();
+        cluster.serving().forEach(process -> process.post(new Event.LearnBuckets(1, deleted)));
+        cluster.timeline().after(Timeline.SECOND / 10, () -> {
+            checker.beginCounting(DELETED_BEFORE);
+            changeNowAndThen();
+        });
+    }
+
+    public void finish() {
+        finished = true;
+    }
+
+    private BucketProperties defaults(String bucket) {
+        return BucketProperties.defaults(bucket, cluster.scenario().replicas());
+    }
+
+    private void changeNowAndThen() {
+        if (finished) {
+            return;
+        }
+        if (!cluster.serving().isEmpty()) {
+            NodeProcess process = random.pick(cluster.serving());
+            if (random.chance(0.3)) {
+                setProperty(process, "settings." + random.below(BUCKETS));
+            } else {
+                changeTable(process, random.pick(TABLES));
+            }
+        }
+        cluster.timeline().after(random.exponential(Timeline.SECOND / 15), this::changeNowAndThen);
+    }
+
+    /** As in a REST request, the other properties are those that the node knows. */
+    private void setProperty(NodeProcess process, String bucket) {
+        BucketProperties known = catalogueOf(process).getOrDefault(bucket, defaults(bucket));
+        Property named = random.pick(List.of(Property.POLICY, Property.R, Property.TTL, Property.INDEXES));
+        List<Index> indexes = List.of(Index.of("by" + random.below(3), List.of("/city")));
+        BucketProperties asked = new BucketProperties(
+                        bucket,
+                        named == Property.POLICY
+                                ? random.pick(List.of(ConflictPolicy.SIBLINGS, ConflictPolicy.LAST_WRITE_WINS))
+                                : known.policy(),
+                        named == Property.R
+                                ? 1 + random.below(cluster.scenario().replicas())
+                                : known.r(),
+                        known.w(),
+                        named == Property.TTL ? ++changes : known.ttlSeconds(),
+                        0)
+                .with(named == Property.INDEXES ? Indexes.of(indexes) : known.indexes());
+        process.changeBuckets(request -> new Event.SetBucket(request, asked, Set.of(named)), answer -> {
+            if (answer.error().isEmpty()) {
+                checker.set(asked, named, answer.properties().timeOf(named));
+            }
+        });
+    }
+
+    private void changeTable(NodeProcess process, String table) {
+        String id = "<" + ++changes + ">";
+        boolean deletes = random.chance(0.25);
+        agree(
+                process,
+                table,
+                id,
+                present -> {
+                    if (present == null) {
+                        long wallMillis = cluster.node(process.node()).now().wallMillis();
+                        String bucket = TableBuckets.next(table, false, catalogueOf(process), wallMillis);
+                        return new BucketProperties(bucket, ConflictPolicy.STRONG, 1, 1, 0)
+                                .with(new TableDefinition(id, false));
+                    }
+                    if (deletes) {
+                        checker.mayDelete(present);
+                        return present.retired();
+                    }
+                    return present.with(new TableDefinition(
+                            Objects.requireNonNull(present.table()).text() + id, false));
+                },
+                outcome -> {
+                    if (outcome instanceof TableAgreement.Agreed agreed) {
+                        checker.agreed(agreed);
+                    }
+                });
+    }
+
+    private void agree(
+            NodeProcess process,
+            String table,
+            String id,
+            TableAgreement.Change change,
+            Consumer<TableAgreement.Outcome> done) {
+        TableAgreement.Node node = cluster.tampering().tables(new Requests(process));
+        new TableAgreement(node, TableBuckets.prefix(table), id, change, done).begin();
+    }
+
+    /** Compares each table with its strong key, as the upkeep of tables does, and returns the findings. */
+    public List<String> settleAndCheck() {
+        TABLES.forEach(table -> agree(random.pick(cluster.serving()), table, "", present -> null, outcome -> {}));
+        cluster.timeline().runUntil(cluster.timeline().nowNanos() + 2 * Timeline.SECOND);
+        return checker.findings(
+                cluster.serving().stream().map(this::catalogueOf).toList());
+    }
+
+    private Catalogue catalogueOf(NodeProcess process) {
+        return Catalogue.of(cluster.node(process.node()).buckets());
+    }
+
+    private final class Requests implements TableAgreement.Node {
+        private final NodeProcess process;
+
+        Requests(NodeProcess process) {
+            this.process = process;
+        }
+
+        @Override
+        public Catalogue catalogue() {
+            return catalogueOf(process);
+        }
+
+        @Override
+        public void get(GetCommand command, Consumer<GetOutcome> then) {
+            process.get(command, then);
+        }
+
+        @Override
+        public void put(PutCommand command, Consumer<PutOutcome> then) {
+            process.put(command, then);
+        }
+
+        @Override
+        public void draft(BucketProperties bucket, BiConsumer<BucketProperties, String> then) {
+            process.changeBuckets(
+                    request -> new Event.DraftBucket(request, bucket),
+                    set -> then.accept(set.properties(), set.error()));
+        }
+
+        @Override
+        public void learn(List<BucketProperties> buckets, Runnable then) {
+            process.changeBuckets(request -> new Event.LearnBuckets(request, buckets), set -> then.run());
+        }
+    }
+}

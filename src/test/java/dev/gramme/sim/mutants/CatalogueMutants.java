@@ -1,0 +1,111 @@
+package dev.gramme.sim.mutants;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Terms;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.strong.Decision;
+import dev.gramme.sim.Tampering;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** Mutants that lose changes of buckets and tables, or spread them at great cost. */
+final class CatalogueMutants {
+    private CatalogueMutants() {}
+
+    /** A change of one property sets all others again, to the values that its node knows. */
+    static final class SetsAllProperties implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            return event instanceof Event.SetBucket set ? new Event.SetBucket(set.request(), set.properties()) : event;
+        }
+    }
+
+    /** A node changes a table in its own catalogue, and asks no other node. */
+    static final class ChangesTablesAlone implements Tampering {
+        @Override
+        public TableAgreement.Node tables(TableAgreement.Node node) {
+            return new TableAgreement.Node() {
+                @Override
+                public Catalogue catalogue() {
+                    return node.catalogue();
+                }
+
+                @Override
+                public void get(GetCommand command, Consumer<GetOutcome> then) {
+                    then.accept(GetOutcome.Read.ofStrongKey(Decision.versionOf(VersionSet.EMPTY), 1));
+                }
+
+                @Override
+                public void put(PutCommand command, Consumer<PutOutcome> then) {
+                    then.accept(Decision.found(VersionSet.EMPTY, new NodeId("any"), 1));
+                }
+
+                @Override
+                public void draft(BucketProperties bucket, BiConsumer<BucketProperties, String> then) {
+                    node.draft(bucket, then);
+                }
+
+                @Override
+                public void learn(List<BucketProperties> buckets, Runnable then) {
+                    node.learn(buckets, then);
+                }
+            };
+        }
+    }
+
+    /** The strong key of a table is written even if another change came between. */
+    static final class OverwritesTables implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            return event instanceof Event.Put(long request, PutCommand put)
+                            && put.key().bucket().equals(Catalogue.AGREEMENTS)
+                    ? new Event.Put(request, put.withMode(Terms.NONE))
+                    : event;
+        }
+    }
+
+    /** Each change goes out with the whole catalogue. */
+    static final class SendsWholeCatalogue implements Tampering {
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            for (Effect effect : effects) {
+                if (effect instanceof Effect.PublishBuckets published) {
+                    Message.BucketTable whole =
+                            new Message.BucketTable(published.buckets().list(Catalogue.Kind.ANY));
+                    return effects.stream()
+                            .map(each -> withBuckets(each, whole))
+                            .toList();
+                }
+            }
+            return effects;
+        }
+
+        private static Effect withBuckets(Effect effect, Message.BucketTable table) {
+            return effect instanceof Effect.Send(NodeId to, Message.Exchange m)
+                    ? new Effect.Send(
+                            to,
+                            new Message.Exchange(
+                                    m.cluster(),
+                                    m.partitions(),
+                                    m.replicas(),
+                                    m.lineage(),
+                                    m.answersToFollow(),
+                                    m.gossip(),
+                                    m.ring(),
+                                    table,
+                                    m.accessKeys()))
+                    : effect;
+        }
+    }
+}
