@@ -18,6 +18,7 @@ import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import dev.gramme.model.json.ClientJsonFactory;
+import dev.gramme.model.json.LoneSurrogates;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.util.List;
@@ -101,7 +102,7 @@ public final class Json {
                 out.copyCurrentEventExact(parser);
             } while (depth > 0 && parser.nextToken() != null);
         }
-        return text.toString();
+        return LoneSurrogates.escaped(text.toString());
     }
 
     /**

@@ -11,6 +11,7 @@ import dev.gramme.api.Json;
 import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
+import dev.gramme.model.json.LoneSurrogates;
 import dev.gramme.model.version.Bytes;
 import java.io.IOException;
 import java.util.Locale;
@@ -35,12 +36,21 @@ public final class JsonBody {
     public static ObjectNode parse(Bytes body) {
         try {
             if (Json.tree(body.array()) instanceof ObjectNode object) {
+                checkUnicode(object);
                 return object;
             }
         } catch (IOException e) {
             throw invalid("the body is not JSON" + place(e, false));
         }
         throw invalid("the body is not a JSON object");
+    }
+
+    /** A prefix or a name would otherwise be stored with a question mark, and so mean something else. */
+    private static void checkUnicode(JsonNode json) {
+        if (json.isTextual() && LoneSurrogates.occurIn(json.textValue())) {
+            throw invalid("a text in the body has a lone surrogate, which is not valid Unicode");
+        }
+        json.forEach(JsonBody::checkUnicode);
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.gramme.model.document;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import dev.gramme.model.json.LoneSurrogates;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.SortedMap;
@@ -137,32 +138,10 @@ final class DocumentView {
         json.append('"');
         int start = json.length();
         JsonStringEncoder.getInstance().quoteAsString(text, json);
-        if (hasSurrogates(text)) {
-            escapeLoneSurrogates(json, start);
+        if (LoneSurrogates.occurIn(text)) {
+            json.replace(start, json.length(), LoneSurrogates.escaped(json.substring(start)));
         }
         json.append('"');
-    }
-
-    private static boolean hasSurrogates(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            if (Character.isSurrogate(text.charAt(i))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    /** JSON can hold half of a surrogate pair, as JavaScript writes it for a text that was cut. UTF-8 can't. */
-    private static void escapeLoneSurrogates(StringBuilder json, int start) {
-        String text = json.substring(start);
-        json.setLength(start);
-        text.codePoints().forEach(point -> {
-            if (Character.getType(point) == Character.SURROGATE) {
-                json.append("\\u").append(Integer.toHexString(point));
-            } else {
-                json.appendCodePoint(point);
-            }
-        });
     }
 
     /** Returns the values that are not shown, because a concurrent change has written a later one. */

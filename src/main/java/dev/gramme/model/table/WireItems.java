@@ -1,6 +1,7 @@
 package dev.gramme.model.table;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.model.json.LoneSurrogates;
 import dev.gramme.model.version.Bytes;
 import java.util.Base64;
 import java.util.LinkedHashMap;
@@ -90,10 +91,8 @@ public final class WireItems {
 
     /** UTF-8 can't encode a lone surrogate, so different texts would become the same key. */
     public static String checkUnicode(String text) {
-        for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
-            if (Character.isSurrogate(text.charAt(i)) && Character.isBmpCodePoint(text.codePointAt(i))) {
-                throw Refusal.invalidParameter("A string is not valid Unicode: it has a lone surrogate");
-            }
+        if (LoneSurrogates.occurIn(text)) {
+            throw Refusal.invalidParameter("A string is not valid Unicode: it has a lone surrogate");
         }
         return text;
     }

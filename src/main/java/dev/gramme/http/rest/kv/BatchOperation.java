@@ -6,6 +6,7 @@ import dev.gramme.http.KeyPath;
 import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
+import dev.gramme.model.json.LoneSurrogates;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
@@ -261,10 +262,13 @@ record BatchOperation(Kind kind, KvRequest request, Bytes value) {
     }
 
     private static String text(String field, @Nullable Object content) {
-        if (content instanceof String text) {
-            return text;
+        if (!(content instanceof String text)) {
+            throw invalid(field + " must be a text");
         }
-        throw invalid(field + " must be a text");
+        if (LoneSurrogates.occurIn(text)) {
+            throw invalid(field + " has a lone surrogate, which UTF-8 can't encode: send such bytes in Base64");
+        }
+        return text;
     }
 
     private static ProblemException invalid(String detail) {

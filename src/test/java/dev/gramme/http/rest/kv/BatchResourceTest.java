@@ -1,6 +1,7 @@
 package dev.gramme.http.rest.kv;
 
 import static io.restassured.RestAssured.given;
+import static org.hamcrest.Matchers.contains;
 import static org.hamcrest.Matchers.containsString;
 import static org.hamcrest.Matchers.equalTo;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -22,6 +23,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -156,6 +158,25 @@ class BatchResourceTest {
         send("[1]").statusCode(400).body("detail", containsString("operation 1 is not a JSON object"));
         send(" ").statusCode(400).body("detail", containsString("no operations"));
         assertEquals(0, node.stored(Key.of("b", "k")).siblings().size());
+    }
+
+    @Test
+    void half_of_a_surrogate_pair_is_kept_in_json_and_refused_elsewhere() {
+        String put = "{\"op\":\"put\",\"bucket\":\"b\",";
+        send("[" + put + "\"key\":\"\\ud800\",\"text\":\"v\"},"
+                        + put + "\"key\":\"k\",\"text\":\"\\ud800\"},"
+                        + put + "\"key\":\"k\",\"json\":[\"\\ud800\"]}]")
+                .body("status", contains(400, 400, 204))
+                .body("[0].problem.detail", containsString("key has a lone surrogate"));
+        assertEquals(
+                "[\"\\ud800\"]",
+                node.stored(Key.of("b", "k"))
+                        .siblings()
+                        .getFirst()
+                        .content()
+                        .value()
+                        .text()
+                        .toLowerCase(Locale.ROOT));
     }
 
     @Test
