@@ -1,9 +1,13 @@
 package dev.gramme.http;
 
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.table.TableBuckets;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.Buckets;
 import io.smallrye.mutiny.Uni;
+import java.util.Objects;
 
 /** Changes tables, for DynamoDB's API and for restores over REST. */
 public final class TableChanges {
@@ -17,6 +21,37 @@ public final class TableChanges {
     public static Uni<TableAgreement.Agreed> agree(
             Buckets buckets, AccessKeys keys, String prefix, TableAgreement.Change change) {
         return buckets.changeTable(prefix, change).map(TableChanges::agreed).call(() -> keys.compare(true));
+    }
+
+    /**
+     * Creates a table of a backup in its former bucket. That must not be the bucket of a deleted table, whose
+     * tombstones and background delete would hide the restored items.
+     */
+    public static Uni<TableAgreement.Agreed> restore(Buckets buckets, AccessKeys keys, String bucket, Table table) {
+        BucketProperties restored = TableBuckets.properties(bucket, table, false, buckets.replicas());
+        return agree(buckets, keys, TableBuckets.prefixOf(bucket), present -> {
+            if (buckets.properties(bucket).isRetired()) {
+                throw refusal(
+                        "the table " + table.name() + " in the bucket " + bucket + " was deleted",
+                        "Restore with --skip " + table.name() + ", or create the table and add --return-deleted.");
+            }
+            if (present == null) {
+                return restored;
+            }
+            if (present.bucket().equals(bucket) && Objects.equals(present.table(), restored.table())) {
+                return null;
+            }
+            throw refusal(
+                    "the table " + table.name() + " exists already, in the bucket " + present.bucket(),
+                    "Run gramme restore again: it restores into a table that fits.");
+        });
+    }
+
+    private static ProblemException refusal(String detail, String hint) {
+        return Problem.of(ProblemKind.BUCKET_REFUSED, detail)
+                .withHint(hint)
+                .withOutcome(Problem.FAILED)
+                .toException();
     }
 
     private static TableAgreement.Agreed agreed(TableAgreement.Outcome outcome) {

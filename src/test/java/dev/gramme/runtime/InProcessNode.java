@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.runtime.beans.AccessKeys;
+import dev.gramme.runtime.beans.Backups;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.BulkDeletes;
 import dev.gramme.runtime.beans.CausalContexts;
@@ -71,6 +72,10 @@ public final class InProcessNode implements LocalNode, AutoCloseable {
 
     public CausalContexts contexts() {
         return node.contexts();
+    }
+
+    public Backups backups() {
+        return node.backups();
     }
 
     public BulkDeletes bulkDeletes() {

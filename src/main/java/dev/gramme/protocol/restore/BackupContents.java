@@ -31,7 +31,10 @@ public final class BackupContents {
         names.addAll(declared.keySet());
     }
 
-    /** Index entries follow from the values, and a background delete must not go on and delete what is restored. */
+    /**
+     * Hidden buckets are left out: index entries follow from the values, and each cluster agrees on its own tables. A
+     * background delete must not go on and delete what is restored.
+     */
     public static boolean isRestored(Key key) {
         return !Entries.isHidden(key.bucket()) && !key.equals(BackgroundDeletes.RECORDS);
     }

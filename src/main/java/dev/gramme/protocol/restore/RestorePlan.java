@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,7 +74,7 @@ public final class RestorePlan {
                 detours.put(bucket, "");
             } else if (table != null) {
                 compare(table, present.get(name), returnsDeleted);
-            } else if (!TableBuckets.tableOf(bucket, Stream::empty).equals(bucket)) {
+            } else if (TableBuckets.isReserved(bucket)) {
                 detours.put(bucket, "");
                 if (backup.hasValues(bucket)) {
                     notes.add("bucket " + bucket + " is left out: its table did not exist when the backup began");

@@ -7,6 +7,8 @@ import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Version;
 import dev.gramme.project.released.Release;
 import dev.gramme.protocol.core.PurgeFences;
@@ -42,6 +44,12 @@ class ReleasedRestoreTest {
         assertThat(plan.differences()).isEmpty();
         assertThat(plan.detours()).isEmpty();
         assertThat(plan.changes()).hasSameSizeAs(manifest.content().buckets());
+        assertThat(plan.changes())
+                .filteredOn(bucket -> bucket.table() != null)
+                .as("nodes accept the names of the tables' buckets")
+                .allMatch(bucket -> TableBuckets.fits(
+                        bucket.bucket(),
+                        Table.parse(bucket.bucket(), bucket.table().text())));
 
         MiniCluster three = new MiniCluster(3, 3);
         // Only the simulator has indexes.

@@ -173,22 +173,7 @@ public class BucketResource {
         if (table == null || !TableBuckets.fits(bucket, table)) {
             throw JsonBody.invalid("table must be the definition that a backup has for the bucket " + bucket);
         }
-        BucketProperties restored = TableBuckets.properties(bucket, table, false, buckets.replicas());
-        return TableChanges.agree(buckets, accessKeys, TableBuckets.prefixOf(bucket), present -> {
-                    if (present == null) {
-                        return restored;
-                    }
-                    if (present.bucket().equals(bucket) && Objects.equals(present.table(), restored.table())) {
-                        return null;
-                    }
-                    throw Problem.of(
-                                    ProblemKind.BUCKET_REFUSED,
-                                    "the table " + table.name() + " exists already, in the bucket " + present.bucket())
-                            .withHint("Delete that table first.")
-                            .withOutcome(Problem.FAILED)
-                            .toException();
-                })
-                .map(agreed -> buckets.properties(bucket));
+        return TableChanges.restore(buckets, accessKeys, bucket, table).map(agreed -> buckets.properties(bucket));
     }
 
     /** The current properties with the changes from the body. */
