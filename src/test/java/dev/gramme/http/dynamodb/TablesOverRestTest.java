@@ -39,7 +39,8 @@ class TablesOverRestTest {
 
     private static HttpResponse<String> send(String method, String path, String body, String... headers)
             throws IOException, InterruptedException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(dynamo.client().url() + path))
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create(dynamo.client().url() + path))
                 .method(method, HttpRequest.BodyPublishers.ofString(body));
         return HTTP.send(
                 (headers.length == 0 ? request : request.headers(headers)).build(),
@@ -55,7 +56,9 @@ class TablesOverRestTest {
     }
 
     private static HttpResponse<String> restore(String bucket, BucketProperties table) throws Exception {
-        return put("/v1/buckets/" + bucket, JsonObject.of("table", table.table().text()).encode());
+        return put(
+                "/v1/buckets/" + bucket,
+                JsonObject.of("table", table.table().text()).encode());
     }
 
     private static void assertStatus(int status, HttpResponse<String> answer) {
@@ -120,7 +123,11 @@ class TablesOverRestTest {
         assertStatus(400, restore(TableBuckets.prefix("other") + "000001s", shop));
         assertStatus(400, restore("plain", shop));
         assertStatus(409, set(later, "{ttlSeconds:1}"));
-        assertStatus(409, put(pathOf("shop", ANN).replace(shop.bucket(), later), Answer.parse(ANN).toString()));
+        assertStatus(
+                409,
+                put(
+                        pathOf("shop", ANN).replace(shop.bucket(), later),
+                        Answer.parse(ANN).toString()));
 
         assertWhole(shop);
     }
@@ -132,7 +139,8 @@ class TablesOverRestTest {
         BucketProperties model = dynamo.stored("model").bucket();
         String name = "restored-" + kind;
         String bucket = model.bucket().replace(TableBuckets.prefix("model"), TableBuckets.prefix(name));
-        String backedUp = send("GET", "/v1/buckets/" + model.bucket(), "").body().replace("model", name);
+        String backedUp =
+                send("GET", "/v1/buckets/" + model.bucket(), "").body().replace("model", name);
 
         assertStatus(200, put("/v1/buckets/" + bucket, backedUp));
 
@@ -184,7 +192,9 @@ class TablesOverRestTest {
         dynamo.create(table("orders", "id:S", "nr:N").kind(kind));
         String order = "{id:{S:'ann'}, nr:{N:'-1.5'}, seal:{B:'AP8='}, note:{NULL:true}, parts:{L:[]}}";
 
-        assertStatus(204, put(pathOf("orders", order), StoredItems.encode(item(order)).text()));
+        assertStatus(
+                204,
+                put(pathOf("orders", order), StoredItems.encode(item(order)).text()));
 
         dynamo.get("orders", "{id:{S:'ann'}, nr:{N:'-1.5'}}").is("{Item:" + order + "}");
     }

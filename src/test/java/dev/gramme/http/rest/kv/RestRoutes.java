@@ -35,10 +35,16 @@ public final class RestRoutes {
         DocumentWrites documents = new DocumentWrites(node.coordinator(), node.buckets(), node.contexts(), limits, ids);
         KvWrites writes = new KvWrites(node.coordinator(), node.buckets(), node.contexts(), limits, ids, documents);
         Function<RoutingContext, KvRequest> request = http -> new KvRequest(
-                keyOf(http, node), http.request().headers(), null, null, http.request().uri(), true, 0);
+                keyOf(http, node),
+                http.request().headers(),
+                null,
+                null,
+                http.request().uri(),
+                true,
+                0);
         router.put(ITEM)
-                .handler(answer(http ->
-                        writes.put(request.apply(http), ids.of(null), () -> body(http), KvWrites.noContent())));
+                .handler(answer(
+                        http -> writes.put(request.apply(http), ids.of(null), () -> body(http), KvWrites.noContent())));
         router.patch(ITEM)
                 .handler(answer(http -> http.request().getHeader("Content-Type") == null
                         ? writes.renew(http, keyOf(http, node))
@@ -72,7 +78,8 @@ public final class RestRoutes {
         return http -> Uni.createFrom()
                 .deferred(() -> work.apply(http))
                 .onFailure()
-                .recoverWithItem(failure -> ProblemReply.of(failure, http.request().uri()))
+                .recoverWithItem(
+                        failure -> ProblemReply.of(failure, http.request().uri()))
                 .subscribe()
                 .with(reply -> reply.writeTo(http.response()));
     }
