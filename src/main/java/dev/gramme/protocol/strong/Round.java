@@ -50,6 +50,9 @@ final class Round extends Operation {
     private static final long LOST_PAUSE_MILLIS = 25;
     private static final long MAX_OUTBID_PAUSE_MILLIS = 160;
 
+    /** A busy node needs about so long to change, send and store each full 64 KiB of a value. */
+    private static final long MILLIS_PER_64_KIB = 25;
+
     private final Key key;
     private final LocalProposer proposer;
     private final Acceptor acceptor;
@@ -64,6 +67,9 @@ final class Round extends Operation {
     private Ballot highest = Ballot.NONE;
     private int outbidPolls;
     private int lostPolls;
+    /** Lengthens the waits. Otherwise two proposers of a large value would outbid each other until the deadline. */
+    private long slowMillis;
+
     private long repeatMillis;
     private long repeatNanos = NEVER;
     private long againNanos = NEVER;
@@ -154,6 +160,8 @@ final class Round extends Operation {
 
     /** Votes, and only then asks the others. Returns whether this node has granted the request. */
     private boolean ask(Majority majority, VoteRequest request, Ballot ballot, VersionSet own, EventContext event) {
+        slowMillis =
+                MILLIS_PER_64_KIB * (Decision.versionOf(own).content().value().size() >> 16);
         Acceptor.Cast cast = acceptor.vote(context.self(), request, event);
         Vote vote = cast.vote();
         if (vote.isOutbid()) {
@@ -169,7 +177,7 @@ final class Round extends Operation {
         poll = asked;
         againNanos = NEVER;
         repeatMillis = FIRST_REPEAT_MILLIS;
-        repeatNanos = event.nanosIn(repeatMillis);
+        repeatNanos = event.nanosIn(slowMillis + repeatMillis);
         // A new ballot always changes the state, so there is a write to wait for.
         event.out().await(Objects.requireNonNull(cast.token()), new OwnVote(asked, vote));
         asked.send(event);
@@ -249,7 +257,7 @@ final class Round extends Operation {
             outbid(asked.outbidBy(), event);
         } else if (isDue) {
             repeatMillis = Math.min(2 * repeatMillis, context.limits().replicaTimeoutMillis());
-            repeatNanos = event.nanosIn(repeatMillis);
+            repeatNanos = event.nanosIn(slowMillis + repeatMillis);
             asked.send(event);
         }
     }
@@ -265,7 +273,7 @@ final class Round extends Operation {
         highest = highest.max(higher);
         long mostMillis = Math.min(MAX_OUTBID_PAUSE_MILLIS, 5L << Math.min(outbidPolls++, Byte.SIZE));
         long mixed = (id + event.nanos()) * 0x9E3779B97F4A7C15L;
-        againNanos = event.nanosIn((mixed >>> Integer.SIZE) % mostMillis);
+        againNanos = event.nanosIn(slowMillis + (mixed >>> Integer.SIZE) % mostMillis);
     }
 
     private void fail(PutOutcome.Failed why, EventContext event) {
