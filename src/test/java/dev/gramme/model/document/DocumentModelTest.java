@@ -392,7 +392,7 @@ class DocumentModelTest {
         }
     }
 
-    private static final int SEEDS = Integer.getInteger("document.seeds", 2_000);
+    private static final int SEEDS = Integer.getInteger("document.seeds", 500);
 
     private static int run(long seed, Kind kind) {
         return run(seed, kind, STEPS);

@@ -85,17 +85,6 @@ final class DocumentMutants {
         }
     }
 
-    /** A change goes without what the read before it has found. So it misses what its coordinator lacks. */
-    static final class DropsWhatWasRead implements Tampering {
-        @Override
-        public Event event(NodeId self, Event event) {
-            return event instanceof Event.Put(long request, PutCommand put) && Bucket.hasDocuments(put.key())
-                    ? new Event.Put(
-                            request, new PutCommand(put.key(), put.seen(), put.seenTime(), put.action(), put.options()))
-                    : event;
-        }
-    }
-
     /** Nodes take a retried append for a new one. */
     static final class RepeatsAppends implements Tampering {
         private long attempts;

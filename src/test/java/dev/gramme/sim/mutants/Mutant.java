@@ -247,8 +247,6 @@ enum Mutant {
             "strong keys beside wiped disks",
             StrongKeysAreLinearizable.class,
             AntiEntropyMutants.CountsIncompleteOwners::new),
-    DROPS_WHAT_WAS_READ(
-            "documents beside isolated nodes", RemovedElementsStayAway.class, DocumentMutants.DropsWhatWasRead::new),
     REPEATS_APPENDS(
             "lists during crashes, with wrong clocks", ListsKeepAppends.class, DocumentMutants.RepeatsAppends::new),
     DELETES_INSTEAD_OF_EXPIRING(

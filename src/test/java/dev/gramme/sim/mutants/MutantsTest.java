@@ -25,9 +25,11 @@ class MutantsTest {
     private static final Map<Mutant, Long> LIKELY_SEEDS = Map.ofEntries(
             Map.entry(Mutant.KEEPS_ACTORS_AFTER_CRASH, 49L),
             Map.entry(Mutant.DATES_FORWARDED_PUTS_ANEW, 41L),
-            Map.entry(Mutant.TRUSTS_STALE_PARTITIONS, 60L),
+            Map.entry(Mutant.TRUSTS_STALE_PARTITIONS, 77L),
             Map.entry(Mutant.DISCARDS_NEWER_WRITES, 9L),
-            Map.entry(Mutant.TRUSTS_THE_FIRST_OWNER, 6L),
+            Map.entry(Mutant.TRUSTS_THE_FIRST_OWNER, 16L),
+            Map.entry(Mutant.FORGETS_BALLOTS, 5L),
+            Map.entry(Mutant.PURGES_TOMBSTONES_AT_ONCE, 4L),
             Map.entry(Mutant.RESTORES_OUTDATED_BACKUPS, 6L),
             Map.entry(Mutant.DATES_BACKUPS_TOO_LATE, 11L),
             Map.entry(Mutant.FORGETS_REPLACED_WRITES, 40L),
@@ -43,7 +45,6 @@ class MutantsTest {
             Map.entry(Mutant.GIVES_UP_ON_SUSPECTS, 4L),
             Map.entry(Mutant.OVERLOOKS_LONG_PAUSES, 3L),
             Map.entry(Mutant.NEVER_COMPLETE_AGAIN, 2L),
-            Map.entry(Mutant.DROPS_WHAT_WAS_READ, 10L),
             Map.entry(Mutant.RESTORES_AS_NEW_WRITES, 6L));
 
     /** The reason why a mutant was not noticed; empty if it was. */

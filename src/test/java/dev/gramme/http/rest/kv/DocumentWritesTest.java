@@ -17,6 +17,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.MiniCluster;
@@ -145,6 +146,19 @@ class DocumentWritesTest {
         assertThat(five.restores.get(five.restore(first, backup)).detail()).contains(advice);
         assertEquals(204, patch(first, ONE_MORE).status());
         assertEquals("{\"log\":[1],\"visits\":1}", document(first));
+    }
+
+    @Test
+    void a_coordinator_that_has_missed_an_element_discards_it_because_the_read_has_found_it() {
+        five.down(first);
+        patch(last, "{\"add\":{\"/items\":[\"milk\",\"tea\"]}}");
+        five.heal();
+        five.lost = flight -> flight.to().equals(first) && flight.message() instanceof Message.ReplicaPut;
+        assertEquals(VersionSet.EMPTY, five.held(first, KEY));
+
+        patch(outsider, "{\"discard\":{\"/items\":\"tea\"}}");
+
+        assertEquals("{\"items\":[\"milk\"]}", document(outsider));
     }
 
     @Test

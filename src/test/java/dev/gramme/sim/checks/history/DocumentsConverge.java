@@ -6,19 +6,22 @@ import dev.gramme.sim.history.FinalState;
 import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.Read;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Map;
 
 /**
  * Checks that all nodes answer the last reads of a document, and with the same JSON. Their clocks may differ, so one
- * may still show a document that has expired for another.
+ * may still show a document, or one of two that were merged, that has expired for another.
  */
 public final class DocumentsConverge implements Checker {
+    /** @param expired how many of the key's siblings have expired for the reader */
+    private record Moment(Key key, long expired) {}
+
     @Override
     public List<String> violations(History history, List<FinalState> finalStates) {
         List<String> found = new ArrayList<>();
-        SortedMap<Key, String> first = new TreeMap<>();
+        Map<Moment, String> first = new HashMap<>();
         for (Read read : history.documents().reads()) {
             if (!read.isFinal()) {
                 continue;
@@ -35,7 +38,10 @@ public final class DocumentsConverge implements Checker {
                     .map(version -> version.content().value().text())
                     .toList()
                     .toString();
-            String before = first.putIfAbsent(read.key(), shown);
+            long expired = answer.replicaState().siblings().stream()
+                    .filter(sibling -> sibling.content().isExpired(answer.atMillis()))
+                    .count();
+            String before = first.putIfAbsent(new Moment(read.key(), expired), shown);
             if (before != null && !before.equals(shown)) {
                 found.add(read.describe() + " shows " + shown + ", and another node " + before);
             }

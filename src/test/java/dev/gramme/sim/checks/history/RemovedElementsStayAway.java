@@ -43,7 +43,9 @@ public final class RemovedElementsStayAway implements Checker {
     }
 
     private static boolean isGone(String item, DocumentChange add, List<DocumentChange> removals, Read read) {
-        return (add.write().failedCertainly() && add.write().endedNanos() < read.invokedNanos())
+        long began = add.write().beganNanos();
+        return (began != Long.MAX_VALUE && began > read.answeredNanos())
+                || (add.write().failedCertainly() && add.write().endedNanos() < read.invokedNanos())
                 || removals.stream().anyMatch(removal -> removal.mustRemove(item, add));
     }
 }
