@@ -27,10 +27,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Invalid changes of the cluster are refused with a helpful message, and the ring stays as it was. */
+@Tag("native-in-ci")
 class ClusterRefusalsIT {
     private static final int REFUSED = 3;
     private static final Duration TIMEOUT = Duration.ofSeconds(40);

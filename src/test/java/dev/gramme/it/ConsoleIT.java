@@ -21,10 +21,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** People use the console in Chromium, on a cluster of three nodes that asks for access keys. */
+@Tag("native-in-ci")
 class ConsoleIT {
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final int MIB = 1 << 20;

@@ -19,6 +19,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>Run it with {@code -Dgramme.it.flips=1000 -Dgramme.it.keys=3000} for a thorough test.
  */
+@Tag("native-in-ci")
 class FlippedBitsIT {
     private static final int FLIPS = Integer.getInteger("gramme.it.flips", 50);
     private static final int PARTITIONS = 32;

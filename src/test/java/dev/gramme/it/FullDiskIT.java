@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A node with a full disk becomes read-only, and accepts writes again when there is space. No acknowledged write is
  * lost.
  */
+@Tag("native-in-ci")
 class FullDiskIT {
     /** The log leaves 64 MiB of the disk free, so 32 MiB of data fill it. */
     private static final int SMALL_MEBIBYTES = 96;

@@ -11,10 +11,12 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The console stays small and quick with a {@link LargeCluster}, whose answers are made up. Prints how quick. */
+@Tag("native-in-ci")
 class LargeConsoleIT {
     private static final Duration SOON = Duration.ofMinutes(1);
     private static final int MOST_ELEMENTS = 2_000;

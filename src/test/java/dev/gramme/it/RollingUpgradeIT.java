@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Upgrades a cluster from a released program to this build, node by node and under load. Between the steps, old and
  * new nodes serve together.
  */
+@Tag("native-in-ci")
 class RollingUpgradeIT {
     private static final int REQUESTS_PER_STEP = 100;
     private static final String LATEST = "latest";

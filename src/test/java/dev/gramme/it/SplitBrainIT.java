@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.assertj.core.api.SoftAssertions;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>When the link is back, every node has exactly the siblings that both sides wrote, and the two changes end in one
  * ring.
  */
+@Tag("native-in-ci")
 class SplitBrainIT {
     private static final int NODES_ON_THE_LEFT = 3;
     private static final int NODES = 5;

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code ./gramme torture --minutes M --seed N} runs it for longer. From five minutes on, the nodes begin as the
  * last release and are upgraded one by one. The same seed draws the same faults, but processes differ in their timing.
  */
+@Tag("native-in-ci")
 class TortureIT {
     private static final double MINUTES = Double.parseDouble(System.getProperty("gramme.torture.minutes", "1.5"));
     private static final boolean IS_UPGRADED = MINUTES >= 5;
