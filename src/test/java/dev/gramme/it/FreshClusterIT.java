@@ -78,7 +78,7 @@ class FreshClusterIT {
         DocumentedExamples examples = new DocumentedExamples(directory, cluster);
         assertThat(examples.run(Path.of("docs/quickstart.md"))).isEqualTo(7);
         assertThat(examples.run(Path.of("docs/http-api.md"))).isEqualTo(10);
-        assertThat(examples.run(Path.of("docs/documents.md"))).isEqualTo(7);
+        assertThat(examples.run(Path.of("docs/documents.md"))).isEqualTo(10);
         assertThat(examples.run(Path.of("docs/strong-buckets.md"))).isEqualTo(7);
         assertThat(examples.run(Path.of("docs/records.md"))).isEqualTo(6);
         assertThat(examples.run(Path.of("docs/indexes.md"))).isEqualTo(9);

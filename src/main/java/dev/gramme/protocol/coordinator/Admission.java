@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /** Decides whether this node can coordinate a request, before it has asked any node or written anything. */
 public final class Admission {
     private static final String FULL = "too many requests are under way at this node";
-    private static final String SLOPPY_MAY_HELP = ": with quorum=sloppy, other nodes may take the place of owners";
+    private static final String SLOPPY_MAY_HELP =
+            ": with quorum=sloppy, other nodes may take the place of owners, except in a strong bucket";
     /** See {@link dev.gramme.model.ring.ClusterView#isCurrent}. */
     public static final String RING_UNCONFIRMED =
             " serves no strict request before it has heard from a majority of the members: try again, or ask another"
