@@ -53,6 +53,7 @@ import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
  * DynamoDB's API with AWS's own SDKs, at three nodes that ask for access keys: each family of operations once, and
  * everything that takes several nodes. The tests in {@code dev.gramme.http.dynamodb} cover the details in-process.
  */
+@org.junit.jupiter.api.Tag("native-in-ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class DynamoDbIT {
     private static final Map<String, AttributeValue> ANN = Map.of("id", s("ann"));

@@ -10,6 +10,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
+import dev.gramme.protocol.coordinator.Proposer;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.RequestOrigin;
@@ -49,9 +50,6 @@ final class Round extends Operation {
 
     private static final long LOST_PAUSE_MILLIS = 25;
     private static final long MAX_OUTBID_PAUSE_MILLIS = 160;
-
-    /** A busy node needs about so long to change, send and store each full 64 KiB of a value. */
-    private static final long MILLIS_PER_64_KIB = 25;
 
     private final Key key;
     private final LocalProposer proposer;
@@ -160,8 +158,7 @@ final class Round extends Operation {
 
     /** Votes, and only then asks the others. Returns whether this node has granted the request. */
     private boolean ask(Majority majority, VoteRequest request, Ballot ballot, VersionSet own, EventContext event) {
-        slowMillis =
-                MILLIS_PER_64_KIB * (Decision.versionOf(own).content().value().size() >> 16);
+        slowMillis = Proposer.extraMillis(Decision.versionOf(own).content().value());
         Acceptor.Cast cast = acceptor.vote(context.self(), request, event);
         Vote vote = cast.vote();
         if (vote.isOutbid()) {

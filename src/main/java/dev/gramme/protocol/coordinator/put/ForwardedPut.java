@@ -1,10 +1,12 @@
 package dev.gramme.protocol.coordinator.put;
 
+import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.CoordinatorLimits;
 import dev.gramme.protocol.coordinator.Operation;
@@ -132,7 +134,16 @@ public final class ForwardedPut extends Operation {
         if (request.isRead()) {
             return 3L * limits.hedgeCapMillis();
         }
-        return (request.isStrong() ? 1L : 3L) * limits.replicaTimeoutMillis();
+        if (!request.isStrong()) {
+            return 3L * limits.replicaTimeoutMillis();
+        }
+        // A second proposer would only get in the way of one that works on a large value.
+        Bytes value = switch (command.action()) {
+            case Action.Put put -> put.content().value();
+            case Action.ItemChange item -> item.write();
+            default -> Bytes.EMPTY;
+        };
+        return limits.replicaTimeoutMillis() + Proposer.extraMillis(value);
     }
 
     private void forward(NodeId candidate, EventContext event) {
