@@ -141,7 +141,9 @@ public final class ForwardedPut extends Operation {
         Bytes value = switch (command.action()) {
             case Action.Put put -> put.content().value();
             case Action.ItemChange item -> item.write();
-            default -> Bytes.EMPTY;
+            case Action.Patch patch -> patch.change();
+            case Action.Restore restore -> Bytes.EMPTY;
+            case Action.Read read -> Bytes.EMPTY;
         };
         return limits.replicaTimeoutMillis() + Proposer.extraMillis(value);
     }
