@@ -14,9 +14,11 @@ import dev.gramme.protocol.node.ControlCluster.Process;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The cost of a change follows the change, and not the size of the catalogue. */
+@Tag("slow")
 class LargeCatalogueTest {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final TableDefinition DEFINITION = new TableDefinition("d".repeat(600), false);
