@@ -107,62 +107,31 @@ public record BucketProperties(
     }
 
     public BucketProperties withRecords() {
-        return new BucketProperties(
-                bucket, policy, r, w, ttlSeconds, resolvesToLatest, true, indexes, table, isLocal, stream, time, times);
+        return copyWith(true, indexes, table, isLocal, stream);
     }
 
     public BucketProperties with(Indexes other) {
-        return new BucketProperties(
-                bucket,
-                policy,
-                r,
-                w,
-                ttlSeconds,
-                resolvesToLatest,
-                hasRecords,
-                other,
-                table,
-                isLocal,
-                stream,
-                time,
-                times);
+        return copyWith(hasRecords, other, table, isLocal, stream);
     }
 
     public BucketProperties with(TableDefinition other) {
-        return new BucketProperties(
-                bucket,
-                policy,
-                r,
-                w,
-                ttlSeconds,
-                resolvesToLatest,
-                hasRecords,
-                indexes,
-                other,
-                isLocal,
-                stream,
-                time,
-                times);
+        return copyWith(hasRecords, indexes, other, isLocal, stream);
     }
 
     public BucketProperties withLocal(boolean whether) {
-        return new BucketProperties(
-                bucket,
-                policy,
-                r,
-                w,
-                ttlSeconds,
-                resolvesToLatest,
-                hasRecords,
-                indexes,
-                table,
-                whether,
-                stream,
-                time,
-                times);
+        return copyWith(hasRecords, indexes, table, whether, stream);
     }
 
     public BucketProperties withStream(@Nullable ChangeStream other) {
+        return copyWith(hasRecords, indexes, table, isLocal, other);
+    }
+
+    private BucketProperties copyWith(
+            boolean hasRecords,
+            Indexes indexes,
+            @Nullable TableDefinition table,
+            boolean isLocal,
+            @Nullable ChangeStream stream) {
         return new BucketProperties(
                 bucket,
                 policy,
@@ -174,7 +143,7 @@ public record BucketProperties(
                 indexes,
                 table,
                 isLocal,
-                other,
+                stream,
                 time,
                 times);
     }
