@@ -31,6 +31,15 @@ public final class KnownKey {
         return path == null;
     }
 
+    /** @param otherwise the result if the bucket can't be listed, as with an access key that is limited to a prefix */
+    public static boolean mayHaveValues(String bucket, RestClient restClient, boolean otherwise) {
+        try {
+            return !isEmpty(bucket, restClient);
+        } catch (RestClient.RequestFailedException mayNotList) {
+            return otherwise;
+        }
+    }
+
     /**
      * A deleted key is known until its tombstone is purged.
      *

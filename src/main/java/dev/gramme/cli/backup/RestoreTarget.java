@@ -164,11 +164,7 @@ final class RestoreTarget implements RestorePlan.Target {
 
     @Override
     public boolean hasValues(String bucket, boolean otherwise) {
-        try {
-            return !KnownKey.isEmpty(bucket, nodes);
-        } catch (RestClient.RequestFailedException mayNotRead) {
-            return otherwise;
-        }
+        return KnownKey.mayHaveValues(bucket, nodes, otherwise);
     }
 
     /** Returns the properties by the names of their buckets. */

@@ -163,15 +163,7 @@ public final class ExportCommand extends ClientCommand {
         if (failure != null) {
             throw new IOException(failure + incomplete(out));
         }
-        return lines.values() > 0 || (!wanted.isEmpty() && mayHaveValues(from));
-    }
-
-    private boolean mayHaveValues(String name) {
-        try {
-            return !KnownKey.isEmpty(name, restClient);
-        } catch (RestClient.RequestFailedException limitedToPrefix) {
-            return true;
-        }
+        return lines.values() > 0 || (!wanted.isEmpty() && KnownKey.mayHaveValues(from, restClient, true));
     }
 
     private static String incomplete(ExportFile out) {
