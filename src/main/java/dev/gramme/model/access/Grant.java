@@ -45,20 +45,9 @@ public record Grant(
         buckets = List.copyOf(buckets);
     }
 
-    /** A key with secrets. */
-    public Grant(
-            String name,
-            SortedSet<Right> rights,
-            List<String> buckets,
-            long endsMillis,
-            int requestsPerSecond,
-            long bytesPerSecond) {
-        this(name, rights, buckets, endsMillis, requestsPerSecond, bytesPerSecond, "", false);
-    }
-
     /** A key with secrets, without expiry or rate limits. */
     public Grant(String name, Collection<Right> rights, List<String> buckets) {
-        this(name, new TreeSet<>(rights), buckets, NEVER, 0, 0);
+        this(name, new TreeSet<>(rights), buckets, NEVER, 0, 0, "", false);
     }
 
     /** Grants everything, as for the first key of a cluster. */

@@ -90,14 +90,9 @@ public record BucketProperties(
         this(bucket, policy, r, w, ttlSeconds, resolvesToLatest, false, Indexes.NONE, null, time);
     }
 
-    /** A bucket whose reads return all siblings. */
-    public BucketProperties(String bucket, ConflictPolicy policy, int r, int w, int ttlSeconds, long time) {
-        this(bucket, policy, r, w, ttlSeconds, false, time);
-    }
-
-    /** A bucket whose values never expire. */
+    /** A bucket whose values never expire, and whose reads return all siblings. */
     public BucketProperties(String bucket, ConflictPolicy policy, int r, int w, long time) {
-        this(bucket, policy, r, w, 0, time);
+        this(bucket, policy, r, w, 0, false, time);
     }
 
     /** Returns the defaults: R = W = 2, or 1 if N is 1, and siblings are kept. */

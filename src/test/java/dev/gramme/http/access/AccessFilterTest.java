@@ -151,7 +151,7 @@ class AccessFilterTest {
     @Test
     void a_request_without_a_valid_key_is_a_401_that_says_the_same_of_every_key() throws IOException {
         add("app", Right.READ, "carts");
-        Grant ended = new Grant("old", new TreeSet<>(Set.of(Right.READ)), List.of("carts"), 1, 0, 0);
+        Grant ended = new Grant("old", new TreeSet<>(Set.of(Right.READ)), List.of("carts"), 1, 0, 0, "", false);
         add(ended);
         Answer without = ask("GET", "/v1/kv/carts/k", null);
         assertEquals(401, without.status());

@@ -37,7 +37,7 @@ class BucketTableTest {
                                 ConflictPolicy.values()[random.nextInt(ConflictPolicy.values().length)],
                                 1 + random.nextInt(3),
                                 1 + random.nextInt(3),
-                                random.nextInt(3),
+                                random.nextInt(3), false,
                                 1 + random.nextInt(4))
                         .only(named, 3));
             }
@@ -91,12 +91,12 @@ class BucketTableTest {
 
     @Test
     void a_bucket_with_an_invalid_time_to_live_is_refused() {
-        BucketProperties never = new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 1, 0, 2);
-        BucketProperties longest = new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 1, TimeToLive.MAX_SECONDS, 2);
+        BucketProperties never = new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 1, 0, false, 2);
+        BucketProperties longest = new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 1, TimeToLive.MAX_SECONDS, false, 2);
         assertThat(BucketTable.objection(never, 3)).isEmpty();
         assertThat(BucketTable.objection(longest, 3)).isEmpty();
         for (int seconds : new int[] {-1, TimeToLive.MAX_SECONDS + 1, TimeToLive.UNLIMITED}) {
-            BucketProperties wrong = new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 1, seconds, 2);
+            BucketProperties wrong = new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 1, seconds, false, 2);
             assertThat(BucketTable.objection(wrong, 3))
                     .isEqualTo("ttlSeconds must be 0 (values never expire) or 1 to 315360000, not " + seconds);
             assertThat(tableOf(List.of(wrong)).catalogue()).isEmpty();

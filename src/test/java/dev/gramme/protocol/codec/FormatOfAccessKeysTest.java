@@ -27,7 +27,7 @@ class FormatOfAccessKeysTest {
 
     private static final AccessKeyTable TABLE = AccessKeyTable.OPEN.with(new AccessKey(
             new Dot(5, 1),
-            new Grant("app", new TreeSet<>(List.of(Right.READ, Right.ADMIN)), List.of("b*"), 9, 100, 200),
+            new Grant("app", new TreeSet<>(List.of(Right.READ, Right.ADMIN)), List.of("b*"), 9, 100, 200, "", false),
             7,
             Bytes.of(HexFormat.of().parseHex(HASH))));
 

@@ -85,7 +85,7 @@ class FormatTwoOfExpiryTest {
         assertBytes(
                 "02 08 01 0162 01 01 02 3c 0000000000000009",
                 new Message.BucketTable(
-                        List.of(new BucketProperties("b", ConflictPolicy.LAST_WRITE_WINS, 1, 2, 60, 9))));
+                        List.of(new BucketProperties("b", ConflictPolicy.LAST_WRITE_WINS, 1, 2, 60, false, 9))));
     }
 
     @Test

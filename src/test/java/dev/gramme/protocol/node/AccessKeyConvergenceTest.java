@@ -188,7 +188,7 @@ class AccessKeyConvergenceTest {
         Process node = cluster.start(1);
         change(node, new AccessKeyChange.Install(FIRST, false));
         long end = cluster.now().wallMillis() + 50;
-        Grant brief = new Grant("app", new TreeSet<>(List.of(Right.READ)), List.of("b"), end, 0, 0);
+        Grant brief = new Grant("app", new TreeSet<>(List.of(Right.READ)), List.of("b"), end, 0, 0, "", false);
         change(node, new AccessKeyChange.Add(brief, hash("a"), ""));
         cluster.run(100);
         assertFalse(

@@ -121,7 +121,7 @@ class ExpiringValuesTest {
 
     @Test
     void a_put_without_an_expiry_gets_that_of_the_bucket() {
-        four.bucket(new BucketProperties("b", ConflictPolicy.SIBLINGS, 2, 2, 30, 1));
+        four.bucket(new BucketProperties("b", ConflictPolicy.SIBLINGS, 2, 2, 30, false, 1));
         PutOutcome.Written ofBucket = put(outsider, NOTHING, "v", TimeToLive.BUCKET_DEFAULT);
         assertNotEquals(0, ofBucket.expiresMillis());
         PutOutcome.Written longer = put(outsider, ofBucket.context(), "v", 300);
@@ -132,7 +132,7 @@ class ExpiringValuesTest {
 
     @Test
     void a_delete_does_not_expire() {
-        four.bucket(new BucketProperties("b", ConflictPolicy.SIBLINGS, 2, 2, 30, 1));
+        four.bucket(new BucketProperties("b", ConflictPolicy.SIBLINGS, 2, 2, 30, false, 1));
         PutOutcome.Written written = put(outsider, NOTHING, "v", TimeToLive.BUCKET_DEFAULT);
         PutCommand delete = four.command(KEY, written.context(), "");
         Content tombstone = Content.delete().withIdempotencyKey(delete.action().idempotencyKey());

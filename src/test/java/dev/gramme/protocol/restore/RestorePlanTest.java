@@ -94,18 +94,18 @@ class RestorePlanTest {
 
     @Test
     void an_empty_bucket_gets_the_properties_of_the_backup_in_place_of_its_defaults() {
-        backUp(new BucketProperties("b", MERGE, 2, 2, 60, 0).with(index("city", "/city")));
+        backUp(new BucketProperties("b", MERGE, 2, 2, 60, false, 0).with(index("city", "/city")));
         cluster.add(new BucketProperties("b", SIBLINGS, 2, 1, 0).withRecords());
 
         assertThat(plan().changes())
-                .containsExactly(new BucketProperties("b", MERGE, 2, 1, 60, 0)
+                .containsExactly(new BucketProperties("b", MERGE, 2, 1, 60, false, 0)
                         .withRecords()
                         .with(index("city", "/city")));
     }
 
     @Test
     void a_bucket_with_values_keeps_its_time_to_live_and_gains_indexes() {
-        backUp(new BucketProperties("b", SIBLINGS, 2, 2, 60, 0).with(index("city", "/city")));
+        backUp(new BucketProperties("b", SIBLINGS, 2, 2, 60, false, 0).with(index("city", "/city")));
         cluster.add(bucket("b", SIBLINGS).with(index("age", "/age")));
         withValues.add("b");
 

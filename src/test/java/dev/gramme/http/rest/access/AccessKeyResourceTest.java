@@ -86,7 +86,7 @@ class AccessKeyResourceTest {
 
     @Test
     void a_key_that_sends_too_much_is_told_when_to_come_back() throws IOException {
-        add(new Grant("app", new TreeSet<>(Set.of(Right.READ)), ALL, Grant.NEVER, 1, 0));
+        add(new Grant("app", new TreeSet<>(Set.of(Right.READ)), ALL, Grant.NEVER, 1, 0, "", false));
         add("other", Right.READ, Grant.ALL);
         assertEquals(404, ask("GET", "/v1/kv/carts/k", "app").status());
         Answer answer = ask("GET", "/v1/kv/carts/k", "app");
