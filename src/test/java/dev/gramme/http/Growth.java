@@ -5,7 +5,7 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
-import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.protocol.message.StagedChange;
 import dev.gramme.protocol.message.TransitionProgress;
@@ -55,7 +55,7 @@ public final class Growth {
                 new TransitionProgress(
                         0, proposal.id(), Phase.PREPARED, grown.ownedPartitions(JOINING), 1, 1_000, 500));
         before.startChange(
-                new Topology(4, before.first(), proposal, Phase.PREPARED, true, new BitSet()),
+                Topologies.of(4, before.first(), proposal, Phase.PREPARED, true, new BitSet()),
                 progress,
                 "n4, which is down");
     }

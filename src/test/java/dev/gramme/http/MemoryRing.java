@@ -4,6 +4,7 @@ import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.protocol.message.MemberRecord;
@@ -40,14 +41,14 @@ public final class MemoryRing {
     MemoryRing(NodeId self, Ring first) {
         this.self = self;
         this.first = first;
-        this.topology = Topology.settled(first);
+        this.topology = Topologies.settled(first);
     }
 
     synchronized void reset() {
         commands.clear();
         progress.clear();
         standings.clear();
-        topology = Topology.settled(first);
+        topology = Topologies.settled(first);
         stillInUse = null;
         staged = List.of();
         waitingFor = List.of();
@@ -90,12 +91,12 @@ public final class MemoryRing {
     synchronized void excludeThisNode() {
         List<RingMember> others = new ArrayList<>(first.members().values());
         others.removeIf(member -> member.id().equals(self));
-        topology = Topology.settled(Claim.first(first.partitions(), first.replicas(), others));
+        topology = Topologies.settled(Claim.first(first.partitions(), first.replicas(), others));
         storedBytes = 0;
     }
 
     synchronized void forgetRing() {
-        topology = Topology.settled(Ring.empty(first.partitions(), first.replicas()));
+        topology = Topologies.settled(Ring.empty(first.partitions(), first.replicas()));
     }
 
     /** Starts a change of the ring that waits for something. */
@@ -109,7 +110,7 @@ public final class MemoryRing {
     /** Ends the change of the ring, which is not on this node's disk yet. */
     public synchronized void endChangeBeforeItIsOnTheDisk() {
         stillInUse = topology;
-        topology = Topology.settled(topology.latest());
+        topology = Topologies.settled(topology.latest());
     }
 
     synchronized ClusterCommandOutcome administer(ClusterCommand command) {

@@ -33,21 +33,6 @@ public record Topology(
         boolean transferring,
         BitSet received,
         boolean isPhaseForgotten) {
-    /** The topology of a node that has kept its disk. */
-    public Topology(
-            long epoch,
-            Ring settled,
-            @Nullable Proposal proposal,
-            @Nullable Phase phase,
-            boolean transferring,
-            BitSet received) {
-        this(epoch, settled, proposal, phase, transferring, received, false);
-    }
-
-    public static Topology settled(Ring ring) {
-        return new Topology(0, ring, null, null, false, new BitSet());
-    }
-
     /** Returns the proposed ring; null outside a transition. */
     public @Nullable Ring target() {
         return proposal == null ? null : proposal.target();

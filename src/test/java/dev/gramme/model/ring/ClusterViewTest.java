@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class ClusterViewTest {
     private static final NodeId A = new NodeId("a");
     private static final NodeId B = new NodeId("b");
-    private static final Topology TWO = Topology.settled(Claim.first(
+    private static final Topology TWO = Topologies.settled(Claim.first(
             8,
             2,
             List.of(

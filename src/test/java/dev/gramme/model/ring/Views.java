@@ -11,7 +11,7 @@ public final class Views {
 
     /** A view outside a transition. */
     public static ClusterView of(Ring ring, SortedMap<NodeId, Liveness> liveness) {
-        return of(Topology.settled(ring), liveness);
+        return of(Topologies.settled(ring), liveness);
     }
 
     /** A view of a node that knows nothing of other nodes. */

@@ -17,7 +17,7 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
-import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.protocol.core.MetricEvent;
@@ -183,12 +183,12 @@ class IncompleteOwnersTest {
         }
         Key key = keyOf(four, moved);
         four.disks.get(joiningNode).losses.markIncomplete(moved);
-        four.setTopology(joiningNode, new Topology(2, four.ring, proposal, null, false, new BitSet()));
+        four.setTopology(joiningNode, Topologies.of(2, four.ring, proposal, null, false, new BitSet()));
         NodeId reader = target.owners(moved).stream()
                 .filter(owner -> !owner.equals(joiningNode))
                 .findFirst()
                 .orElseThrow();
-        four.setTopology(reader, new Topology(2, four.ring, proposal, Phase.READY, false, new BitSet()));
+        four.setTopology(reader, Topologies.of(2, four.ring, proposal, Phase.READY, false, new BitSet()));
         assertInstanceOf(GetOutcome.Failed.class, four.get(reader, key, options(3, 0, true, 1_000)));
         assertTrue(four.count(MetricEvent.READ_OF_LACKING) > 0);
     }

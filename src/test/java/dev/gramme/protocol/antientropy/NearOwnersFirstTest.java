@@ -8,6 +8,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Sites;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.protocol.core.ClusterState;
@@ -43,7 +44,7 @@ class NearOwnersFirstTest {
         SortedMap<NodeId, Liveness> liveness = new TreeMap<>();
         RING.memberIds()
                 .forEach(id -> liveness.put(id, List.of(down).contains(id.name()) ? Liveness.DOWN : Liveness.UP));
-        Topology topology = Topology.settled(RING);
+        Topology topology = Topologies.settled(RING);
         Sites sites = Sites.of(topology, SELF, "rome", 120);
         return new ClusterView(topology, liveness, new TreeSet<>(), new TreeMap<>(), new TreeMap<>(), true, sites);
     }
@@ -69,7 +70,7 @@ class NearOwnersFirstTest {
     @Test
     void a_requested_repair_begins_in_the_own_site() {
         schedule.viewChanged(view(), 0);
-        schedule.requestAll(null, Topology.settled(RING));
+        schedule.requestAll(null, Topologies.settled(RING));
 
         List<String> sites = sitesOf(() ->
                 schedule.takeRequested(0) instanceof ExchangeSchedule.Request request ? request.partitionPeer() : null);

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.protocol.codec.Formats;
@@ -106,7 +106,7 @@ class RebuildTest {
         nodes.setView(
                 wiped,
                 Views.of(
-                        Topology.settled(nodes.ring),
+                        Topologies.settled(nodes.ring),
                         nodes.view().liveness(),
                         new TreeSet<>(),
                         formats,

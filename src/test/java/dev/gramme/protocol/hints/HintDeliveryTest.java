@@ -8,7 +8,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
-import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.protocol.core.BackgroundWork;
@@ -176,7 +176,7 @@ class HintDeliveryTest {
                 .filter(member -> !member.id().equals(left))
                 .toList();
         Ring without = Claim.change(nodes.ring, others);
-        nodes.ids.forEach(node -> nodes.setTopology(node, Topology.settled(without)));
+        nodes.ids.forEach(node -> nodes.setTopology(node, Topologies.settled(without)));
     }
 
     @Test

@@ -15,6 +15,7 @@ import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.ring.claim.Claim;
@@ -152,7 +153,7 @@ public final class MiniCluster {
     }
 
     public ClusterView view(NodeId node) {
-        return Views.of(topologies.getOrDefault(node, Topology.settled(ring)), liveness);
+        return Views.of(topologies.getOrDefault(node, Topologies.settled(ring)), liveness);
     }
 
     public void setTopology(NodeId node, Topology topology) {

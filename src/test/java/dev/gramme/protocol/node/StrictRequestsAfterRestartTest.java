@@ -12,7 +12,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Sites;
-import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Gossip;
@@ -193,7 +193,7 @@ class StrictRequestsAfterRestartTest {
         Key key = Key.of("b", "k");
         ClusterView now = three.view();
         ClusterView kept = new ClusterView(
-                Topology.settled(three.ring),
+                Topologies.settled(three.ring),
                 now.liveness(),
                 new TreeSet<>(),
                 new TreeMap<>(),

@@ -6,7 +6,7 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
-import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.claim.Claim;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -34,7 +34,7 @@ public final class TransitionCluster {
         this.settled = nodes.ring;
         for (NodeId outsider : nodes.ids) {
             if (!settled.members().containsKey(outsider)) {
-                nodes.setTopology(outsider, Topology.settled(Ring.empty(settled.partitions(), settled.replicas())));
+                nodes.setTopology(outsider, Topologies.settled(Ring.empty(settled.partitions(), settled.replicas())));
             }
         }
     }
@@ -77,12 +77,12 @@ public final class TransitionCluster {
     }
 
     public void setPhase(NodeId node, @Nullable Phase phase, boolean transferring, BitSet received) {
-        nodes.setTopology(node, new Topology(nextEpoch(node), settled, proposal, phase, transferring, received));
+        nodes.setTopology(node, Topologies.of(nextEpoch(node), settled, proposal, phase, transferring, received));
     }
 
     /** All nodes that are, were or will be members: they all know the transition. */
     private List<NodeId> updatedParticipants() {
-        participants.addAll(new Topology(0, settled, proposal, null, false, new BitSet()).members());
+        participants.addAll(Topologies.of(0, settled, proposal, null, false, new BitSet()).members());
         return List.copyOf(participants);
     }
 

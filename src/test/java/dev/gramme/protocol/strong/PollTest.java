@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -35,7 +35,7 @@ class PollTest {
     }
 
     private static Poll granted(VoteRequest request, NodeId... voters) {
-        Majority majority = new Majority(Topology.settled(Ring.empty(8, 3)), 0, List.of(List.of(A, B, C)));
+        Majority majority = new Majority(Topologies.settled(Ring.empty(8, 3)), 0, List.of(List.of(A, B, C)));
         Poll poll = new Poll(majority, request, BALLOT, A, VersionSet.EMPTY);
         for (NodeId voter : voters) {
             poll.add(voter, new Vote(1, ReplicaStatus.OK, true, BALLOT, true, VersionSet.EMPTY));

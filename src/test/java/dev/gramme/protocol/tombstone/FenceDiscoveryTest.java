@@ -20,7 +20,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
-import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.PurgeFences;
@@ -114,11 +114,11 @@ class FenceDiscoveryTest {
     @Test
     void a_founder_that_lost_its_disk_asks_the_owners_of_the_ring_that_it_learns() {
         Ring first = PurgeFixture.ring(1, A);
-        PurgeFixture.Node founder = fixture.node(A, Topology.settled(first));
+        PurgeFixture.Node founder = fixture.node(A, Topologies.settled(first));
         founder.pass(100);
 
         founder.adopts(
-                Topology.settled(Claim.change(first, List.copyOf(RING.members().values()))));
+                Topologies.settled(Claim.change(first, List.copyOf(RING.members().values()))));
         founder.pass(10);
         founder.ownerAnswers(B, 9, 9);
         founder.retry();

@@ -12,7 +12,7 @@ import static dev.gramme.protocol.tombstone.PurgeFixture.ring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
 import java.util.List;
@@ -26,7 +26,7 @@ class MissedPurgeTest {
     @Test
     void one_record_quarantines_data_and_holds_the_promise_and_the_purged_fence() {
         store.holds = true;
-        PurgeFixture.Node owner = fixture.node(A, Topology.settled(RING));
+        PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
 
         owner.hearsOfPurge(7);
 
@@ -48,7 +48,7 @@ class MissedPurgeTest {
         store.holds = true;
         Mutation minted = new Mutation.SetState(P, KEY, VersionSet.EMPTY);
         store.minted = List.of(minted);
-        PurgeFixture.Node owner = fixture.node(A, Topology.settled(RING));
+        PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
 
         owner.hearsOfPurge(7);
 
@@ -61,7 +61,7 @@ class MissedPurgeTest {
     void a_partition_is_quarantined_only_when_all_of_it_can_be_read() {
         store.holds = true;
         store.hasJustWritten = true;
-        PurgeFixture.Node owner = fixture.node(A, Topology.settled(RING));
+        PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
         owner.hearsOfPurge(7);
         store.hasJustWritten = false;
         store.minted = null;
@@ -79,7 +79,7 @@ class MissedPurgeTest {
     void an_unreadable_partition_does_not_delay_others() {
         store.holds = true;
         store.unreadable = 0;
-        PurgeFixture.Node owner = fixture.node(A, Topology.settled(ring(2, A, B, C)));
+        PurgeFixture.Node owner = fixture.node(A, Topologies.settled(ring(2, A, B, C)));
         owner.fences.observe(0, 0, 7);
 
         owner.fences.observe(1, 0, 8);
@@ -92,7 +92,7 @@ class MissedPurgeTest {
     @Test
     void partitions_are_quarantined_in_turn_each_after_the_record_of_the_one_before() {
         store.holds = true;
-        PurgeFixture.Node owner = fixture.node(A, Topology.settled(ring(8, A, B, C)));
+        PurgeFixture.Node owner = fixture.node(A, Topologies.settled(ring(8, A, B, C)));
         for (int p = 0; p < 3; p++) {
             owner.fences.observe(p, 0, 7);
         }
@@ -120,7 +120,7 @@ class MissedPurgeTest {
     void hints_that_do_not_fit_into_the_record_are_dropped_before_it() {
         store.holds = true;
         store.recordsOfHints = 2;
-        PurgeFixture.Node owner = fixture.node(A, Topology.settled(RING));
+        PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
 
         owner.hearsOfPurge(7);
         owner.retry();
@@ -141,7 +141,7 @@ class MissedPurgeTest {
     @Test
     void a_refused_record_changes_nothing_and_is_retried() {
         store.holds = true;
-        PurgeFixture.Node owner = fixture.node(A, Topology.settled(RING));
+        PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
         owner.hearsOfPurge(7);
 
         owner.lastWriteFinished(false);
@@ -159,7 +159,7 @@ class MissedPurgeTest {
     void nothing_is_quarantined_while_the_disk_is_full() {
         store.holds = true;
         store.writable = false;
-        PurgeFixture.Node owner = fixture.node(A, Topology.settled(RING));
+        PurgeFixture.Node owner = fixture.node(A, Topologies.settled(RING));
         owner.hearsOfPurge(7);
         assertEquals(0, store.records.size());
         assertEquals(0, store.timesMarkedIncomplete);
@@ -174,7 +174,7 @@ class MissedPurgeTest {
     @Test
     void a_node_that_no_longer_owns_the_partition_quarantines_its_data_too() {
         store.holds = true;
-        PurgeFixture.Node member = fixture.node(nonOwner(), Topology.settled(FOUR_MEMBERS));
+        PurgeFixture.Node member = fixture.node(nonOwner(), Topologies.settled(FOUR_MEMBERS));
 
         member.hearsOfPurge(7);
 
@@ -183,7 +183,7 @@ class MissedPurgeTest {
 
     @Test
     void hints_that_are_not_older_than_the_purge_stay() {
-        PurgeFixture.Node member = fixture.node(nonOwner(), Topology.settled(FOUR_MEMBERS));
+        PurgeFixture.Node member = fixture.node(nonOwner(), Topologies.settled(FOUR_MEMBERS));
 
         member.hearsOfPurge(7);
 

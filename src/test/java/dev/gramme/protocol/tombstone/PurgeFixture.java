@@ -7,6 +7,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.ring.claim.Claim;
@@ -70,7 +71,7 @@ final class PurgeFixture {
     }
 
     static Topology changing(Ring settled, Proposal proposal) {
-        return new Topology(1, settled, proposal, null, false, new BitSet());
+        return Topologies.of(1, settled, proposal, null, false, new BitSet());
     }
 
     private final BackgroundBudget backgroundBudget = new BackgroundBudget() {

@@ -10,7 +10,7 @@ import static dev.gramme.protocol.tombstone.PurgeFixture.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.PurgeReply;
@@ -28,7 +28,7 @@ class PurgeParticipantTest {
 
     @Test
     void a_member_promises_only_if_the_leader_knows_all_nodes() {
-        PurgeFixture.Node member = fixture.node(A, Topology.settled(RING));
+        PurgeFixture.Node member = fixture.node(A, Topologies.settled(RING));
         member.purge.handle(B, new PurgeRequest.Ask(1, P, RING.hash(), List.of(CANDIDATE)), member.event());
         long runId = ((PurgeReply.Keys) store.sent.getLast()).runId();
         PurgeRequest.Raise raise = new PurgeRequest.Raise(1, P, RING.hash(), 9, 0, runId);
@@ -45,7 +45,7 @@ class PurgeParticipantTest {
 
     @Test
     void a_member_promises_as_soon_as_its_older_requests_are_over() {
-        PurgeFixture.Node member = fixture.node(A, Topology.settled(RING));
+        PurgeFixture.Node member = fixture.node(A, Topologies.settled(RING));
         member.purge.handle(B, new PurgeRequest.Ask(1, P, RING.hash(), List.of(CANDIDATE)), member.event());
         long runId = ((PurgeReply.Keys) store.sent.getLast()).runId();
         store.hasOlderRequests = true;
@@ -63,7 +63,7 @@ class PurgeParticipantTest {
 
     @Test
     void a_member_does_not_promise_in_an_event_that_may_have_left_a_hint() {
-        PurgeFixture.Node member = fixture.node(A, Topology.settled(RING));
+        PurgeFixture.Node member = fixture.node(A, Topologies.settled(RING));
         member.purge.handle(B, new PurgeRequest.Ask(1, P, RING.hash(), List.of(CANDIDATE)), member.event());
         long runId = ((PurgeReply.Keys) store.sent.getLast()).runId();
         store.hasJustWritten = true;
@@ -77,7 +77,7 @@ class PurgeParticipantTest {
 
     @Test
     void a_request_that_is_not_repeated_is_forgotten() {
-        PurgeFixture.Node member = fixture.node(A, Topology.settled(RING));
+        PurgeFixture.Node member = fixture.node(A, Topologies.settled(RING));
         member.purge.handle(B, new PurgeRequest.Ask(1, P, RING.hash(), List.of(CANDIDATE)), member.event());
         long runId = ((PurgeReply.Keys) store.sent.getLast()).runId();
         store.hasOlderRequests = true;
@@ -97,7 +97,7 @@ class PurgeParticipantTest {
         assertEquals(0, joiningNode.fences.minimumMergeFence(P));
         assertEquals(0, joiningNode.fences.minimumHintFence(P));
 
-        PurgeFixture.Node member = fixture.node(A, Topology.settled(RING));
+        PurgeFixture.Node member = fixture.node(A, Topologies.settled(RING));
         member.retry();
         member.purge.handle(B, new PurgeRequest.Ask(1, P, RING.hash(), List.of(CANDIDATE)), member.event());
         member.purge.handle(B, new PurgeRequest.Raise(1, P, RING.hash(), 9, 0, 0), member.event());

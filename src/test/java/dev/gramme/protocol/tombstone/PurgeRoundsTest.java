@@ -14,7 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
@@ -38,12 +38,12 @@ class PurgeRoundsTest {
         store.page = new PurgeStore.Page(List.of(), 0, null);
         NodeId first = RING.owners(0).get(0);
         fixture.limits = PurgeLimits.DEFAULT.withAge(0);
-        fixture.node(first, Topology.settled(RING)).pass(fixture.limits.passGapMillis());
+        fixture.node(first, Topologies.settled(RING)).pass(fixture.limits.passGapMillis());
         assertEquals(0, store.pagesRead);
 
         fixture.limits = PurgeLimits.DEFAULT;
         fixture.backgroundWorkMayRun = false;
-        PurgeFixture.Node leader = fixture.node(first, Topology.settled(RING));
+        PurgeFixture.Node leader = fixture.node(first, Topologies.settled(RING));
         leader.pass(10_000);
         assertEquals(0, store.pagesRead);
 
@@ -56,7 +56,7 @@ class PurgeRoundsTest {
 
     @Test
     void pages_follow_each_other_at_once_while_there_are_keys_to_purge() {
-        PurgeFixture.Node leader = fixture.node(RING.owners(0).get(0), Topology.settled(RING));
+        PurgeFixture.Node leader = fixture.node(RING.owners(0).get(0), Topologies.settled(RING));
         store.page = new PurgeStore.Page(List.of(new KeyDigest(KEY, 3)), 0, KEY);
         leader.pass(500);
         assertTrue(store.pagesRead > 90, () -> store.pagesRead + " pages in 50 ticks");
@@ -73,7 +73,7 @@ class PurgeRoundsTest {
     @Test
     void rounds_of_several_partitions_are_under_way_while_the_disk_is_slow() {
         store.page = new PurgeStore.Page(List.of(new KeyDigest(KEY, 3)), 0, null);
-        PurgeFixture.Node leader = fixture.node(A, Topology.settled(ring(64, A)));
+        PurgeFixture.Node leader = fixture.node(A, Topologies.settled(ring(64, A)));
         leader.pass(1_000);
         assertEquals(PurgeRounds.MAX_ROUNDS, store.records.size(), "promises on their way to the disk");
     }
@@ -82,7 +82,7 @@ class PurgeRoundsTest {
     void a_key_that_was_deleted_lately_is_purged_without_reading_all_data() {
         fixture.limits = PurgeLimits.DEFAULT.withAge(1_000);
         store.page = new PurgeStore.Page(List.of(), 0, null);
-        PurgeFixture.Node leader = fixture.node(A, Topology.settled(ring(64, A)));
+        PurgeFixture.Node leader = fixture.node(A, Topologies.settled(ring(64, A)));
         Version delete = new Version(new Dot(1, 1), 0, Content.delete());
         VersionSet state = VersionSet.EMPTY.put(CausalContext.EMPTY, delete);
         leader.purge.written(List.of(new Mutation.SetState(7, KEY, state)), leader.event());
@@ -108,7 +108,7 @@ class PurgeRoundsTest {
         store.page = new PurgeStore.Page(List.of(new KeyDigest(KEY, 3)), 0, null);
         NodeId first = ring.owners(0).get(0);
         NodeId notPurging = ring.owners(0).get(1);
-        PurgeFixture.Node leader = fixture.node(first, Topology.settled(ring));
+        PurgeFixture.Node leader = fixture.node(first, Topologies.settled(ring));
         leader.pass(1_000);
         PurgeRequest.Ask request = leader.lastRoundRequest();
 
@@ -128,7 +128,7 @@ class PurgeRoundsTest {
     void a_round_that_was_given_up_names_the_node_that_did_not_answer() {
         store.page = new PurgeStore.Page(List.of(new KeyDigest(KEY, 3)), 0, null);
         List<NodeId> owners = RING.owners(0);
-        PurgeFixture.Node leader = fixture.node(owners.getFirst(), Topology.settled(RING));
+        PurgeFixture.Node leader = fixture.node(owners.getFirst(), Topologies.settled(RING));
         leader.nonMembers.add(D);
         leader.pass(1_000);
         PurgeRequest.Ask request = leader.lastRoundRequest();

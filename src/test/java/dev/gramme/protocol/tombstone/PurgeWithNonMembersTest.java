@@ -9,7 +9,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
@@ -47,7 +47,7 @@ class PurgeWithNonMembersTest {
         six.ring.memberIds().forEach(member -> up.put(member, Liveness.UP));
         TreeSet<NodeId> outsiders = new TreeSet<>();
         outsiders.add(left);
-        ClusterView view = Views.of(Topology.settled(six.ring), up, outsiders, new TreeMap<>(), new TreeMap<>());
+        ClusterView view = Views.of(Topologies.settled(six.ring), up, outsiders, new TreeMap<>(), new TreeMap<>());
         six.ids.forEach(node -> six.setView(node, view));
         six.put(owner, KEY, CausalContext.EMPTY, "v");
         deleted = six.held(owner, KEY);

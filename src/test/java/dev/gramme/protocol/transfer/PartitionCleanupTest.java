@@ -10,7 +10,7 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
-import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
@@ -111,7 +111,7 @@ class PartitionCleanupTest {
     void a_node_that_gains_the_partition_in_the_meantime_keeps_it() {
         settleRing(2);
         long token = tickAndDrop();
-        cleanup.topologyChanged(Topology.settled(ring(3, SELF)));
+        cleanup.topologyChanged(Topologies.settled(ring(3, SELF)));
         refuseDrop(token);
         pass(2 * PartitionCleanup.RETRY_MILLIS);
         assertEquals(1, disk.drops);
@@ -119,13 +119,13 @@ class PartitionCleanupTest {
     }
 
     private void settleRing(long version) {
-        cleanup.topologyChanged(new Topology(++epoch, ring(version, OTHER), null, null, false, new BitSet()));
+        cleanup.topologyChanged(Topologies.of(++epoch, ring(version, OTHER), null, null, false, new BitSet()));
     }
 
     private void beginRingChange() {
         Ring settled = ring(2, OTHER);
         Proposal proposal = new Proposal(1, OTHER, 2, ring(3, OTHER), new TreeSet<>());
-        cleanup.topologyChanged(new Topology(++epoch, settled, proposal, Phase.PREPARED, true, new BitSet()));
+        cleanup.topologyChanged(Topologies.of(++epoch, settled, proposal, Phase.PREPARED, true, new BitSet()));
     }
 
     private static Ring ring(long version, NodeId owner) {

@@ -4,6 +4,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.Views;
 import dev.gramme.protocol.core.IncompletePartitions;
@@ -49,7 +50,7 @@ final class RingChangeMutants {
         private static Topology ready(Topology original) {
             return original.target() == null
                     ? original
-                    : new Topology(
+                    : Topologies.of(
                             original.epoch(),
                             original.settled(),
                             original.proposal(),

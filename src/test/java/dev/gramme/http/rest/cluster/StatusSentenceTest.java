@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.protocol.node.admin.ClusterSnapshot;
@@ -17,7 +18,7 @@ class StatusSentenceTest {
     void a_node_that_has_left_must_not_be_stopped_while_it_keeps_hints() {
         NodeId self = new NodeId("n1");
         NodeId other = new NodeId("n2");
-        Topology without = Topology.settled(Claim.first(16, 3, List.of(new RingMember(other, "z", 100))));
+        Topology without = Topologies.settled(Claim.first(16, 3, List.of(new RingMember(other, "z", 100))));
         RingStatus ring = new RingStatus(without, new TreeMap<>(), List.of(), List.of());
         ClusterSnapshot cluster = new ClusterSnapshot(List.of(), List.of(), ring);
         TreeMap<NodeId, Long> hints = new TreeMap<>();

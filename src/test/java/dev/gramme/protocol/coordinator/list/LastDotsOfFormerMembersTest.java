@@ -7,6 +7,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.CausalContext;
@@ -30,7 +31,7 @@ class LastDotsOfFormerMembersTest {
         List<RingMember> others = new ArrayList<>(nodes.ring.members().values());
         others.removeIf(member -> member.id().equals(leaver));
         Ring next = Claim.change(nodes.ring, others);
-        Topology settled = new Topology(1, next, null, null, false, new BitSet());
+        Topology settled = Topologies.of(1, next, null, null, false, new BitSet());
         nodes.ids.forEach(node -> nodes.setTopology(node, settled));
     }
 

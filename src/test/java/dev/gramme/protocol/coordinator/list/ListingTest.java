@@ -19,7 +19,7 @@ import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
@@ -257,7 +257,7 @@ class ListingTest {
         ClusterView view = cluster.view();
         cluster.setView(
                 asked,
-                Views.of(Topology.settled(cluster.ring), view.liveness(), new TreeSet<>(), older, new TreeMap<>()));
+                Views.of(Topologies.settled(cluster.ring), view.liveness(), new TreeSet<>(), older, new TreeMap<>()));
         cluster.lost = flight -> {
             Message message = flight.message();
             assertTrue(!(message instanceof ListRequest || message instanceof ListReply), "sent " + message);

@@ -12,7 +12,7 @@ import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
-import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.Bytes;
@@ -135,7 +135,7 @@ class LateForwardedPutsTest {
         runIds.put(PEER, PEERS_RUN_ID);
         MemoryDisk disk = new MemoryDisk(1);
         ClusterView view =
-                Views.of(Topology.settled(ring(replicas)), liveness, new TreeSet<>(), new TreeMap<>(), runIds);
+                Views.of(Topologies.settled(ring(replicas)), liveness, new TreeSet<>(), new TreeMap<>(), runIds);
         return new DataPlane(
                 PlaneSettings.defaults(SELF, 1),
                 0,

@@ -14,7 +14,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.node.TransitionCluster;
@@ -44,7 +44,7 @@ class PutsAtTransitionEdgesTest {
 
     private static void end(TransitionCluster ring, NodeId node) {
         ring.nodes.setTopology(
-                node, new Topology(ring.nextEpoch(node), ring.target(), null, null, false, new BitSet()));
+                node, Topologies.of(ring.nextEpoch(node), ring.target(), null, null, false, new BitSet()));
     }
 
     private static void assertHeldByAllNewOwners(TransitionCluster ring, Key key) {
@@ -92,7 +92,7 @@ class PutsAtTransitionEdgesTest {
         five.setPhaseOfAll(Phase.PREPARED, true);
         Key key = ownedBy(five, five.id(1), five.id(2));
         Ring nobodys = Ring.empty(five.settled.partitions(), five.settled.replicas());
-        five.nodes.setTopology(five.id(1), Topology.settled(nobodys));
+        five.nodes.setTopology(five.id(1), Topologies.settled(nobodys));
         five.nodes.silentlyDown(five.id(2));
         PutOutcome outcome = put(five, five.id(3), key, 2, true);
         assertInstanceOf(

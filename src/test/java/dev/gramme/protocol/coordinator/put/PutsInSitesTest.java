@@ -10,6 +10,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Sites;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.coordinator.PeerLatency;
 import java.util.List;
@@ -38,7 +39,7 @@ class PutsInSitesTest {
             members.put(id, new RingMember(id, id.name().substring(0, 1), 100));
             liveness.put(id, nodes(down).contains(id) ? Liveness.DOWN : Liveness.UP);
         }
-        Topology topology = Topology.settled(new Ring(1, 6, members, List.of(OWNERS)));
+        Topology topology = Topologies.settled(new Ring(1, 6, members, List.of(OWNERS)));
         ClusterView view = new ClusterView(
                 topology,
                 liveness,
@@ -67,7 +68,7 @@ class PutsInSitesTest {
         List<NodeId> owners = nodes(names.split(" "));
         SortedMap<NodeId, RingMember> members = new TreeMap<>();
         owners.forEach(id -> members.put(id, new RingMember(id, id.name().substring(0, 1), 100)));
-        Topology topology = Topology.settled(new Ring(1, owners.size(), members, List.of(owners)));
+        Topology topology = Topologies.settled(new Ring(1, owners.size(), members, List.of(owners)));
         Sites sites = Sites.of(topology, SELF, "", 120);
         ClusterView view = new ClusterView(
                 topology, new TreeMap<>(), new TreeSet<>(), new TreeMap<>(), new TreeMap<>(), true, sites);

@@ -14,7 +14,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
-import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
@@ -46,14 +46,14 @@ class WipedFirstNodeWritesTest {
     private void alone() {
         Ring alone =
                 Claim.first(five.ring.partitions(), 3, List.of(new RingMember(first, "z1", RingMember.DEFAULT_WEIGHT)));
-        five.setTopology(first, new Topology(1, alone, null, null, false, new BitSet()));
+        five.setTopology(first, Topologies.of(1, alone, null, null, false, new BitSet()));
     }
 
     private void hearsOfTheOthers() {
         for (int p = 0; p < five.ring.partitions(); p++) {
             five.disks.get(first).losses.markIncomplete(p);
         }
-        five.setTopology(first, new Topology(2, five.ring, null, null, false, new BitSet()));
+        five.setTopology(first, Topologies.of(2, five.ring, null, null, false, new BitSet()));
         five.pass(30_000);
     }
 
@@ -92,7 +92,7 @@ class WipedFirstNodeWritesTest {
             five.disks.get(first).losses.markIncomplete(p);
         }
         long before = five.count(MetricEvent.HINT_STORED);
-        five.setTopology(first, new Topology(2, five.ring, null, null, false, new BitSet()));
+        five.setTopology(first, Topologies.of(2, five.ring, null, null, false, new BitSet()));
         five.pass(45);
         assertTrue(five.count(MetricEvent.HINT_STORED) - before < 300, "all 100 keys have hints for three owners");
     }

@@ -10,6 +10,7 @@ import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.ring.claim.Claim;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Test;
 /** The nodes are named by letters: a, b and c own the key. An attempt "s>b" is a hint at s for b. */
 class WritePlanTest {
     private static final Liveness SUSPECT = new Liveness(Liveness.State.SUSPECT, true);
-    private static final Topology SETTLED = Topology.settled(ring(1, "abc"));
+    private static final Topology SETTLED = Topologies.settled(ring(1, "abc"));
     /** d replaces c. */
     private static final Topology CHANGING = changing(ring(1, "abc"), ring(2, "abd"));
 
@@ -262,7 +263,7 @@ class WritePlanTest {
 
     private static Topology changing(Ring settled, Ring target) {
         Proposal proposal = new Proposal(1, target.members().firstKey(), settled.version(), target, new TreeSet<>());
-        return new Topology(1, settled, proposal, Phase.PREPARED, true, new BitSet());
+        return Topologies.of(1, settled, proposal, Phase.PREPARED, true, new BitSet());
     }
 
     /** A ring of one partition, in which s and t own nothing. */

@@ -13,7 +13,7 @@ import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
@@ -82,7 +82,7 @@ class DataAfterTransitionTest {
         nodes.put(four.id(1), key, CausalContext.EMPTY, "both");
         nodes.pass(200);
         assertEquals(List.of("both"), texts(nodes.held(joiningNode, key)));
-        nodes.topologies.put(joiningNode, Topology.settled(Ring.empty(four.settled.partitions(), 3)));
+        nodes.topologies.put(joiningNode, Topologies.settled(Ring.empty(four.settled.partitions(), 3)));
         nodes.start(joiningNode);
         nodes.pass(200);
         assertEquals(List.of("both"), texts(nodes.held(joiningNode, key)));
@@ -94,7 +94,7 @@ class DataAfterTransitionTest {
         nodes.put(four.id(1), key, CausalContext.EMPTY, "v");
         nodes.pass(200);
         four.withdraw();
-        nodes.topologies.put(joiningNode, new Topology(9, four.settled, four.proposal, null, false, new BitSet()));
+        nodes.topologies.put(joiningNode, Topologies.of(9, four.settled, four.proposal, null, false, new BitSet()));
         nodes.start(joiningNode);
         nodes.pass(10);
         assertTrue(nodes.held(joiningNode, key).isEmpty());

@@ -14,7 +14,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.model.ring.Topology;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.MiniCluster;
@@ -54,12 +54,12 @@ class RemovedMemberReturnsTest {
             nodes.ids.forEach(id -> five.setPhase(id, phase, true, five.gainedPartitions(id)));
         }
         if (reached.length == 0) {
-            nodes.setTopology(givenUp, new Topology(five.nextEpoch(givenUp), old, null, null, false, new BitSet()));
+            nodes.setTopology(givenUp, Topologies.of(five.nextEpoch(givenUp), old, null, null, false, new BitSet()));
         }
         for (NodeId other : nodes.ids) {
             if (!other.equals(givenUp)) {
                 nodes.setTopology(
-                        other, new Topology(five.nextEpoch(other), five.target(), null, null, false, new BitSet()));
+                        other, Topologies.of(five.nextEpoch(other), five.target(), null, null, false, new BitSet()));
             }
         }
         nodes.pass(100);

@@ -3,6 +3,7 @@ package dev.gramme.protocol.node.transition;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topologies;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.RingSnapshot;
@@ -45,7 +46,7 @@ public final class RingProcess {
     public RingProcess(RingSimulation world, NodeId id) {
         this.world = world;
         this.id = id;
-        this.published = Topology.settled(Ring.empty(RingSimulation.PARTITIONS, RingSimulation.REPLICAS));
+        this.published = Topologies.settled(Ring.empty(RingSimulation.PARTITIONS, RingSimulation.REPLICAS));
     }
 
     public boolean isUp() {
