@@ -20,7 +20,8 @@ class RequestRunnerTest {
     private final RequestRunner runner = new RequestRunner(registry, new AuditLog());
     private final Client client = Client.ofToken(
             "service",
-            List.of(new Grant("all", new TreeSet<>(List.of(Right.READ)), List.of(Grant.ALL), Grant.NEVER, 0, 0, "", false)),
+            List.of(new Grant(
+                    "all", new TreeSet<>(List.of(Right.READ)), List.of(Grant.ALL), Grant.NEVER, 0, 0, "", false)),
             0);
 
     /** The request's Content-Length. */

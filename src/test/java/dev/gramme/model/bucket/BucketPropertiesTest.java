@@ -56,7 +56,8 @@ class BucketPropertiesTest {
     void a_strong_bucket_keeps_its_policy_and_its_quorums() {
         BucketProperties strong = set(STRONG, 2, 0, 5, Property.POLICY, Property.R, Property.W);
 
-        assertThat(merge(strong, new BucketProperties("b", MERGE, 1, 1, 60, false, 9)).at(9))
+        assertThat(merge(strong, new BucketProperties("b", MERGE, 1, 1, 60, false, 9))
+                        .at(9))
                 .isEqualTo(new BucketProperties("b", STRONG, 2, 2, 60, false, 9));
     }
 

@@ -37,7 +37,8 @@ class BucketTableTest {
                                 ConflictPolicy.values()[random.nextInt(ConflictPolicy.values().length)],
                                 1 + random.nextInt(3),
                                 1 + random.nextInt(3),
-                                random.nextInt(3), false,
+                                random.nextInt(3),
+                                false,
                                 1 + random.nextInt(4))
                         .only(named, 3));
             }
@@ -92,7 +93,8 @@ class BucketTableTest {
     @Test
     void a_bucket_with_an_invalid_time_to_live_is_refused() {
         BucketProperties never = new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 1, 0, false, 2);
-        BucketProperties longest = new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 1, TimeToLive.MAX_SECONDS, false, 2);
+        BucketProperties longest =
+                new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 1, TimeToLive.MAX_SECONDS, false, 2);
         assertThat(BucketTable.objection(never, 3)).isEmpty();
         assertThat(BucketTable.objection(longest, 3)).isEmpty();
         for (int seconds : new int[] {-1, TimeToLive.MAX_SECONDS + 1, TimeToLive.UNLIMITED}) {

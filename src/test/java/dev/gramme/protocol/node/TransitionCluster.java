@@ -82,7 +82,8 @@ public final class TransitionCluster {
 
     /** All nodes that are, were or will be members: they all know the transition. */
     private List<NodeId> updatedParticipants() {
-        participants.addAll(Topologies.of(0, settled, proposal, null, false, new BitSet()).members());
+        participants.addAll(
+                Topologies.of(0, settled, proposal, null, false, new BitSet()).members());
         return List.copyOf(participants);
     }
 

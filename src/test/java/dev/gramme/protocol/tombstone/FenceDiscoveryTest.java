@@ -117,8 +117,8 @@ class FenceDiscoveryTest {
         PurgeFixture.Node founder = fixture.node(A, Topologies.settled(first));
         founder.pass(100);
 
-        founder.adopts(
-                Topologies.settled(Claim.change(first, List.copyOf(RING.members().values()))));
+        founder.adopts(Topologies.settled(
+                Claim.change(first, List.copyOf(RING.members().values()))));
         founder.pass(10);
         founder.ownerAnswers(B, 9, 9);
         founder.retry();

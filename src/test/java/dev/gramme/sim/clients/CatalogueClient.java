@@ -102,7 +102,8 @@ public final class CatalogueClient {
                                 ? 1 + random.below(cluster.scenario().replicas())
                                 : known.r(),
                         known.w(),
-                        named == Property.TTL ? ++changes : known.ttlSeconds(), false,
+                        named == Property.TTL ? ++changes : known.ttlSeconds(),
+                        false,
                         0)
                 .with(named == Property.INDEXES ? Indexes.of(indexes) : known.indexes());
         process.changeBuckets(request -> new Event.SetBucket(request, asked, Set.of(named)), answer -> {
