@@ -11,6 +11,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.net.NetSocket;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jboss.logging.Logger;
@@ -44,7 +45,7 @@ final class Peer implements Link.Owner, Dialer.Target {
     private static final Logger LOG = Logger.getLogger(Peer.class);
     private static final long NO_TIMER = -1;
     /** The shortest wait before the next attempt to connect to a peer that sends messages but can't be reached. */
-    private static final long EARLIEST_RETRY_NANOS = 50_000_000;
+    private static final long EARLIEST_RETRY_MILLIS = 50;
 
     private final NodeId id;
     private final HostAndPort address;
@@ -59,6 +60,10 @@ final class Peer implements Link.Owner, Dialer.Target {
     private final Handler<Void> flush = ignored -> flush();
     private final AtomicBoolean flushScheduled = new AtomicBoolean();
     private volatile boolean open;
+
+    /** Set from a message of the peer that finds no connection until the next attempt to connect has ended. */
+    private volatile boolean holdsReplies;
+
     private volatile String lastError = "";
     private boolean wasOpened;
     private @Nullable Link link;
@@ -98,7 +103,8 @@ final class Peer implements Link.Owner, Dialer.Target {
      *     is sent only what every member understands
      */
     void send(Message message, @Nullable Integer newestFormat) {
-        if (!open) {
+        boolean isReply = message instanceof Message.KeyReply || message instanceof Message.Ack;
+        if (!(isReply && holdsReplies) && !open) {
             returnToSender(message);
             return;
         }
@@ -134,20 +140,18 @@ final class Peer implements Link.Owner, Dialer.Target {
 
     /**
      * Notes that a message from this peer has arrived. If there is no connection to the peer, for example after it was
-     * restarted, the next attempt is made now. Until there is a connection, every answer to the peer is lost. Any
-     * thread.
+     * restarted, the next attempt is made now. Replies wait for it, or the peer would wait for its deadline. Requests
+     * are still returned at once, because another node can take them.
      */
     void messageReceived() {
-        if (!open) {
-            environment.loop().runOnContext(ignored -> connectEarlier());
+        if (open || holdsReplies) {
+            return;
         }
-    }
-
-    private void connectEarlier() {
-        if (retryTimer != NO_TIMER && System.nanoTime() - failedNanos >= EARLIEST_RETRY_NANOS) {
+        holdsReplies = true;
+        if (retryTimer != NO_TIMER) {
             environment.vertx().cancelTimer(retryTimer);
-            retryTimer = NO_TIMER;
-            connect();
+            retryIn(Math.max(
+                    1, EARLIEST_RETRY_MILLIS - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - failedNanos)));
         }
     }
 
@@ -162,6 +166,7 @@ final class Peer implements Link.Owner, Dialer.Target {
             link.end("this node closed the connection");
         }
         open = false;
+        holdsReplies = false;
         queue.drain(this::returnToSender);
     }
 
@@ -170,6 +175,8 @@ final class Peer implements Link.Owner, Dialer.Target {
         environment.counts().reconnects.add(wasOpened ? 1 : 0);
         wasOpened = true;
         open = true;
+        holdsReplies = false;
+        flush();
         if (!refused) {
             outageLogged = false;
             LOG.infof("connected to %s at %s", id, address);
@@ -203,7 +210,6 @@ final class Peer implements Link.Owner, Dialer.Target {
         if (former.ageMillis() > bounds.silentMillis()) {
             backoff.reset();
         }
-        queue.drain(this::returnToSender);
         failed(reason);
     }
 
@@ -226,6 +232,8 @@ final class Peer implements Link.Owner, Dialer.Target {
     }
 
     private void failed(String reason) {
+        holdsReplies = false;
+        queue.drain(this::returnToSender);
         if (closed) {
             return;
         }
@@ -235,7 +243,11 @@ final class Peer implements Link.Owner, Dialer.Target {
         }
         lastError = reason;
         failedNanos = System.nanoTime();
-        retryTimer = environment.vertx().setTimer(backoff.nextMillis(), waited -> {
+        retryIn(backoff.nextMillis());
+    }
+
+    private void retryIn(long millis) {
+        retryTimer = environment.vertx().setTimer(millis, waited -> {
             retryTimer = NO_TIMER;
             connect();
         });
@@ -246,7 +258,9 @@ final class Peer implements Link.Owner, Dialer.Target {
         flushScheduled.set(false);
         environment.encoder().forget();
         if (link == null || !link.isOpen()) {
-            queue.drain(this::returnToSender);
+            if (!holdsReplies) {
+                queue.drain(this::returnToSender);
+            }
             return;
         }
         while (link.isWritable() && !queue.isEmpty()) {

@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,9 +24,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PeerTransportTest {
     private static final NodeId UNKNOWN_SENDER = new NodeId("stranger");
+    private static final Message REPLY = new Message.ReplicaPutReply(1, ReplicaStatus.OK);
 
     private final Node n1 = Node.open("n1");
     private final Node n2 = Node.open("n2");
@@ -114,7 +119,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void a_peer_that_sends_a_message_is_connected_to_at_once() {
+    void a_restarted_peer_gets_the_reply_to_its_first_request() {
         int minutes = 600_000;
         TransportBounds patient = new TransportBounds(
                 4 << 20, 256 << 10, 8 << 20, 1 << 20, 8, 3, 100, 64, 500, 50, 400, minutes, minutes);
@@ -125,11 +130,39 @@ class PeerTransportTest {
             Node.soon().until(() -> !waiting.to(first.id).connected());
             try (Node second = Node.open("n3", first.port(), Node.QUICK)) {
                 second.reaches(waiting);
-                Node.soon().until(() -> {
-                    second.transport.send(waiting.id, Node.carrying(1, new byte[1]));
-                    return waiting.to(second.id).connected();
-                });
+                second.transport.send(waiting.id, Node.carrying(1, new byte[1]));
+                Node.soon().until(() -> !waiting.received.isEmpty());
+                waiting.transport.send(second.id, REPLY);
+                Node.soon().until(() -> second.received.contains(REPLY));
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_reply_waits_for_the_connection_that_is_being_opened_but_a_request_does_not(boolean opens)
+            throws IOException {
+        try (Node asked = Node.open("n4", 0, TransportBounds.DEFAULT)) {
+            Message request = Node.carrying(1, new byte[1]);
+            n1.reaches(asked);
+            try (FakeBridge slow = new FakeBridge()) {
+                asked.knows(n1.id, slow.port());
+                slow.accept();
+                n1.transport.send(asked.id, request);
+                Node.soon().until(() -> !asked.received.isEmpty());
+
+                asked.transport.send(n1.id, REPLY);
+                asked.transport.send(n1.id, request);
+                assertEquals(List.of(request), asked.undelivered);
+
+                if (opens) {
+                    slow.answerPings(1);
+                    Node.soon()
+                            .until(() -> asked.transport.counts().sentMessages.sum() == 1);
+                }
+            }
+            Node.soon().until(() -> !asked.to(n1.id).lastError().isEmpty());
+            assertEquals(opens ? List.of(request) : List.of(request, REPLY), asked.undelivered);
         }
     }
 
