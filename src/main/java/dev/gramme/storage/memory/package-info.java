@@ -5,7 +5,7 @@
  * consists of about twenty. So the states that wait for a checkpoint, and those in the cache, are stored as encoded
  * bytes in arrays of a megabyte ({@link Cells}), which the collector neither looks into nor copies. The links that find
  * them lie in the same arrays ({@link PackedMap}, {@link PackedCache}). A request copies and decodes the state that it
- * needs, and these objects die young.
+ * needs, unless it is still decoded from a request since the last collection. These objects die young.
  *
  * <p>The arrays are part of the heap, so the heap's limit bounds them too. The libraries for maps outside the heap are
  * either unordered or depend on {@code sun.misc.Unsafe}, which the JDK is removing.

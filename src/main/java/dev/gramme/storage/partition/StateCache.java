@@ -8,20 +8,33 @@ import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.storage.memory.PackedCache;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordKeys;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps states that were read or written, encoded, up to a number of bytes. Each data loop has one, and no other thread
  * uses it.
+ *
+ * <p>Recently used states also stay decoded, but only weakly reachable. So a hot key is decoded once between two garbage
+ * collections, and no collection has to copy it.
  */
 final class StateCache {
     /** @param digest 0 if the key has no state, neither in memory nor in its partition's file */
     record Decoded(Key key, VersionSet state, long digest) {}
 
+    private static final int DECODED_SLOTS = 512;
+
     private final PackedCache entries;
+
+    /** A key can be only in its {@link #slot}, and each change of the key overwrites that. */
+    private final List<@Nullable WeakReference<Decoded>> decoded =
+            new ArrayList<>(Collections.nCopies(DECODED_SLOTS, null));
 
     /** By partition, how often it was forgotten. Entries of earlier generations are unreachable until evicted. */
     private final int[] generations;
@@ -39,18 +52,18 @@ final class StateCache {
     }
 
     boolean contains(int partition, Key key) {
-        return isLast(key) || entries.contains(hash(partition, key), name(partition, key));
+        return recall(key) || entries.contains(hash(partition, key), name(partition, key));
     }
 
     @Nullable
     Decoded get(int partition, Key key) {
-        if (!isLast(key)) {
+        if (!recall(key)) {
             byte[] found = entries.get(hash(partition, key), name(partition, key));
             if (found == null) {
                 return null;
             }
             MemtableEntry entry = new MemtableEntry(found);
-            last = new Decoded(key, entry.state(), entry.digest());
+            remember(key, new Decoded(key, entry.state(), entry.digest()));
         }
         return last;
     }
@@ -60,8 +73,26 @@ final class StateCache {
         return last != null && last.state == state && last.digest != 0 ? last.digest : StateDigest.of(state);
     }
 
-    private boolean isLast(Key key) {
-        return last != null && last.key.equals(key);
+    /** Makes the key the {@link #last} one if its state is still decoded, and returns whether it is. */
+    private boolean recall(Key key) {
+        if (last == null || !last.key.equals(key)) {
+            WeakReference<Decoded> held = decoded.get(slot(key));
+            Decoded found = held == null ? null : held.get();
+            if (found == null || !found.key.equals(key)) {
+                return false;
+            }
+            last = found;
+        }
+        return true;
+    }
+
+    private void remember(Key key, @Nullable Decoded state) {
+        last = state;
+        decoded.set(slot(key), new WeakReference<>(state));
+    }
+
+    private static int slot(Key key) {
+        return Math.floorMod(key.token().low(), DECODED_SLOTS);
     }
 
     /** The key has neither a record in its partition's file nor a state in memory. */
@@ -72,17 +103,18 @@ final class StateCache {
     /** @param entry of {@code state} */
     void put(int partition, Key key, VersionSet state, MemtableEntry entry) {
         boolean fits = entries.put(hash(partition, key), name(partition, key), entry.bytes());
-        last = fits ? new Decoded(key, state, entry.digest()) : null;
+        remember(key, fits ? new Decoded(key, state, entry.digest()) : null);
     }
 
     void remove(int partition, Key key) {
-        last = null;
+        remember(key, null);
         entries.remove(hash(partition, key), name(partition, key));
     }
 
     /** Forgets all states of a partition. */
     void forget(int partition) {
         last = null;
+        Collections.fill(decoded, null);
         generations[partition]++;
     }
 

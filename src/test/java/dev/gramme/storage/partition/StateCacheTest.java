@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.storage.record.MemtableEntry;
+import java.lang.ref.WeakReference;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -57,7 +61,49 @@ class StateCacheTest {
         assertThat(cache.get(1, key("other"))).isNotNull();
     }
 
+    @Test
+    void a_recent_state_is_not_decoded_again_and_does_not_survive_a_collection() {
+        VersionSet stored = put(1, "hot", 1);
+        StateCache.Decoded decoded = cache.get(1, key("hot"));
+        put(1, "other", 1);
+        assertThat(cache.get(1, key("hot"))).isSameAs(decoded);
+
+        WeakReference<StateCache.Decoded> watched = new WeakReference<>(decoded);
+        decoded = null;
+        put(1, "other", 2);
+        System.gc();
+
+        assertThat(watched.get()).isNull();
+        assertThat(cache.get(1, key("hot")).state()).isEqualTo(stored);
+    }
+
+    @Test
+    void no_outdated_state_is_returned_while_keys_share_slots() {
+        Random random = new Random(1);
+        Map<String, VersionSet> latest = new HashMap<>();
+        int hits = 0;
+        for (int step = 1; step < 20_000; step++) {
+            String name = "k" + random.nextInt(600);
+            StateCache.Decoded found = cache.get(1, key(name));
+            if (found != null) {
+                assertThat(found.state()).isEqualTo(latest.get(name));
+                hits++;
+            }
+            if (step % 3_000 == 0) {
+                cache.forget(1);
+                latest.clear();
+            } else if (random.nextInt(4) == 0) {
+                cache.remove(1, key(name));
+                latest.remove(name);
+            } else {
+                latest.put(name, put(1, name, step));
+            }
+        }
+        assertThat(hits).isPositive();
+    }
+
     private long held(int partition, String prefix) {
+        cache.forget(0); // Also drops all decoded states, which do not count towards the capacity.
         return IntStream.range(0, 200)
                 .filter(i -> cache.contains(partition, key(prefix + i)))
                 .count();
