@@ -4,6 +4,7 @@ import dev.gramme.storage.directory.DamageConfirmation;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.StoreFailure;
 import dev.gramme.storage.log.CommitLog;
+import dev.gramme.storage.log.LogRecord;
 import dev.gramme.storage.log.LogRecovery;
 import dev.gramme.storage.log.LogWriter;
 import dev.gramme.storage.partition.MemtableFlusher;
@@ -224,7 +225,8 @@ final class Checkpoint {
         long keptBytes = context.settings().keptLogBytes() + 2 * waitingBytes;
         long firstKept = Math.min(nextSegment, CheckpointChoice.firstOfNewest(writer.written(), keptBytes));
         choice.needingOlder(partitions, firstKept)
-                .filter(partition -> flusher.repeat(partition, log::append))
+                .filter(partition ->
+                        flusher.repeat(partition, (mutations, done) -> log.append(LogRecord.of(mutations), done)))
                 .forEach(partition -> choice.written(partition, nextSegment));
     }
 

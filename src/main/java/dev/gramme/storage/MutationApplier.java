@@ -4,8 +4,11 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.hint.HintStore;
 import dev.gramme.storage.hint.ReappearingHints;
 import dev.gramme.storage.hint.StoredOutbox;
+import dev.gramme.storage.log.LogRecord;
 import dev.gramme.storage.partition.PartitionMemtable;
 import dev.gramme.storage.partition.StateStore;
+import dev.gramme.storage.record.MemtableEntry;
+import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -20,19 +23,29 @@ record MutationApplier(StateStore states, HintStore hints) {
      *
      * @return the callback to use for this record, which calls {@code done} in the end
      */
-    PersistCallback apply(List<Mutation> record, PersistCallback done) {
-        PersistCallback callback = record.stream().anyMatch(ReappearingHints::isOfHint)
-                ? hints.returning().follow(record, done)
-                : done;
-        PartitionMemtable.Drop drop = null;
-        for (Mutation mutation : record) {
-            if (mutation instanceof Mutation.QuarantinePartition quarantine) {
-                drop = states.quarantine(quarantine.partition(), quarantine.purgedFence());
-                callback = resolving(quarantine.partition(), drop, callback);
-            } else if (drop != null && mutation instanceof Mutation.SetState set) {
-                states.set(set.partition(), set.key(), set.state(), drop);
-            } else {
-                callback = apply(mutation, callback);
+    PersistCallback apply(LogRecord record, PersistCallback done) {
+        List<Mutation> mutations = record.mutations();
+        boolean hasHints =
+                record.states().size() < mutations.size() && mutations.stream().anyMatch(ReappearingHints::isOfHint);
+        PersistCallback callback = hasHints ? hints.returning().follow(mutations, done) : done;
+        Iterator<MemtableEntry> encoded = record.states().iterator();
+        PartitionMemtable.Drop quarantined = null;
+        for (Mutation mutation : mutations) {
+            switch (mutation) {
+                case Mutation.SetState set -> states.set(set, encoded.next(), quarantined);
+                case Mutation.SetHint hint -> hints.set(hint.partition(), hint.key(), hint.owner(), hint.state());
+                case Mutation.DropHint drop -> hints.drop(drop.partition(), drop.key(), drop.owner());
+                case Mutation.SetPendingUpdate update -> new StoredOutbox(hints).set(update);
+                case Mutation.DropPendingUpdate update -> new StoredOutbox(hints).drop(update);
+                case Mutation.DropPartition drop ->
+                    callback = resolving(drop.partition(), states.drop(drop.partition()), callback);
+                case Mutation.QuarantinePartition quarantine -> {
+                    quarantined = states.quarantine(quarantine.partition(), quarantine.purgedFence());
+                    callback = resolving(quarantine.partition(), quarantined, callback);
+                }
+                case Mutation.PromiseFence promise -> callback = promise(promise, callback);
+                case Mutation.Barrier barrier -> {}
+                case Mutation.Purge purge -> states.purge(purge.partition(), purge.purgedFence(), purge.keys());
             }
         }
         return callback;
@@ -40,39 +53,18 @@ record MutationApplier(StateStore states, HintStore hints) {
 
     /** Applies a mutation from the log, which is durable. Returns true. */
     boolean replay(Mutation mutation) {
-        apply(List.of(mutation), outcome -> {}).persisted(PersistCallback.Outcome.DURABLE);
+        apply(LogRecord.of(List.of(mutation)), outcome -> {}).persisted(PersistCallback.Outcome.DURABLE);
         return true;
     }
 
-    private PersistCallback apply(Mutation mutation, PersistCallback done) {
-        switch (mutation) {
-            case Mutation.SetState set -> states.set(set.partition(), set.key(), set.state());
-            case Mutation.SetHint hint -> hints.set(hint.partition(), hint.key(), hint.owner(), hint.state());
-            case Mutation.DropHint drop -> hints.drop(drop.partition(), drop.key(), drop.owner());
-            case Mutation.SetPendingUpdate update -> new StoredOutbox(hints).set(update);
-            case Mutation.DropPendingUpdate update -> new StoredOutbox(hints).drop(update);
-            case Mutation.DropPartition drop -> {
-                return resolving(drop.partition(), states.drop(drop.partition()), done);
+    private PersistCallback promise(Mutation.PromiseFence promise, PersistCallback done) {
+        states.promisedFences().promise(promise.partition(), promise.fence());
+        return outcome -> {
+            if (outcome == PersistCallback.Outcome.DURABLE) {
+                states.promisedFences().forced(promise.partition(), promise.fence());
             }
-            case Mutation.PromiseFence promise -> {
-                states.promisedFences().promise(promise.partition(), promise.fence());
-                return outcome -> {
-                    if (outcome == PersistCallback.Outcome.DURABLE) {
-                        states.promisedFences().forced(promise.partition(), promise.fence());
-                    }
-                    done.persisted(outcome);
-                };
-            }
-            case Mutation.QuarantinePartition quarantine -> {
-                return resolving(
-                        quarantine.partition(),
-                        states.quarantine(quarantine.partition(), quarantine.purgedFence()),
-                        done);
-            }
-            case Mutation.Barrier barrier -> {}
-            case Mutation.Purge purge -> states.purge(purge.partition(), purge.purgedFence(), purge.keys());
-        }
-        return done;
+            done.persisted(outcome);
+        };
     }
 
     private PersistCallback resolving(int partition, PartitionMemtable.Drop drop, PersistCallback done) {

@@ -14,6 +14,7 @@ import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.DataDirectoryException;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.hint.StoredOutbox;
+import dev.gramme.storage.log.LogRecord;
 import dev.gramme.storage.scrub.Scrub;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -79,13 +80,14 @@ public final class NodeStorage implements AutoCloseable {
      * @param done called once, on the log's thread; or in this call, if the queue is full or the log is broken
      */
     public void persist(List<Mutation> mutations, PersistCallback done) {
-        PersistCallback callback = applier.apply(mutations, done);
+        LogRecord record = LogRecord.of(mutations);
+        PersistCallback callback = applier.apply(record, done);
         engine.checkpointer.wake();
         if (engine.isBroken()) {
             callback.persisted(PersistCallback.Outcome.BROKEN);
             return;
         }
-        if (!engine.log.append(mutations, callback)) {
+        if (!engine.log.append(record, callback)) {
             callback.persisted(PersistCallback.Outcome.FULL);
         }
     }

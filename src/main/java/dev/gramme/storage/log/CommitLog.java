@@ -16,9 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Queues mutations for the log, and writes them in a thread of its own with group commit: all queued mutations are
  * written as one frame with one fsync, and then all callbacks are called (Helland et al. 1987, "Group Commit Timers").
- * An fsync usually takes long enough for the next group to gather. If several changes arrive during one fsync of a fast
- * disk, a bulk load is running, and the thread waits for more of them: otherwise each fsync would write a whole disk
- * block for a few records.
+ * The next group gathers during the fsync, and for the rest of the {@link CommitInterval}.
  *
  * <p>The queue holds at most {@code maxQueuedMutations}, and {@code queuedBytes}. While memtables take too much memory,
  * the thread pauses, so acknowledgements slow down until the queue is full.
@@ -27,21 +25,16 @@ public final class CommitLog implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(CommitLog.class.getName());
     private static final int MAX_GROUP_BYTES = 4 << 20;
     private static final int PROBE_MILLIS = 250;
-    /** If this many changes arrive while one group is written, a bulk load is running. */
-    private static final int BULK_CHANGES = 4;
-    /** The minimum time between the starts of two groups during a bulk load. */
-    private static final long GATHER_NANOS = 2_000_000;
-    /** After so many changes in one group, the next one waits twice as long. */
-    private static final int MANY_CHANGES = 32;
 
     private static final int MAX_SCRATCH_BYTES = 1 << 20;
 
     /** @param bytes that the mutations take, estimated */
-    private record Entry(List<Mutation> mutations, int bytes, PersistCallback done) {}
+    private record Entry(LogRecord record, int bytes, PersistCallback done) {}
 
     private final Object lock = new Object();
     private final LogWriter writer;
     private final FrameBuffer frame = new FrameBuffer();
+    private final CommitInterval interval = new CommitInterval();
     private final Thread thread;
     private final int maxQueuedMutations;
     /** Many small mutations may wait, but not many large ones. */
@@ -85,10 +78,11 @@ public final class CommitLog implements AutoCloseable {
      * Queues mutations for one record. While the log is full, a record of drops alone still goes into the space that
      * the log leaves free, because a checkpoint then frees more.
      *
-     * @param mutations must not change any more, because the log's thread encodes them later
+     * @param record must not change any more, because the log's thread writes it later
      * @return false if the queue is full. Then {@code done} is never called
      */
-    public boolean append(List<Mutation> mutations, PersistCallback done) {
+    public boolean append(LogRecord record, PersistCallback done) {
+        List<Mutation> mutations = record.mutations();
         int bytes = MutationCodec.sizeHint(mutations);
         synchronized (lock) {
             boolean fits =
@@ -96,7 +90,7 @@ public final class CommitLog implements AutoCloseable {
             if (closing || (queuedMutations > 0 && !fits)) {
                 return false;
             }
-            queue.add(new Entry(mutations, bytes, done));
+            queue.add(new Entry(record, bytes, done));
             queuedMutations += mutations.size();
             queuedBytes += bytes;
             if (queue.size() == 1) {
@@ -144,9 +138,8 @@ public final class CommitLog implements AutoCloseable {
                 }
                 long beganNanos = System.nanoTime();
                 write(group);
-                if (sync && isBulkLoad()) {
-                    long gatherNanos = group.size() < MANY_CHANGES ? GATHER_NANOS : 2 * GATHER_NANOS;
-                    LockSupport.parkNanos(gatherNanos - (System.nanoTime() - beganNanos));
+                if (sync) {
+                    LockSupport.parkNanos(interval.nanosAfter(group.size()) - (System.nanoTime() - beganNanos));
                 }
             }
         } catch (InterruptedException stopped) {
@@ -159,12 +152,6 @@ public final class CommitLog implements AutoCloseable {
             throw unexpected;
         }
         writer.close();
-    }
-
-    private boolean isBulkLoad() {
-        synchronized (lock) {
-            return queue.size() >= BULK_CHANGES && !closing;
-        }
     }
 
     /** Waits for a group to write. Returns null when the log is closing and the queue is empty. */
@@ -231,7 +218,7 @@ public final class CommitLog implements AutoCloseable {
         int count = 0;
         while (count < all.size() && (count == 0 || bytes + all.get(count).bytes() <= MAX_GROUP_BYTES)) {
             bytes += all.get(count).bytes();
-            queuedMutations -= all.get(count).mutations().size();
+            queuedMutations -= all.get(count).record().mutations().size();
             queuedBytes -= all.get(count).bytes();
             count++;
         }
@@ -277,19 +264,21 @@ public final class CommitLog implements AutoCloseable {
 
     /** Whether a checkpoint that carries out these mutations frees space on the disk. */
     private static boolean freesSpace(Entry entry) {
-        return entry.mutations().stream().allMatch(mutation -> mutation instanceof Mutation.DropPartition);
+        return entry.record().mutations().stream().allMatch(mutation -> mutation instanceof Mutation.DropPartition);
     }
 
     private PersistCallback.Outcome commit(List<Entry> group, boolean intoReserve) {
         frame.begin();
         for (Entry entry : group) {
-            MutationCodec.write(scratch.clear(), entry.mutations());
+            MutationCodec.write(scratch.clear(), entry.record());
             frame.add(scratch.array(), scratch.size());
         }
         if (scratch.array().length > MAX_SCRATCH_BYTES) {
             scratch = new ByteWriter(4 << 10);
         }
-        boolean force = sync || group.stream().anyMatch(entry -> Mutation.mustBeForced(entry.mutations()));
+        boolean force = sync
+                || group.stream()
+                        .anyMatch(entry -> Mutation.mustBeForced(entry.record().mutations()));
         PersistCallback.Outcome outcome = writer.commit(frame, force, intoReserve);
         if (!sync) {
             forceIfDue();

@@ -8,7 +8,9 @@ import dev.gramme.protocol.codec.FieldCodec;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.storage.record.MemtableEntry;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 
 /**
@@ -34,9 +36,10 @@ public final class MutationCodec {
     private MutationCodec() {}
 
     /** Appends the mutations of one record to {@code out}. */
-    public static void write(ByteWriter out, List<Mutation> mutations) {
-        for (Mutation mutation : mutations) {
-            write(out, mutation);
+    public static void write(ByteWriter out, LogRecord record) {
+        Iterator<MemtableEntry> states = record.states().iterator();
+        for (Mutation mutation : record.mutations()) {
+            write(out, mutation, states);
         }
     }
 
@@ -67,11 +70,11 @@ public final class MutationCodec {
         };
     }
 
-    private static void write(ByteWriter out, Mutation mutation) {
+    private static void write(ByteWriter out, Mutation mutation, Iterator<MemtableEntry> states) {
         switch (mutation) {
             case Mutation.SetState set -> {
                 start(out, SET_STATE, set);
-                StateCodec.write(out, set.state());
+                states.next().writeState(out);
             }
             case Mutation.SetHint hint -> {
                 start(out, SET_HINT, hint);

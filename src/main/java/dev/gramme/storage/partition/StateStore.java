@@ -5,6 +5,7 @@ import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.ReplicaStore.Page;
@@ -270,21 +271,22 @@ public final class StateStore implements ReplicaStore {
         return writable.getAsBoolean();
     }
 
-    /** Replaces the key's state. Readers see it when this returns. */
-    public void set(int partition, Key key, VersionSet state) {
-        set(partition, key, state, null);
-    }
-
-    /** @param drop in the same log record, if there is one: if it is undone, so is this */
-    public void set(int partition, Key key, VersionSet state, @Nullable Drop drop) {
-        MemtableEntry entry = MemtableEntry.of(state);
+    /**
+     * Replaces the key's state. Readers see it when this returns.
+     *
+     * @param entry of that state
+     * @param drop in the same log record, if there is one: if it is undone, so is this
+     */
+    public void set(Mutation.SetState set, MemtableEntry entry, @Nullable Drop drop) {
+        int partition = set.partition();
+        Key key = set.key();
         trees.beforeChange(partition, key, entry.digest());
         if (drop == null) {
             memtables[partition].set(key, entry);
         } else {
             memtables[partition].set(drop, key, entry);
         }
-        cache(partition).put(partition, key, state, entry);
+        cache(partition).put(partition, key, set.state(), entry);
     }
 
     /**

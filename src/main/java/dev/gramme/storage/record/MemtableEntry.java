@@ -54,6 +54,10 @@ public record MemtableEntry(byte[] bytes) {
                 : StateCodec.read(new ByteReader(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES));
     }
 
+    public void writeState(ByteWriter out) {
+        out.raw(bytes, HEADER_BYTES, bytes.length - HEADER_BYTES);
+    }
+
     byte[] encodedState() {
         return Arrays.copyOfRange(bytes, HEADER_BYTES, bytes.length);
     }

@@ -86,8 +86,10 @@ class CommitLogTest {
     @Test
     void the_queue_is_bounded_by_bytes_but_takes_one_mutation_of_any_size() throws IOException {
         CommitLog queue = open(withQueue(1_000));
-        assertThat(queue.append(List.of(mutation(1, 2_000)), outcome -> {})).isTrue();
-        assertThat(queue.append(List.of(mutation(2, 10)), outcome -> {})).isFalse();
+        assertThat(queue.append(LogRecord.of(List.of(mutation(1, 2_000))), outcome -> {}))
+                .isTrue();
+        assertThat(queue.append(LogRecord.of(List.of(mutation(2, 10))), outcome -> {}))
+                .isFalse();
         assertThat(queue.queuedMutations()).isEqualTo(1);
     }
 
@@ -99,8 +101,8 @@ class CommitLogTest {
             queued.add(mutation(number, (number % 3) * 5_000));
         }
         try (CommitLog queue = open(settings)) {
-            queued.forEach(each ->
-                    assertThat(queue.append(List.of(each), outcome -> {})).isTrue());
+            queued.forEach(each -> assertThat(queue.append(LogRecord.of(List.of(each)), outcome -> {}))
+                    .isTrue());
             queue.start();
         }
         List<Mutation> found = new ArrayList<>();

@@ -91,7 +91,7 @@ class LogTest {
 
     private static ByteWriter encoded(Mutation mutation) {
         ByteWriter bytes = new ByteWriter(512);
-        MutationCodec.write(bytes, List.of(mutation));
+        MutationCodec.write(bytes, LogRecord.of(List.of(mutation)));
         return bytes;
     }
 

@@ -8,8 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.storage.CheckpointMark;
 import dev.gramme.storage.PersistCallback;
@@ -18,6 +20,7 @@ import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.memory.Cells;
+import dev.gramme.storage.record.MemtableEntry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,10 +61,10 @@ class MemtableFlusherTest {
 
     @Test
     void the_file_is_deleted_by_no_checkpoint_that_began_before_the_drop_was_durable() throws IOException {
-        states.set(1, key(1), state(1, "before"));
+        set(1, key(1), state(1, "before"));
         assertTrue(states.flusher().flush(1));
         PartitionMemtable.Drop drop = states.drop(1);
-        states.set(1, key(9), state(2, "after"));
+        set(1, key(9), state(2, "after"));
         assertTrue(states.flusher().awaitsLog());
         states.flusher().begin();
         assertFalse(states.flusher().flush(1));
@@ -78,7 +81,7 @@ class MemtableFlusherTest {
 
     @Test
     void no_file_forgets_a_purged_key_before_the_mark_has_the_fence() throws IOException {
-        states.set(1, key(1), state(1, "before"));
+        set(1, key(1), state(1, "before"));
         assertTrue(states.flusher().flush(1));
 
         states.purge(1, 7, List.of(new KeyDigest(key(1), StateDigest.of(state(1, "before")))));
@@ -94,7 +97,7 @@ class MemtableFlusherTest {
     /** The checkpoint waits for the log, and only a checkpoint can end the pause. */
     @Test
     void the_log_does_not_pause_while_changes_are_written_to_it_again() {
-        states.set(1, key(1), state(1, "waits"));
+        set(1, key(1), state(1, "waits"));
         assertTrue(states.flusher().repeat(1, (record, done) -> {
             assertTrue(states.flusher().awaitsLog());
             done.persisted(PersistCallback.Outcome.DURABLE);
@@ -107,7 +110,7 @@ class MemtableFlusherTest {
     void writes_after_a_drop_stay_visible_while_a_checkpoint_carries_it_out() throws Exception {
         for (int round = 1; round <= 60; round++) {
             states.resolve(1, states.drop(1), true);
-            states.set(1, key(9), state(round, "after"));
+            set(1, key(9), state(round, "after"));
             states.flusher().begin();
             CompletableFuture<Boolean> flushed =
                     CompletableFuture.supplyAsync(() -> states.flusher().flush(1));
@@ -118,5 +121,9 @@ class MemtableFlusherTest {
             }
             assertTrue(flushed.get());
         }
+    }
+
+    private void set(int partition, Key key, VersionSet state) {
+        states.set(new Mutation.SetState(partition, key, state), MemtableEntry.of(state), null);
     }
 }

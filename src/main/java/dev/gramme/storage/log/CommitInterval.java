@@ -1,0 +1,22 @@
+package dev.gramme.storage.log;
+
+/**
+ * Spaces the log's fsyncs by the number of concurrent writers. A fast disk would otherwise fsync for every few changes,
+ * which costs CPU time and a whole block each. The largest recent group is a lower bound on that number, so a few
+ * writers are hardly delayed, however fast they write.
+ */
+final class CommitInterval {
+    private static final long NANOS_PER_WRITER = 125_000;
+    private static final int MAX_WRITERS = 32;
+
+    /** The share of the estimate that is left after a smaller group. */
+    private static final double DECAY = 0.97;
+
+    private double writers;
+
+    /** Returns the minimum time from the start of a group of this many records to the start of the next. */
+    long nanosAfter(int records) {
+        writers = Math.clamp(records, writers * DECAY, MAX_WRITERS);
+        return (long) ((writers - 1) * NANOS_PER_WRITER);
+    }
+}
