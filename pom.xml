@@ -58,8 +58,9 @@
          runtime.OldGenerationLimit bounds the garbage that piles up meanwhile. -->
     <native.build-args>--initialize-at-run-time=org.h2.store.fs.niomem.FileNioMemData,-J-Dvertx.disableURIValidation=true,-J-Djdk.tls.rejectClientInitiatedRenegotiation=true,-J-Dsun.net.inetaddr.ttl=2,-ELC_ALL=C.UTF-8,-R:MaximumHeapSizePercent=25,-H:+UnlockExperimentalVMOptions,-R:+ExitOnOutOfMemoryError,-H:InitialCollectionPolicy=BySpaceAndTime,-R:PercentTimeInIncrementalCollection=98,${native.optimisation},-H:-UnlockExperimentalVMOptions</native.build-args>
     <!-- GraalVM Community and Mandrel inline only trivial methods, which by default leaves out even String.charAt.
+         They also do not prefetch the memory for new objects by default.
          -Dnative.optimisation=-Ob builds a slower executable in half the time. -->
-    <native.optimisation>-O3,-H:MaxNodesInTrivialMethod=70,-H:MaxInvokesInTrivialMethod=3,-H:MaxNodesInTrivialLeafMethod=150</native.optimisation>
+    <native.optimisation>-O3,-H:MaxNodesInTrivialMethod=70,-H:MaxInvokesInTrivialMethod=3,-H:MaxNodesInTrivialLeafMethod=150,-H:AllocatePrefetchStyle=1,-H:AllocatePrefetchInstr=1,-H:AllocatePrefetchDistance=512</native.optimisation>
   </properties>
 
   <dependencyManagement>

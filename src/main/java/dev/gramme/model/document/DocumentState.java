@@ -289,8 +289,11 @@ public final class DocumentState {
      * its siblings. In a bucket that no longer merges documents, each version of one is a sibling.
      */
     public static VersionSet resolve(VersionSet state, ConflictPolicy policy, long wallMillis) {
-        if (state.siblings().isEmpty()
-                || (policy != ConflictPolicy.MERGE && state.siblings().stream().noneMatch(DocumentState::isDocument))) {
+        boolean hasDocument = false;
+        for (Version sibling : state.siblings()) {
+            hasDocument |= policy == ConflictPolicy.MERGE || isDocument(sibling);
+        }
+        if (!hasDocument) {
             return state.resolve(policy);
         }
         Version first = state.siblings().getFirst();

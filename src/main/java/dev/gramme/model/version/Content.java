@@ -91,7 +91,7 @@ public record Content(
     /** Returns only the user's part of {@link #metadata}. */
     public SortedMap<String, String> userMetadata() {
         // All names after the empty one, which comes first.
-        return metadata.tailMap("\0");
+        return metadata.isEmpty() ? metadata : metadata.tailMap("\0");
     }
 
     public Content withIdempotencyKey(Bytes key) {

@@ -79,6 +79,7 @@ public final class ContextToken {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);
             mac.init(new SecretKeySpec(clusterKey.array(), ALGORITHM));
+            mac.update(new byte[0]); // Hashes the padded key now, and not in each clone.
             return mac;
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
