@@ -1,10 +1,10 @@
 package dev.gramme.cli.backup;
 
+import dev.gramme.model.version.Hashes;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.message.Message;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,8 +86,6 @@ final class LeafTotals {
     }
 
     private static int checksum(ByteBuffer encoded) {
-        CRC32C crc = new CRC32C();
-        crc.update(encoded.array(), 0, CHECKED_BYTES);
-        return (int) crc.getValue();
+        return Hashes.crc32c(encoded.array(), CHECKED_BYTES);
     }
 }

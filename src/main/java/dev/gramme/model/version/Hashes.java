@@ -1,5 +1,7 @@
 package dev.gramme.model.version;
 
+import java.util.zip.CRC32C;
+
 /** Non-cryptographic hashes. Stored data and messages depend on them, so their results must never change. */
 public final class Hashes {
     public static final long FNV_BASIS = 0xCBF29CE484222325L;
@@ -37,5 +39,12 @@ public final class Hashes {
         long hash = fnv(seed, text);
         hash = (hash ^ (hash >>> 30)) * 0xBF58476D1CE4E5B9L;
         return hash ^ (hash >>> 31);
+    }
+
+    /** The CRC32C of the first {@code length} bytes. */
+    public static int crc32c(byte[] bytes, int length) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes, 0, length);
+        return (int) crc.getValue();
     }
 }

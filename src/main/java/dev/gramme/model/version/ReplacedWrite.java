@@ -28,10 +28,6 @@ public record ReplacedWrite(long keyHash, long time, Dot dot, int valueDigest) {
 
     /** 64-bit FNV-1a (Fowler, Noll, Vo), then the finaliser of SplitMix64. Stored data depends on it. */
     public static long hash(Bytes idempotencyKey) {
-        long hash = 0xCBF29CE484222325L;
-        for (byte b : idempotencyKey.array()) {
-            hash = (hash ^ (b & 0xFF)) * Hashes.FNV_PRIME;
-        }
-        return Hashes.mix(hash);
+        return Hashes.mix(Hashes.fnv(idempotencyKey));
     }
 }

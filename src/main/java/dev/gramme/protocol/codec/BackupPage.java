@@ -6,12 +6,12 @@ import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Hashes;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +68,7 @@ public record BackupPage(boolean states, List<Message.KeyState> records, boolean
             }
         }
         out.flag(complete);
-        out.int32(checksum(out.array(), out.size()));
+        out.int32(Hashes.crc32c(out.array(), out.size()));
         return out.toBytes().array();
     }
 
@@ -104,7 +104,7 @@ public record BackupPage(boolean states, List<Message.KeyState> records, boolean
             throw new MalformedException("a page of " + bytes.length + " bytes is cut short");
         }
         int written = new ByteReader(bytes, length, CHECKSUM_BYTES).int32("checksum");
-        if (written != checksum(bytes, length)) {
+        if (written != Hashes.crc32c(bytes, length)) {
             throw new MalformedException("the checksum does not match the page: some of its bytes were changed");
         }
         ByteReader in = new ByteReader(bytes, 0, length);
@@ -142,11 +142,5 @@ public record BackupPage(boolean states, List<Message.KeyState> records, boolean
             throw in.malformed("the state of " + key + " is empty");
         }
         return new Message.KeyState(key, StateDigest.of(state), state);
-    }
-
-    private static int checksum(byte[] bytes, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, 0, length);
-        return (int) crc.getValue();
     }
 }

@@ -9,13 +9,13 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.zip.CRC32C;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -117,7 +117,7 @@ public final class ContextToken {
 
         ByteWriter token = new ByteWriter(payload.size() + 8 + CHECKSUM_BYTES + MAC_BYTES);
         token.u8(format).count(payload.size()).raw(payload.array(), 0, payload.size());
-        token.int32(checksum(token.array(), token.size()));
+        token.int32(Hashes.crc32c(token.array(), token.size()));
         token.raw(mac(prototypes.getFirst(), format, key, payload.array(), 0, payload.size()), 0, MAC_BYTES);
         byte[] exact = Arrays.copyOf(token.array(), token.size());
         return Base64.getUrlEncoder().withoutPadding().encodeToString(exact);
@@ -167,7 +167,7 @@ public final class ContextToken {
     private void verify(int format, Key key, byte[] bytes, int payloadStart, int payloadEnd) {
         byte[] found = Arrays.copyOfRange(bytes, payloadEnd + CHECKSUM_BYTES, payloadEnd + CHECKSUM_BYTES + MAC_BYTES);
         boolean isIntact =
-                new ByteReader(bytes, payloadEnd, CHECKSUM_BYTES).int32("checksum") == checksum(bytes, payloadEnd);
+                new ByteReader(bytes, payloadEnd, CHECKSUM_BYTES).int32("checksum") == Hashes.crc32c(bytes, payloadEnd);
         boolean isAuthentic = false;
         for (Mac prototype : prototypes) {
             byte[] expected = mac(prototype, format, key, bytes, payloadStart, payloadEnd - payloadStart);
@@ -216,11 +216,5 @@ public final class ContextToken {
         } catch (CloneNotSupportedException e) {
             throw new IllegalStateException("this Java platform's " + ALGORITHM + " can't be cloned", e);
         }
-    }
-
-    private static int checksum(byte[] array, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(array, 0, length);
-        return (int) crc.getValue();
     }
 }

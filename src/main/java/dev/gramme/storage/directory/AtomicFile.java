@@ -2,6 +2,7 @@ package dev.gramme.storage.directory;
 
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.version.Hashes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -14,7 +15,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.function.BiFunction;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,9 +115,7 @@ public final class AtomicFile {
     }
 
     private static byte[] trailer(byte[] content, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(content, 0, length);
-        return String.format(Locale.ROOT, "\ncrc32c=%08x\n", (int) crc.getValue())
+        return String.format(Locale.ROOT, "\ncrc32c=%08x\n", Hashes.crc32c(content, length))
                 .getBytes(StandardCharsets.US_ASCII);
     }
 }
