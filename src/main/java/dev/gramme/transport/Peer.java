@@ -103,8 +103,7 @@ final class Peer implements Link.Owner, Dialer.Target {
      *     is sent only what every member understands
      */
     void send(Message message, @Nullable Integer newestFormat) {
-        boolean isReply = message instanceof Message.KeyReply || message instanceof Message.Ack;
-        if (!(isReply && holdsReplies) && !open) {
+        if (!(holdsReplies && mayBeReply(message)) && !open) {
             returnToSender(message);
             return;
         }
@@ -131,6 +130,13 @@ final class Peer implements Link.Owner, Dialer.Target {
         }
     }
 
+    private static boolean mayBeReply(Message message) {
+        return message instanceof Message.KeyReply
+                || message instanceof Message.Ack
+                || message instanceof Message.Exchange
+                || message instanceof Message.LoadReport;
+    }
+
     /** Starts to connect. Event loop only, like all methods below. */
     void connect() {
         if (!closed) {
@@ -140,8 +146,8 @@ final class Peer implements Link.Owner, Dialer.Target {
 
     /**
      * Notes that a message from this peer has arrived. If there is no connection to the peer, for example after it was
-     * restarted, the next attempt is made now. Replies wait for it, or the peer would wait for its deadline. Requests
-     * are still returned at once, because another node can take them.
+     * restarted, the next attempt is brought forward. Replies wait for it, or the peer would wait for its deadline.
+     * Requests are still returned at once, because another node can take them.
      */
     void messageReceived() {
         if (open || holdsReplies) {

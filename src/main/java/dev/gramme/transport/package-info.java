@@ -16,7 +16,7 @@
  *
  * <p>Each node serves one {@linkplain BridgeServer bridge}, which accepts messages for one address and sends none by
  * itself. Each node also keeps one {@linkplain Link connection} to the bridge of every {@linkplain Peer peer}. A reply
- * travels over the connection of the node that replies.
+ * travels over the connection of the node that replies, and waits for one attempt to open it.
  *
  * <p>JSON, the event bus, system calls and the HMAC have a fixed cost per frame. So all messages that were queued while
  * the loop was busy go into one frame as a {@linkplain BatchFormat batch}. Under load, that more than halves the CPU

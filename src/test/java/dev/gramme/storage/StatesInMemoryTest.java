@@ -52,12 +52,15 @@ class StatesInMemoryTest {
                 return null;
             };
 
-            List<Integer> inMemory = KEYS.stream()
-                    .filter(number -> storage.store().isInMemory(partition(number), key(number)))
-                    .toList();
-            assertThat(inMemory).hasSizeBetween(1, KEYS.size() - 1);
-            assertThat(inMemory)
-                    .allSatisfy(number -> assertThat(read(storage, number)).isEqualTo(state(number + 1, VALUE)));
+            System.gc(); // Decoded states stay until then, whatever the size of the cache.
+            int inMemory = 0;
+            for (int number : KEYS) {
+                if (storage.store().isInMemory(partition(number), key(number))) {
+                    assertThat(read(storage, number)).isEqualTo(state(number + 1, VALUE));
+                    inMemory++;
+                }
+            }
+            assertThat(inMemory).isBetween(1, KEYS.size() - 1);
             assertThat(fileReads).hasValue(0);
 
             KEYS.forEach(number -> read(storage, number));

@@ -3,7 +3,6 @@ package dev.gramme.runtime.loops;
 import dev.gramme.model.access.AccessKeyChange;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.ControlPlane;
@@ -72,7 +71,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
     public ControlLoop(ControlPlane plane, NodeEnvironment environment) {
         this.plane = plane;
         this.environment = environment;
-        this.snapshot = plane.snapshot(now());
+        this.snapshot = plane.snapshot(LoopClient.now());
         this.loop = new SerialLoop(
                 "gramme-control",
                 MAX_QUEUED_TASKS,
@@ -126,7 +125,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
             return;
         }
         loop.execute(() -> {
-            ClaimRequest claim = plane.claimRequest(command, now());
+            ClaimRequest claim = plane.claimRequest(command, LoopClient.now());
             if (claim == null) {
                 ask(request -> new Event.Administer(request, command), done);
             } else if (!claims.compute(claim, ring -> claimed(claim, ring, command, done))) {
@@ -222,7 +221,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
             if (nowNanos - snapshotNanos >= snapshotIntervalNanos()) {
                 snapshotNanos = nowNanos;
                 snapshotChanges = plane.changes();
-                snapshot = plane.snapshot(now());
+                snapshot = plane.snapshot(LoopClient.now());
                 environment.updateSites(snapshot, nowNanos);
             }
         }
@@ -244,7 +243,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
     }
 
     private void handle(Event event) {
-        for (Effect effect : plane.handle(event, now())) {
+        for (Effect effect : plane.handle(event, LoopClient.now())) {
             carryOut(effect);
         }
     }
@@ -270,7 +269,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
             case Effect.BucketSet set -> answer(set.request(), set);
             case Effect.Administered administered -> {
                 // An operator who now asks for the status must see the result of the command.
-                snapshot = plane.snapshot(now());
+                snapshot = plane.snapshot(LoopClient.now());
                 answer(administered.request(), administered.answer());
             }
             case Effect.AccessKeysCompared compared -> answer(compared.request(), compared.result());
@@ -286,10 +285,6 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
         if (done != null) {
             done.accept(answer);
         }
-    }
-
-    private static Now now() {
-        return new Now(System.nanoTime(), System.currentTimeMillis());
     }
 
     @Override

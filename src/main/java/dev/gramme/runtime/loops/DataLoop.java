@@ -5,7 +5,6 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.CommandCodec;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.codec.StateCodec;
@@ -125,7 +124,7 @@ public final class DataLoop implements AutoCloseable {
                     collect(batch, request);
                 }
             }
-            List<Effect> effects = plane.handle(event, new Now(System.nanoTime(), System.currentTimeMillis()));
+            List<Effect> effects = plane.handle(event, LoopClient.now());
             for (int i = 0; i < effects.size(); i++) {
                 carryOut(effects.get(i));
             }

@@ -9,14 +9,17 @@ final class CommitInterval {
     private static final long NANOS_PER_WRITER = 125_000;
     private static final int MAX_WRITERS = 32;
 
-    /** The share of the estimate that is left after a smaller group. */
-    private static final double DECAY = 0.97;
+    /** The time constant with which a large group is forgotten. */
+    private static final double DECAY_NANOS = 100e6;
 
     private double writers;
+    private long lastNanos;
 
     /** Returns the minimum time from the start of a group of this many records to the start of the next. */
-    long nanosAfter(int records) {
-        writers = Math.clamp(records, writers * DECAY, MAX_WRITERS);
+    long nanosAfter(int records, long nowNanos) {
+        double remembered = writers * Math.exp(Math.min(0, lastNanos - nowNanos) / DECAY_NANOS);
+        writers = Math.clamp(records, remembered, MAX_WRITERS);
+        lastNanos = nowNanos;
         return (long) ((writers - 1) * NANOS_PER_WRITER);
     }
 }

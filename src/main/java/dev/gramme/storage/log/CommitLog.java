@@ -26,10 +26,18 @@ public final class CommitLog implements AutoCloseable {
     private static final int MAX_GROUP_BYTES = 4 << 20;
     private static final int PROBE_MILLIS = 250;
 
-    private static final int MAX_SCRATCH_BYTES = 1 << 20;
-
-    /** @param bytes that the mutations take, estimated */
-    private record Entry(LogRecord record, int bytes, PersistCallback done) {}
+    /**
+     * An encoded record. It does not refer to its mutations, or their values would take memory twice.
+     *
+     * @param freesSpace whether a checkpoint that carries out the mutations frees space on the disk
+     */
+    private record Entry(
+            ByteWriter encoded,
+            int mutations,
+            int bytes,
+            boolean mustBeForced,
+            boolean freesSpace,
+            PersistCallback done) {}
 
     private final Object lock = new Object();
     private final LogWriter writer;
@@ -44,8 +52,6 @@ public final class CommitLog implements AutoCloseable {
     private final int intervalMillis;
     private final BooleanSupplier crowded;
     private final Runnable onStatusChange;
-    /** Holds one encoded entry after the other. Only the log's thread uses it. */
-    private ByteWriter scratch = new ByteWriter(4 << 10);
 
     private List<Entry> queue = new ArrayList<>();
     private int queuedMutations;
@@ -78,19 +84,22 @@ public final class CommitLog implements AutoCloseable {
      * Queues mutations for one record. While the log is full, a record of drops alone still goes into the space that
      * the log leaves free, because a checkpoint then frees more.
      *
-     * @param record must not change any more, because the log's thread writes it later
      * @return false if the queue is full. Then {@code done} is never called
      */
     public boolean append(LogRecord record, PersistCallback done) {
         List<Mutation> mutations = record.mutations();
         int bytes = MutationCodec.sizeHint(mutations);
+        ByteWriter encoded = new ByteWriter(bytes);
+        MutationCodec.write(encoded, record);
+        boolean freesSpace =
+                record.states().isEmpty() && mutations.stream().allMatch(Mutation.DropPartition.class::isInstance);
         synchronized (lock) {
             boolean fits =
                     queuedMutations + mutations.size() <= maxQueuedMutations && queuedBytes + bytes <= maxQueuedBytes;
             if (closing || (queuedMutations > 0 && !fits)) {
                 return false;
             }
-            queue.add(new Entry(record, bytes, done));
+            queue.add(new Entry(encoded, mutations.size(), bytes, Mutation.mustBeForced(mutations), freesSpace, done));
             queuedMutations += mutations.size();
             queuedBytes += bytes;
             if (queue.size() == 1) {
@@ -139,7 +148,8 @@ public final class CommitLog implements AutoCloseable {
                 long beganNanos = System.nanoTime();
                 write(group);
                 if (sync) {
-                    LockSupport.parkNanos(interval.nanosAfter(group.size()) - (System.nanoTime() - beganNanos));
+                    LockSupport.parkNanos(
+                            beganNanos + interval.nanosAfter(group.size(), beganNanos) - System.nanoTime());
                 }
             }
         } catch (InterruptedException stopped) {
@@ -218,7 +228,7 @@ public final class CommitLog implements AutoCloseable {
         int count = 0;
         while (count < all.size() && (count == 0 || bytes + all.get(count).bytes() <= MAX_GROUP_BYTES)) {
             bytes += all.get(count).bytes();
-            queuedMutations -= all.get(count).record().mutations().size();
+            queuedMutations -= all.get(count).mutations();
             queuedBytes -= all.get(count).bytes();
             count++;
         }
@@ -254,7 +264,7 @@ public final class CommitLog implements AutoCloseable {
             boolean full = outcome == PersistCallback.Outcome.FULL;
             for (; reported < group.size(); reported++) {
                 Entry entry = group.get(reported);
-                report(entry, full && freesSpace(entry) ? commit(List.of(entry), true) : outcome);
+                report(entry, full && entry.freesSpace() ? commit(List.of(entry), true) : outcome);
             }
         } finally {
             // Entries are left only after an unexpected failure.
@@ -262,23 +272,12 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
-    /** Whether a checkpoint that carries out these mutations frees space on the disk. */
-    private static boolean freesSpace(Entry entry) {
-        return entry.record().mutations().stream().allMatch(mutation -> mutation instanceof Mutation.DropPartition);
-    }
-
     private PersistCallback.Outcome commit(List<Entry> group, boolean intoReserve) {
         frame.begin();
         for (Entry entry : group) {
-            MutationCodec.write(scratch.clear(), entry.record());
-            frame.add(scratch.array(), scratch.size());
+            frame.add(entry.encoded().array(), entry.encoded().size());
         }
-        if (scratch.array().length > MAX_SCRATCH_BYTES) {
-            scratch = new ByteWriter(4 << 10);
-        }
-        boolean force = sync
-                || group.stream()
-                        .anyMatch(entry -> Mutation.mustBeForced(entry.record().mutations()));
+        boolean force = sync || group.stream().anyMatch(Entry::mustBeForced);
         PersistCallback.Outcome outcome = writer.commit(frame, force, intoReserve);
         if (!sync) {
             forceIfDue();

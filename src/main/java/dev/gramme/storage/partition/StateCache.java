@@ -32,14 +32,14 @@ final class StateCache {
 
     private final PackedCache entries;
 
-    /** A key can be only in its {@link #slot}, and each change of the key overwrites that. */
+    /** A key can be only in its {@link #slot}, which {@link #put} and {@link #remove} overwrite. */
     private final List<@Nullable WeakReference<Decoded>> decoded =
             new ArrayList<>(Collections.nCopies(DECODED_SLOTS, null));
 
     /** By partition, how often it was forgotten. Entries of earlier generations are unreachable until evicted. */
     private final int[] generations;
 
-    /** Keeps clients from choosing keys that share a slot. */
+    /** Keeps clients from choosing keys that collide in {@link #entries}. */
     private final long seed = ThreadLocalRandom.current().nextLong();
 
     /** The key that was used last. A write reads the state that it replaces several times. */

@@ -10,27 +10,21 @@ class CommitIntervalTest {
     @Test
     void a_single_writer_never_waits() {
         for (int i = 0; i < 1_000; i++) {
-            assertThat(interval.nanosAfter(1)).isZero();
+            assertThat(interval.nanosAfter(1, i * 100_000L)).isZero();
         }
     }
 
     @Test
     void the_interval_grows_with_the_writers_up_to_a_limit() {
-        assertThat(interval.nanosAfter(4)).isBetween(1L, 500_000L);
-        assertThat(interval.nanosAfter(100_000)).isBetween(3_000_000L, 4_000_000L);
+        assertThat(interval.nanosAfter(4, 0)).isBetween(1L, 500_000L);
+        assertThat(interval.nanosAfter(100_000, 0)).isBetween(3_000_000L, 4_000_000L);
     }
 
     @Test
     void a_burst_outlasts_one_small_group_but_is_soon_forgotten() {
-        long nanos = interval.nanosAfter(100_000);
-        assertThat(interval.nanosAfter(1)).isGreaterThan(nanos / 2);
+        long nanos = interval.nanosAfter(100_000, 0);
 
-        long waitedNanos = 0;
-        for (int i = 0; i < 1_000; i++) {
-            nanos = interval.nanosAfter(1);
-            waitedNanos += nanos;
-        }
-        assertThat(nanos).isZero();
-        assertThat(waitedNanos).isLessThan(200_000_000L);
+        assertThat(interval.nanosAfter(1, nanos)).isGreaterThan(nanos / 2);
+        assertThat(interval.nanosAfter(1, 400_000_000)).isZero();
     }
 }

@@ -93,7 +93,6 @@ class CommitLogTest {
         assertThat(queue.queuedMutations()).isEqualTo(1);
     }
 
-    /** All are encoded in one buffer, which grows for the larger ones. */
     @Test
     void mutations_of_all_sizes_are_read_as_they_were_queued() throws IOException {
         List<Mutation> queued = new ArrayList<>();
