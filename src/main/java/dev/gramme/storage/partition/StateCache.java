@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Keeps states that were read or written, encoded, up to a number of bytes. Each data loop has one, and no other thread
  * uses it.
  *
- * <p>Recently used states also stay decoded, but only weakly reachable. So a hot key is decoded once between two garbage
- * collections, and no collection has to copy it.
+ * <p>Recently used states also stay decoded, but only weakly reachable. So a hot key is decoded once between two
+ * garbage collections, and no collection has to copy it.
  */
 final class StateCache {
     /** @param digest 0 if the key has no state, neither in memory nor in its partition's file */
