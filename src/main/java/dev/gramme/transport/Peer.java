@@ -103,6 +103,7 @@ final class Peer implements Link.Owner, Dialer.Target {
      *     is sent only what every member understands
      */
     void send(Message message, @Nullable Integer newestFormat) {
+        // In this order, because opened() sets open before it clears holdsReplies.
         if (!(holdsReplies && mayBeReply(message)) && !open) {
             returnToSender(message);
             return;

@@ -119,7 +119,7 @@ class PeerTransportTest {
     }
 
     @Test
-    void a_restarted_peer_gets_the_reply_to_its_first_request() {
+    void one_message_of_a_restarted_peer_ends_the_wait_to_reconnect() {
         int minutes = 600_000;
         TransportBounds patient = new TransportBounds(
                 4 << 20, 256 << 10, 8 << 20, 1 << 20, 8, 3, 100, 64, 500, 50, 400, minutes, minutes);

@@ -2,8 +2,8 @@ package dev.gramme.storage.log;
 
 /**
  * Spaces the log's fsyncs by the number of concurrent writers. A fast disk would otherwise fsync for every few changes,
- * which costs CPU time and a whole block each. The largest recent group is a lower bound on that number, so a few
- * writers are hardly delayed, however fast they write.
+ * which costs CPU time and a whole block each. The largest recent group estimates that number. So a few writers are
+ * hardly delayed, except for about a third of a second after a burst or a large batch.
  */
 final class CommitInterval {
     private static final long NANOS_PER_WRITER = 125_000;
