@@ -52,15 +52,15 @@
          File names are written as the builder's locale says, whatever the locale at run time; the builder sees no
          other variables than those given here.
          The heap is a quarter of the machine, as the launcher has it on the JVM; native-image's own default is 80%.
-         A node without memory ends, as on the JVM, and is started again.
-         The default policy collects the whole heap every few seconds under load. This one does so only when the heap
-         is nearly full, or when it takes a fiftieth of the time of the short collections.
-         runtime.OldGenerationLimit bounds the garbage that piles up meanwhile. -->
-    <native.build-args>--initialize-at-run-time=org.h2.store.fs.niomem.FileNioMemData,-J-Dvertx.disableURIValidation=true,-J-Djdk.tls.rejectClientInitiatedRenegotiation=true,-J-Dsun.net.inetaddr.ttl=2,-ELC_ALL=C.UTF-8,-R:MaximumHeapSizePercent=25,-H:+UnlockExperimentalVMOptions,-R:+ExitOnOutOfMemoryError,-H:InitialCollectionPolicy=BySpaceAndTime,-R:PercentTimeInIncrementalCollection=98,${native.optimisation},-H:-UnlockExperimentalVMOptions</native.build-args>
+         A node without memory ends, as on the JVM, and is started again. -->
+    <native.build-args>--initialize-at-run-time=org.h2.store.fs.niomem.FileNioMemData,-J-Dvertx.disableURIValidation=true,-J-Djdk.tls.rejectClientInitiatedRenegotiation=true,-J-Dsun.net.inetaddr.ttl=2,-ELC_ALL=C.UTF-8,-R:MaximumHeapSizePercent=25,-H:+UnlockExperimentalVMOptions,-R:+ExitOnOutOfMemoryError,${native.gc},${native.optimisation},-H:-UnlockExperimentalVMOptions</native.build-args>
+    <!-- Enables runtime.NativeGcPolicy. An object is promoted when it survives its second collection. -->
+    <native.gc>-J-Dnative.short-pauses=true,-H:InitialCollectionPolicy=Proportionate,-H:MaxSurvivorSpaces=1,-R:MaximumYoungGenerationSizePercent=10</native.gc>
     <!-- GraalVM Community and Mandrel inline only trivial methods, which by default leaves out even String.charAt.
-         They also do not prefetch the memory for new objects by default.
+         They also do not prefetch the memory for new objects by default. The last five options leave out padding and
+         copies of loops, because the code of a request hardly fits into the CPU's caches.
          -Dnative.optimisation=-Ob builds a slower executable in half the time. -->
-    <native.optimisation>-O3,-H:MaxNodesInTrivialMethod=70,-H:MaxInvokesInTrivialMethod=3,-H:MaxNodesInTrivialLeafMethod=150,-H:AllocatePrefetchStyle=1,-H:AllocatePrefetchInstr=1,-H:AllocatePrefetchDistance=512</native.optimisation>
+    <native.optimisation>-O3,-H:MaxNodesInTrivialMethod=70,-H:MaxInvokesInTrivialMethod=3,-H:MaxNodesInTrivialLeafMethod=150,-H:AllocatePrefetchStyle=1,-H:AllocatePrefetchInstr=1,-H:AllocatePrefetchDistance=512,-H:-UseBranchesWithin32ByteBoundary,-H:-LoopPeeling,-H:-LoopUnswitch,-H:LoopHeaderAlignment=0,-H:IsolatedLoopHeaderAlignment=0</native.optimisation>
   </properties>
 
   <dependencyManagement>
@@ -97,6 +97,7 @@
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>org.bitbucket.b_c</groupId><artifactId>jose4j</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>2.2.2</version></dependency>
+    <dependency><groupId>org.graalvm.sdk</groupId><artifactId>nativeimage</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
     <dependency><groupId>io.quarkus</groupId><artifactId>quarkus-junit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.rest-assured</groupId><artifactId>rest-assured</artifactId><scope>test</scope></dependency>

@@ -42,6 +42,7 @@ import dev.gramme.storage.NodeStorage;
 import dev.gramme.storage.StorageStatus;
 import dev.gramme.storage.directory.DataDirectoryException;
 import dev.gramme.transport.HostAndPort;
+import io.quarkus.runtime.ImageMode;
 import io.vertx.core.Vertx;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -106,7 +107,9 @@ final class RunningNode {
         }
         try {
             storage.openFiles();
-            OldGenerationLimit.enforce(vertx);
+            if (ImageMode.current().isNativeImage()) {
+                System.gc(); // Promotes the objects of the open files before any client has to wait for that.
+            }
             RunningNode node =
                     new RunningNode(settings, http, storage, certificates, vertx, metrics, loadMeters, onStop);
             node.run();
