@@ -17,6 +17,8 @@ import dev.gramme.runtime.beans.NotReadyException;
 import dev.gramme.storage.NodeStorage;
 import dev.gramme.storage.PersistCallback;
 import io.smallrye.mutiny.Uni;
+import io.smallrye.mutiny.subscription.UniEmitter;
+import io.vertx.core.Vertx;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -139,9 +141,10 @@ public final class DataLoop implements AutoCloseable {
      *     number of connections limits them
      */
     public <T> Uni<T> ask(LongFunction<Event> event, @Nullable BiFunction<Failure, String, T> refusal) {
-        return Uni.createFrom().emitter(emitter -> {
+        Consumer<UniEmitter<? super T>> enqueue = emitter -> {
             if (refusesClients) {
-                throw new NotReadyException("the node is stopping");
+                emitter.fail(new NotReadyException("the node is stopping"));
+                return;
             }
             Consumer<T> client = LoopRequest.answerTo(emitter);
             if (refusal != null && !loop.hasRoom()) {
@@ -157,7 +160,9 @@ public final class DataLoop implements AutoCloseable {
                 task = new ExpiringTask(task, endNanos, refuse);
             }
             loop.execute(task);
-        });
+        };
+        // The event loop first reads its other connections, so that the plane handles their requests in a row.
+        return Uni.createFrom().emitter(each -> LoopRequest.runOn(Vertx.currentContext(), () -> enqueue.accept(each)));
     }
 
     /** Lets the plane begin these puts in one event. The answer comes when all of them have theirs. */

@@ -5,6 +5,7 @@ import io.smallrye.mutiny.subscription.UniEmitter;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Sends requests to loops, and brings the answers back to the callers. */
 public final class LoopRequest {
@@ -23,12 +24,15 @@ public final class LoopRequest {
     /** Returns the consumer of the answer. It takes the answer on any thread, to this thread's Vert.x context. */
     static <T> Consumer<T> answerTo(UniEmitter<? super T> caller) {
         Context context = Vertx.currentContext();
-        return answer -> {
-            if (context == null) {
-                caller.complete(answer);
-            } else {
-                context.runOnContext(ignored -> caller.complete(answer));
-            }
-        };
+        return answer -> runOn(context, () -> caller.complete(answer));
+    }
+
+    /** Queues the task for the context, or runs it at once if there is none. */
+    static void runOn(@Nullable Context context, Runnable task) {
+        if (context == null) {
+            task.run();
+        } else {
+            context.runOnContext(ignored -> task.run());
+        }
     }
 }

@@ -2,11 +2,14 @@ package dev.gramme.http.rest.kv;
 
 import dev.gramme.http.KeyPath;
 import dev.gramme.http.KeyPathFilter;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import io.quarkus.vertx.http.HttpServerOptionsCustomizer;
 import io.quarkus.vertx.http.runtime.filters.Filters;
 import io.smallrye.mutiny.subscription.Cancellable;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.net.impl.ConnectionBase;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
@@ -27,6 +30,8 @@ public record KvShortcut(KvResource resource) implements HttpServerOptionsCustom
         HttpMethod method = http.request().method();
         boolean isOfValue = path != null && path.area().equals(KeyPath.KV) && path.name() != null && !path.isRange();
         if (isOfValue && (method == HttpMethod.GET || method == HttpMethod.PUT)) {
+            deferFlushes(
+                    ((ConnectionBase) http.request().connection()).channel().pipeline());
             Cancellable running = (method == HttpMethod.GET ? resource.get(http) : resource.put(http))
                     .subscribe()
                     .with(reply -> reply.writeTo(http.response()), http::fail);
@@ -36,6 +41,14 @@ public record KvShortcut(KvResource resource) implements HttpServerOptionsCustom
             }
         } else {
             http.next();
+        }
+    }
+
+    /** Lets the event loop encode all answers that are ready before it makes the system calls that send them. */
+    private static void deferFlushes(ChannelPipeline pipeline) {
+        if (pipeline.get(FlushConsolidationHandler.class) == null) {
+            pipeline.addFirst(new FlushConsolidationHandler(
+                    FlushConsolidationHandler.DEFAULT_EXPLICIT_FLUSH_AFTER_FLUSHES, true));
         }
     }
 
