@@ -25,10 +25,11 @@ final class BridgeFrames {
     /** A field of error frames; false if the connection stays open. */
     static final String FATAL = "fatal";
 
-    private static final byte[] PING = ascii("{\"type\":\"ping\"}");
     private static final byte[] SEND_START = ascii("{\"type\":\"send\",\"address\":\"" + ADDRESS + "\",\"body\":\"");
     private static final byte[] SEND_END = ascii("\"}");
-    private static final byte[] SEND_WITHOUT_BODY = emptySend();
+
+    /** The frame that the bridge gets in place of one whose body was decoded already. For reading only. */
+    static final byte[] SEND_WITHOUT_BODY = emptySend();
 
     private BridgeFrames() {}
 
@@ -37,7 +38,7 @@ final class BridgeFrames {
      * because a native image can't keep a buffer that was created during its build.
      */
     static Buffer ping() {
-        return frame(PING);
+        return frame("{\"type\":\"ping\"}");
     }
 
     /** Returns a frame that sends {@code base64} to the peer's consumer. The array is not copied. */
@@ -63,11 +64,6 @@ final class BridgeFrames {
     static ByteBuffer bodyOfSend(byte[] frame, int length) {
         int bodyAt = HEADER_BYTES + SEND_START.length;
         return ByteBuffer.wrap(frame, bodyAt, length - SEND_END.length - bodyAt);
-    }
-
-    /** Returns the frame that the bridge gets in place of one whose body was decoded already. For reading only. */
-    static byte[] sendWithoutBody() {
-        return SEND_WITHOUT_BODY;
     }
 
     private static byte[] emptySend() {
@@ -103,10 +99,7 @@ final class BridgeFrames {
     }
 
     private static Buffer frame(String json) {
-        return frame(json.getBytes(StandardCharsets.UTF_8));
-    }
-
-    private static Buffer frame(byte[] text) {
+        byte[] text = json.getBytes(StandardCharsets.UTF_8);
         return Buffer.buffer(HEADER_BYTES + text.length).appendInt(text.length).appendBytes(text);
     }
 

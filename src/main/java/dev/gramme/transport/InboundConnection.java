@@ -156,7 +156,7 @@ final class InboundConnection extends ByteToMessageDecoder {
     private void pass(ChannelHandlerContext context, ByteBuf frame) {
         isParsed = false;
         body = decodeBody(frame);
-        context.fireChannelRead(body == null ? frame.retain() : Unpooled.wrappedBuffer(BridgeFrames.sendWithoutBody()));
+        context.fireChannelRead(body == null ? frame.retain() : Unpooled.wrappedBuffer(BridgeFrames.SEND_WITHOUT_BODY));
         body = null;
         if (!isParsed) {
             refuse("a frame that is not a JSON object of the event-bus bridge");

@@ -1,12 +1,11 @@
 package dev.gramme.transport;
 
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Hashes;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Proves that bytes were written by a node with the cluster key, by the first {@value #TAG_BYTES} bytes of an
@@ -25,8 +24,8 @@ final class MessageSeal {
     private final Mac mac;
 
     MessageSeal(Bytes clusterKey) {
-        Mac derivation = keyed(clusterKey.array());
-        this.mac = keyed(derivation.doFinal(PURPOSE.getBytes(StandardCharsets.US_ASCII)));
+        Mac derivation = Hashes.hmacSha256(clusterKey.array());
+        this.mac = Hashes.hmacSha256(derivation.doFinal(PURPOSE.getBytes(StandardCharsets.US_ASCII)));
     }
 
     /** Returns the tag of the first {@code length} bytes. */
@@ -41,15 +40,5 @@ final class MessageSeal {
      */
     boolean isValid(byte[] array, int length) {
         return MessageDigest.isEqual(tag(array, length), Arrays.copyOfRange(array, length, length + TAG_BYTES));
-    }
-
-    private static Mac keyed(byte[] key) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(key, "HmacSHA256"));
-            return mac;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has HmacSHA256, and it takes any key", e);
-        }
     }
 }

@@ -98,7 +98,12 @@ final class SendQueue {
 
     /** @return false if the lane of this message is full. An empty lane accepts one message of any length */
     boolean offer(Message message, Bytes encoded) {
-        return lane(MessagePriority.of(message)).offer(new QueuedMessage(message, encoded));
+        Lane lane = switch (MessagePriority.of(message)) {
+            case MEMBERS -> members;
+            case KEYS -> keys;
+            case TRANSFERS -> transfers;
+        };
+        return lane.offer(new QueuedMessage(message, encoded));
     }
 
     /** Returns the next messages, up to {@code maxBatchBytes} or a single one; empty if none waits. */
@@ -114,8 +119,7 @@ final class SendQueue {
 
     /** Removes all messages. */
     void drain(Consumer<Message> gone) {
-        for (MessagePriority priority : MessagePriority.values()) {
-            Lane lane = lane(priority);
+        for (Lane lane : List.of(members, keys, transfers)) {
             for (QueuedMessage next = lane.poll(); next != null; next = lane.poll()) {
                 gone.accept(next.message());
             }
@@ -128,13 +132,5 @@ final class SendQueue {
 
     long bytes() {
         return members.bytes.get() + keys.bytes.get() + transfers.bytes.get();
-    }
-
-    private Lane lane(MessagePriority priority) {
-        return switch (priority) {
-            case MEMBERS -> members;
-            case KEYS -> keys;
-            case TRANSFERS -> transfers;
-        };
     }
 }

@@ -1,7 +1,7 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.cli.input.ImportRecord;
 import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.version.Hashes;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.message.Message;
@@ -121,7 +121,7 @@ final class BackupFile {
         LeafTotals leaves = new LeafTotals();
         long records = 0;
         try (DigestInputStream hashed = new DigestInputStream(
-                        new BufferedInputStream(Files.newInputStream(file)), ImportRecord.sha256());
+                        new BufferedInputStream(Files.newInputStream(file)), Hashes.digest("SHA-256"));
                 DataInputStream in = new DataInputStream(hashed)) {
             BitSet replaced = readHeader(in);
             boolean complete = false;
@@ -157,7 +157,7 @@ final class BackupFile {
 
     /** Returns a file's SHA-256 in hexadecimal digits. */
     static String sha256(Path file) throws IOException {
-        try (DigestInputStream hashed = new DigestInputStream(Files.newInputStream(file), ImportRecord.sha256())) {
+        try (DigestInputStream hashed = new DigestInputStream(Files.newInputStream(file), Hashes.digest("SHA-256"))) {
             hashed.transferTo(OutputStream.nullOutputStream());
             return hex(hashed.getMessageDigest());
         }

@@ -1,7 +1,7 @@
 package dev.gramme.cli.backup;
 
 import dev.gramme.cli.NewFile;
-import dev.gramme.cli.input.ImportRecord;
+import dev.gramme.model.version.Hashes;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.message.Message;
@@ -47,7 +47,7 @@ final class BackupFileWriter implements Closeable {
         this.replaced = replaced;
         this.unfinished = directory.resolve(String.format(Locale.ROOT, "p%04d.part", partition));
         this.channel = NewFile.replace(unfinished);
-        this.hashed = new DigestOutputStream(Channels.newOutputStream(channel), ImportRecord.sha256());
+        this.hashed = new DigestOutputStream(Channels.newOutputStream(channel), Hashes.digest("SHA-256"));
         this.out = new DataOutputStream(hashed);
         out.write(BackupFile.header(replaced));
     }

@@ -2,10 +2,10 @@ package dev.gramme.cli.input;
 
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Hashes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
@@ -77,7 +77,7 @@ public record ImportRecord(
      */
     public String idempotencyKey(String run, int index) {
         RecordValue value = values.get(index);
-        MessageDigest digest = sha256();
+        MessageDigest digest = Hashes.digest("SHA-256");
         digest.update(ByteBuffer.allocate(Long.BYTES).putLong(number).array());
         for (byte[] part : new byte[][] {bytes(run), key, bytes(value.contentType()), value.bytes()}) {
             digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(part.length).array());
@@ -89,13 +89,5 @@ public record ImportRecord(
 
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
-    }
-
-    public static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
     }
 }

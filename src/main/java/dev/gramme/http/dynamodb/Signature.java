@@ -2,10 +2,10 @@ package dev.gramme.http.dynamodb;
 
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Hashes;
 import io.vertx.core.http.HttpServerRequest;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -19,8 +19,6 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -162,13 +160,7 @@ record Signature(String keyName, String scope, String headers, String hex) {
     }
 
     private static byte[] hmac(byte[] key, String text) {
-        try {
-            Mac mac = Mac.getInstance("HmacSHA256");
-            mac.init(new SecretKeySpec(key, mac.getAlgorithm()));
-            return mac.doFinal(Bytes.utf8(text).array());
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has HmacSHA256", e);
-        }
+        return Hashes.hmacSha256(key).doFinal(Bytes.utf8(text).array());
     }
 
     private static Refusal invalid(String message) {

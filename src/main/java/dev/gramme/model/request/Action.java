@@ -3,6 +3,7 @@ package dev.gramme.model.request;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Hashes;
 import dev.gramme.model.version.VersionSet;
 import java.util.SortedMap;
 import java.util.zip.CRC32C;
@@ -25,19 +26,12 @@ public sealed interface Action {
      */
     default CRC32C checksum() {
         return switch (this) {
-            case Put(Content content) -> checksum(content.tombstone(), content.value());
-            case Patch patch -> checksum(false, patch.change());
+            case Put(Content content) -> Hashes.ofWrite(content.tombstone(), content.value());
+            case Patch patch -> Hashes.ofWrite(false, patch.change());
             // Its idempotency key depends on the request, and its encoding may change with the table's indexes.
-            case ItemChange change -> checksum(false, Bytes.EMPTY);
-            case Repeatable other -> checksum(false, Bytes.EMPTY);
+            case ItemChange change -> Hashes.ofWrite(false, Bytes.EMPTY);
+            case Repeatable other -> Hashes.ofWrite(false, Bytes.EMPTY);
         };
-    }
-
-    private static CRC32C checksum(boolean isDelete, Bytes bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(isDelete ? 1 : 0);
-        crc.update(bytes.array());
-        return crc;
     }
 
     /** Replaces the value by another one, or by a tombstone. */

@@ -1,10 +1,10 @@
 package dev.gramme.model.ring;
 
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Hashes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /**
  * A position on the hash ring: the 128-bit MD5 hash of a bucket and a key (DeCandia et al. 2007, 4.1). MD5 only spreads
@@ -12,7 +12,7 @@ import java.security.NoSuchAlgorithmException;
  */
 public record Token(long high, long low) {
     /** A copy of it costs much less than a search among the security providers. */
-    private static final MessageDigest UNUSED_MD5 = md5();
+    private static final MessageDigest UNUSED_MD5 = Hashes.digest("MD5");
 
     /** Hashes the bucket's name, a zero byte, which no bucket name contains, and the bytes of the key. */
     static Token of(String bucket, Bytes name) {
@@ -43,14 +43,6 @@ public record Token(long high, long low) {
             return (MessageDigest) digest.clone();
         } catch (CloneNotSupportedException e) {
             throw new IllegalStateException("this Java platform's MD5 can't be cloned", e);
-        }
-    }
-
-    private static MessageDigest md5() {
-        try {
-            return MessageDigest.getInstance("MD5");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has MD5", e);
         }
     }
 }

@@ -1,8 +1,6 @@
 package dev.gramme.model.version;
 
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -49,11 +47,7 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     public Bytes sha256() {
-        try {
-            return new Bytes(MessageDigest.getInstance("SHA-256").digest(array));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return new Bytes(Hashes.digest("SHA-256").digest(array));
     }
 
     public boolean startsWith(Bytes prefix) {

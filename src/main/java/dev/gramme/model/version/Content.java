@@ -6,7 +6,6 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 
 /**
  * The content of a client's write: a value with its type and metadata, or a delete.
@@ -107,10 +106,7 @@ public record Content(
 
     /** Returns 32 bits that differ for most other values and for a delete; never 0. */
     int valueDigest() {
-        CRC32C crc = new CRC32C();
-        crc.update(tombstone ? 1 : 0);
-        crc.update(value.array());
-        int digest = (int) crc.getValue();
+        int digest = (int) Hashes.ofWrite(tombstone, value).getValue();
         return digest == 0 ? 1 : digest;
     }
 

@@ -1,8 +1,12 @@
 package dev.gramme.model.version;
 
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.util.zip.CRC32C;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 
-/** Non-cryptographic hashes. Stored data and messages depend on them, so their results must never change. */
+/** Hash functions. Stored data and messages depend on them, so their results must never change. */
 public final class Hashes {
     public static final long FNV_BASIS = 0xCBF29CE484222325L;
     public static final long FNV_PRIME = 0x100000001B3L;
@@ -46,5 +50,32 @@ public final class Hashes {
         CRC32C crc = new CRC32C();
         crc.update(bytes, 0, length);
         return (int) crc.getValue();
+    }
+
+    /** Starts the checksum of a write: whether it is a delete, and its value. */
+    public static CRC32C ofWrite(boolean isDelete, Bytes value) {
+        CRC32C crc = new CRC32C();
+        crc.update(isDelete ? 1 : 0);
+        crc.update(value.array());
+        return crc;
+    }
+
+    /** @param algorithm one that every Java platform has */
+    public static MessageDigest digest(String algorithm) {
+        try {
+            return MessageDigest.getInstance(algorithm);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java platform has " + algorithm, e);
+        }
+    }
+
+    public static Mac hmacSha256(byte[] key) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(key, mac.getAlgorithm()));
+            return mac;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java platform has HmacSHA256, and it takes any key", e);
+        }
     }
 }

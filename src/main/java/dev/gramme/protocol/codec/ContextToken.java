@@ -11,13 +11,11 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Hashes;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Encodes a client's context as an authenticated token in base64url. The token carries an HMAC-SHA256 under the cluster
@@ -53,7 +51,6 @@ public final class ContextToken {
      */
     public static final int MAX_CHARACTERS = 65_536;
 
-    private static final String ALGORITHM = "HmacSHA256";
     private static final int MAC_BYTES = 16;
     private static final int CHECKSUM_BYTES = 4;
 
@@ -76,14 +73,9 @@ public final class ContextToken {
     }
 
     private static Mac keyed(Bytes clusterKey) {
-        try {
-            Mac mac = Mac.getInstance(ALGORITHM);
-            mac.init(new SecretKeySpec(clusterKey.array(), ALGORITHM));
-            mac.update(new byte[0]); // Hashes the padded key now, and not in each clone.
-            return mac;
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
-        }
+        Mac mac = Hashes.hmacSha256(clusterKey.array());
+        mac.update(new byte[0]); // Hashes the padded key now, and not in each clone.
+        return mac;
     }
 
     /**
@@ -214,7 +206,7 @@ public final class ContextToken {
         try {
             return (Mac) mac.clone();
         } catch (CloneNotSupportedException e) {
-            throw new IllegalStateException("this Java platform's " + ALGORITHM + " can't be cloned", e);
+            throw new IllegalStateException("this Java platform's HMAC can't be cloned", e);
         }
     }
 }

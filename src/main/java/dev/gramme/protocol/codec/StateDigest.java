@@ -7,13 +7,13 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.DotRange;
+import dev.gramme.model.version.Hashes;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.ReplacedWrites;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.util.Map;
-import java.util.zip.CRC32C;
 
 /**
  * Computes a 64-bit digest of the whole state of a key.
@@ -105,8 +105,7 @@ public final class StateDigest {
         if (bytes.isEmpty()) {
             return mix(hash);
         }
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.array());
-        return mix(hash ^ ((long) bytes.size() << Integer.SIZE | crc.getValue()));
+        long crc = Integer.toUnsignedLong(Hashes.crc32c(bytes.array(), bytes.size()));
+        return mix(hash ^ ((long) bytes.size() << Integer.SIZE | crc));
     }
 }

@@ -216,7 +216,7 @@ public final class CommitLog implements AutoCloseable {
             return PROBE_MILLIS;
         }
         if (!sync && writer.hasUnforced()) {
-            long left = intervalMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - writer.firstUnforcedNanos());
+            long left = millisUntilForce();
             return left <= 0 ? -1 : left;
         }
         return 0;
@@ -237,26 +237,23 @@ public final class CommitLog implements AutoCloseable {
     }
 
     private void idle() {
-        if (writer.isFull()) {
-            writer.probe();
-        }
-        if (!sync) {
-            forceIfDue();
-        }
+        writer.probe();
+        forceIfDue();
         reportStatus();
     }
 
+    private long millisUntilForce() {
+        return intervalMillis - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - writer.firstUnforcedNanos());
+    }
+
     private void forceIfDue() {
-        if (writer.hasUnforced()
-                && System.nanoTime() - writer.firstUnforcedNanos() >= TimeUnit.MILLISECONDS.toNanos(intervalMillis)) {
+        if (!sync && writer.hasUnforced() && millisUntilForce() <= 0) {
             writer.force();
         }
     }
 
     private void write(List<Entry> group) {
-        if (writer.isFull()) {
-            writer.probe();
-        }
+        writer.probe();
         int reported = 0;
         try {
             PersistCallback.Outcome outcome = commit(group, false);
@@ -279,9 +276,7 @@ public final class CommitLog implements AutoCloseable {
         }
         boolean force = sync || group.stream().anyMatch(Entry::mustBeForced);
         PersistCallback.Outcome outcome = writer.commit(frame, force, intoReserve);
-        if (!sync) {
-            forceIfDue();
-        }
+        forceIfDue();
         return outcome;
     }
 

@@ -72,7 +72,7 @@ final class LogSpace {
      */
     void probe() {
         // The free space does not show that a quota is used up. Only another try after some time can tell.
-        if (System.nanoTime() - fullSinceNanos < FULL_AT_LEAST_NANOS) {
+        if (!full || System.nanoTime() - fullSinceNanos < FULL_AT_LEAST_NANOS) {
             return;
         }
         if (usableBytes() >= minFreeBytes + minFreeBytes / 4) {

@@ -3,7 +3,7 @@ package dev.gramme.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.api.backup.BackupManifest;
-import dev.gramme.cli.input.ImportRecord;
+import dev.gramme.model.version.Hashes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ class PreviousBackupTest {
 
     @BeforeEach
     void a_backup_with_one_file() throws IOException {
-        String sha256 = HexFormat.of().formatHex(ImportRecord.sha256().digest(CONTENT));
+        String sha256 = HexFormat.of().formatHex(Hashes.digest("SHA-256").digest(CONTENT));
         noted = new BackupManifest.File(7, "p0007.gb", 1, CONTENT.length, sha256, 0, List.of("n1"), null);
         Files.createDirectories(Manifest.data(directory));
         write(CONTENT, ENDED.minusSeconds(60));
