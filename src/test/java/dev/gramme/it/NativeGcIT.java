@@ -1,0 +1,62 @@
+package dev.gramme.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.gramme.it.harness.Program;
+import dev.gramme.it.harness.TestCluster;
+import dev.gramme.it.harness.TestNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks the native executable's garbage collection policy by the kinds and sizes of its collections. */
+@Tag("native-in-ci")
+class NativeGcIT {
+    private static final int HEAP_MEGABYTES = 128;
+    private static final Pattern LOG_LINE = Pattern.compile("(Full|Incremental) GC \\(Collect on allocation\\) (\\d+)");
+
+    private record Pause(boolean isFull, int megabytesBefore) {}
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void small_requests_need_no_full_collection() throws Exception {
+        assertThat(pausesUnderWrites("--size=1024 --concurrency=128")).noneMatch(Pause::isFull);
+    }
+
+    @Test
+    void large_requests_are_collected_before_they_fill_the_heap() throws Exception {
+        assertThat(pausesUnderWrites("--size=200000 --concurrency=24"))
+                .anyMatch(Pause::isFull)
+                .allMatch(pause -> pause.megabytesBefore() < HEAP_MEGABYTES);
+    }
+
+    /** Writes until the node has collected 300 times, however fast the machine is. */
+    private List<Pause> pausesUnderWrites(String load) throws IOException, InterruptedException {
+        assumeTrue(Program.isNative(), "the JVM has other collectors");
+        try (TestCluster cluster = TestCluster.start(
+                directory, 1, "--replicas=1", "--partitions=16", "-XX:+PrintGC", "-Xmx" + HEAP_MEGABYTES + "m")) {
+            TestNode node = cluster.node(1);
+            String bench = "bench --reads=0 --keys=100 --warmup=0 --seconds=2 --url=" + node.url() + " " + load;
+            do {
+                Program.Run run = Program.run(directory, bench.split(" "));
+                assertThat(pauses(node)).as(run.err()).isNotEmpty();
+                assertThat(node.runs()).as("the node runs").isTrue();
+            } while (pauses(node).size() < 300);
+            return pauses(node);
+        }
+    }
+
+    private static List<Pause> pauses(TestNode node) {
+        return LOG_LINE.matcher(node.log())
+                .results()
+                .map(line -> new Pause(line.group(1).equals("Full"), Integer.parseInt(line.group(2))))
+                .toList();
+    }
+}
