@@ -145,7 +145,7 @@ public enum ProblemKind {
     STORAGE_FULL(
             507,
             "The disk is full",
-            "Enlarge the nodes' disks, or add a node. Reads continue meanwhile, and writes resume automatically.");
+            "Enlarge the nodes' disks, add a node, or write less. Reads continue, and writes resume automatically.");
 
     private final int status;
     private final String title;

@@ -153,7 +153,7 @@ final class StorageEngine {
     }
 
     private boolean takesWrites() {
-        return isWritable() && !settings.mustRefuseWrites(bytesForCheckpoints());
+        return isWritable() && !log.isJammed() && !settings.mustRefuseWrites(bytesForCheckpoints());
     }
 
     /** The memory that a checkpoint could free. One file that can't be used must not stop the writes to all others. */

@@ -59,6 +59,27 @@ class NodeStorageTest {
         }
     }
 
+    /** Writes that the log refuses still fill the memtables, and would keep it paused for as long as they come. */
+    @Test
+    void no_writes_are_taken_from_the_overflow_of_a_paused_log_until_it_resumes() {
+        try (NodeStorage storage = NodeStorage.open(settings(directory))) {
+            Mutation large = set(1, state(1, "x".repeat(1 << 20)));
+            CompletableFuture<Outcome> first;
+            synchronized (storage.engine.checkpointer) { // As if a checkpoint waited for the disk.
+                first = persist(storage, large);
+                assertTrue(storage.store().isWritable());
+                Outcome last = null;
+                while (last == null) {
+                    last = persist(storage, large).getNow(null);
+                }
+                assertEquals(Outcome.FULL, last);
+                assertFalse(storage.store().isWritable());
+            }
+            assertEquals(Outcome.DURABLE, Fixture.await(first));
+            assertTrue(storage.store().isWritable());
+        }
+    }
+
     @Test
     void writes_that_fill_the_memory_start_a_checkpoint_at_once_even_after_a_quiet_time() {
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {

@@ -301,7 +301,8 @@ public final class CausalContext {
         return new CausalContext(Arrays.copyOf(joinedActors, size), Arrays.copyOf(joinedCounters, size), List.of());
     }
 
-    private int indexOf(long actor) {
+    /** Returns the actor's position in the vector; -1 if it has none. */
+    public int indexOf(long actor) {
         // A context has about as many entries as a key has replicas, so a linear scan is faster than a binary search.
         for (int i = 0; i < actors.length; i++) {
             if (actors[i] == actor) {

@@ -142,7 +142,7 @@ public final class StateCodec {
         ContextCodec.writeContext(out, state.context());
         out.count(state.siblings().size());
         for (Version sibling : state.siblings()) {
-            out.count(indexOf(state.context(), sibling.dot().actor()));
+            out.count(state.context().indexOf(sibling.dot().actor()));
             out.varint(sibling.dot().counter()).int64(sibling.time());
             writeContent(out, sibling.content(), sibling.contiguous() ? CONTIGUOUS : 0);
         }
@@ -160,7 +160,7 @@ public final class StateCodec {
         out.count(replaced.size());
         for (int i = 0; i < replaced.size(); i++) {
             out.int64(replaced.keyHash(i)).int64(replaced.time(i));
-            out.count(indexOf(state.context(), replaced.actor(i)));
+            out.count(state.context().indexOf(replaced.actor(i)));
             out.varint(replaced.counter(i));
             if (formatSeven) {
                 out.int32(replaced.valueDigest(i));
@@ -311,14 +311,5 @@ public final class StateCodec {
             metadata.put(name, in.text("metadata value"));
         }
         return new Content(tombstone, value, contentType, metadata, in.bytes("idempotency key"), expiresMillis);
-    }
-
-    private static int indexOf(CausalContext context, long actor) {
-        for (int i = 0; i < context.size(); i++) {
-            if (context.actor(i) == actor) {
-                return i;
-            }
-        }
-        throw new IllegalStateException("the context " + context + " lacks the actor of a sibling");
     }
 }

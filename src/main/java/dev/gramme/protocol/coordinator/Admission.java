@@ -112,7 +112,7 @@ public final class Admission {
             return failed(Failure.UNAVAILABLE, self + RING_UNCONFIRMED);
         }
         if (!context.local().isWritable()) {
-            return failed(Failure.STORAGE_FULL, "the disk of " + self + " takes no writes");
+            return failed(Failure.STORAGE_FULL, "the disk of " + self + " is full or can't keep up");
         }
         Integer reachable = plan.tooFewNodes();
         return reachable == null ? null : tooFewNodes(request, reachable, event, context);

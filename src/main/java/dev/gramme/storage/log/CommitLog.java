@@ -56,6 +56,7 @@ public final class CommitLog implements AutoCloseable {
     private List<Entry> queue = new ArrayList<>();
     private int queuedMutations;
     private long queuedBytes;
+    private volatile boolean hasOverflowed;
     private boolean rollRequested;
     private boolean closing;
     private boolean wasWritable = true;
@@ -97,6 +98,7 @@ public final class CommitLog implements AutoCloseable {
             boolean fits =
                     queuedMutations + mutations.size() <= maxQueuedMutations && queuedBytes + bytes <= maxQueuedBytes;
             if (closing || (queuedMutations > 0 && !fits)) {
+                hasOverflowed = true;
                 return false;
             }
             queue.add(new Entry(encoded, mutations.size(), bytes, Mutation.mustBeForced(mutations), freesSpace, done));
@@ -107,6 +109,11 @@ public final class CommitLog implements AutoCloseable {
             }
             return true;
         }
+    }
+
+    /** Whether the log pauses with a full queue. Further writes would only fill the memtables, and keep it paused. */
+    public boolean isJammed() {
+        return hasOverflowed && crowded.getAsBoolean();
     }
 
     public int queuedMutations() {
@@ -223,6 +230,7 @@ public final class CommitLog implements AutoCloseable {
     }
 
     private List<Entry> takeGroup() {
+        hasOverflowed = false;
         List<Entry> all = queue;
         long bytes = 0;
         int count = 0;
