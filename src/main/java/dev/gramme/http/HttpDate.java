@@ -1,6 +1,7 @@
 package dev.gramme.http;
 
 import io.netty.handler.codec.DateFormatter;
+import io.netty.util.AsciiString;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpHeaders;
 import java.util.Date;
@@ -10,10 +11,10 @@ import java.util.Date;
  * (section 6.6.1).
  */
 public final class HttpDate {
-    private record Second(long number, String text) {}
+    private record Second(long number, AsciiString text) {}
 
     /** The current second. It is formatted once a second and not once an answer. */
-    private static volatile Second latest = new Second(0, of(0));
+    private static volatile Second latest = new Second(0, AsciiString.EMPTY_STRING);
 
     private HttpDate() {}
 
@@ -21,17 +22,17 @@ public final class HttpDate {
         return DateFormatter.format(new Date(millis));
     }
 
-    static String now() {
+    static AsciiString now() {
         long millis = System.currentTimeMillis();
         Second second = latest;
         if (second.number() != millis / 1_000) {
-            second = new Second(millis / 1_000, of(millis));
+            second = new Second(millis / 1_000, new AsciiString(of(millis)));
             latest = second;
         }
         return second.text();
     }
 
     static void setDate(MultiMap headers) {
-        headers.set(HttpHeaders.DATE, Reply.latin1(now()));
+        headers.set(HttpHeaders.DATE, now());
     }
 }

@@ -139,7 +139,7 @@ public final class Reply {
     }
 
     /** The server hashes and copies such text in bulk, but a string character by character. */
-    static AsciiString latin1(String text) {
+    private static AsciiString latin1(String text) {
         return new AsciiString(text.getBytes(StandardCharsets.ISO_8859_1), false);
     }
 
@@ -159,6 +159,8 @@ public final class Reply {
     public Response toResponse() {
         Response.ResponseBuilder builder = Response.status(status);
         forEachHeader(builder::header);
-        return builder.header(HttpHeaders.DATE, HttpDate.now()).entity(body).build();
+        return builder.header(HttpHeaders.DATE, HttpDate.now().toString())
+                .entity(body)
+                .build();
     }
 }

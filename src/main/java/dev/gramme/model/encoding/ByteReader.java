@@ -195,7 +195,12 @@ public final class ByteReader {
 
     private void need(int bytes, String what) {
         if (bytes > remaining()) {
-            throw malformed("cut short: " + what + " takes " + bytes + " bytes, " + remaining() + " are left");
+            throw cutShort(bytes, what);
         }
+    }
+
+    /** Not part of {@link #need}, which must be small enough for a native build to inline it. */
+    private MalformedException cutShort(int bytes, String what) {
+        return malformed("cut short: " + what + " takes " + bytes + " bytes, " + remaining() + " are left");
     }
 }

@@ -130,8 +130,11 @@ public final class ByteWriter {
 
     private void ensure(int more) {
         if (more > array.length - size) {
-            array = Arrays.copyOf(array, Math.max(Math.addExact(size, more), (int)
-                    Math.min(2L * array.length, Integer.MAX_VALUE - 8)));
+            grow(more);
         }
+    }
+
+    private void grow(int more) {
+        array = Arrays.copyOf(array, Math.clamp(2L * array.length, Math.addExact(size, more), Integer.MAX_VALUE - 8));
     }
 }

@@ -29,39 +29,37 @@ public final class ReplacedWrites {
     /** Hash of the idempotency key, time, actor and counter of the dot, digest of the value. */
     private static final int FIELDS = 5;
 
-    /** The first field of all entries, the oldest first; then the second field of all entries, and so on. */
-    private final long[] columns;
+    /** The fields of the oldest entry, then those of the next, and so on. */
+    private final long[] fields;
 
     private final int size;
 
-    private ReplacedWrites(long[] columns) {
-        this.columns = columns;
-        this.size = columns.length / FIELDS;
+    private ReplacedWrites(long[] fields) {
+        this.fields = fields;
+        this.size = fields.length / FIELDS;
     }
 
     /** Collects a known number of entries, the oldest first. */
     public static final class Builder {
-        private final long[] columns;
-        private final int size;
+        private final long[] fields;
         private int next;
 
         public Builder(int size) {
-            this.columns = new long[size * FIELDS];
-            this.size = size;
+            this.fields = new long[size * FIELDS];
         }
 
         public void add(long keyHash, long time, long actor, long counter, int valueDigest) {
-            columns[next] = keyHash;
-            columns[size + next] = time;
-            columns[2 * size + next] = actor;
-            columns[3 * size + next] = counter;
-            columns[4 * size + next] = valueDigest;
-            next++;
+            fields[next] = keyHash;
+            fields[next + 1] = time;
+            fields[next + 2] = actor;
+            fields[next + 3] = counter;
+            fields[next + 4] = valueDigest;
+            next += FIELDS;
         }
 
         /** @return null if the entries are not in order, not of different writes, or beyond one of the two limits */
         public @Nullable ReplacedWrites build() {
-            ReplacedWrites built = new ReplacedWrites(columns);
+            ReplacedWrites built = new ReplacedWrites(fields);
             return built.isBounded() ? built : null;
         }
     }
@@ -89,23 +87,23 @@ public final class ReplacedWrites {
     }
 
     public long keyHash(int index) {
-        return columns[index];
+        return fields[index * FIELDS];
     }
 
     public long time(int index) {
-        return columns[size + index];
+        return fields[index * FIELDS + 1];
     }
 
     public long actor(int index) {
-        return columns[2 * size + index];
+        return fields[index * FIELDS + 2];
     }
 
     public long counter(int index) {
-        return columns[3 * size + index];
+        return fields[index * FIELDS + 3];
     }
 
     public int valueDigest(int index) {
-        return (int) columns[4 * size + index];
+        return (int) fields[index * FIELDS + 4];
     }
 
     /** Returns the entry at {@code index}; the oldest is at 0. */
@@ -179,10 +177,10 @@ public final class ReplacedWrites {
                     ? other.hasKeyFrom(theirs + 1, source.keyHash(index))
                     : hasKeyFrom(mine + 1, source.keyHash(index));
             if (!isAdded) {
-                copy(source.columns, index, merged, --first);
+                System.arraycopy(source.fields, index * FIELDS, merged, --first * FIELDS, FIELDS);
             }
         }
-        return new ReplacedWrites(merged).from(first);
+        return new ReplacedWrites(first == 0 ? merged : Arrays.copyOfRange(merged, first * FIELDS, merged.length));
     }
 
     /** Orders entries by time; the other fields only make the order total. */
@@ -210,41 +208,30 @@ public final class ReplacedWrites {
         return false;
     }
 
-    private static void copy(long[] from, int index, long[] to, int toIndex) {
-        int fromSize = from.length / FIELDS;
-        int toSize = to.length / FIELDS;
-        for (int field = 0; field < FIELDS; field++) {
-            to[field * toSize + toIndex] = from[field * fromSize + index];
-        }
-    }
-
-    private ReplacedWrites from(int first) {
-        return first == 0 ? this : filtered(index -> index >= first);
-    }
-
     private ReplacedWrites filtered(IntPredicate isKept) {
-        int[] kept = IntStream.range(0, size).filter(isKept).toArray();
-        if (kept.length == size) {
-            return this;
-        }
-        long[] fewer = new long[kept.length * FIELDS];
-        for (int i = 0; i < kept.length; i++) {
-            copy(columns, kept[i], fewer, i);
-        }
-        return new ReplacedWrites(fewer);
+        return new ReplacedWrites(IntStream.range(0, fields.length)
+                .filter(at -> isKept.test(at / FIELDS))
+                .mapToLong(at -> fields[at])
+                .toArray());
     }
 
     public ReplacedWrites with(ReplacedWrite entry) {
         long[] one = {
             entry.keyHash(), entry.time(), entry.dot().actor(), entry.dot().counter(), entry.valueDigest()
         };
-        return union(new ReplacedWrites(one));
+        boolean isNewest = size > 0 && entry.time() > time(size - 1);
+        if (!isNewest || isTooOld(time(0), entry.time()) || hasKeyFrom(0, entry.keyHash())) {
+            return union(new ReplacedWrites(one));
+        }
+        long[] appended = Arrays.copyOfRange(fields, size == MAX_REPLACED ? FIELDS : 0, fields.length + FIELDS);
+        System.arraycopy(one, 0, appended, appended.length - FIELDS, FIELDS);
+        return new ReplacedWrites(appended);
     }
 
     /** Returns the same entries without the digests of values, which members with an older version do not know. */
     public ReplacedWrites withoutValueDigests() {
-        long[] without = columns.clone();
-        Arrays.fill(without, (FIELDS - 1) * size, without.length, 0);
+        long[] without = new long[fields.length];
+        Arrays.setAll(without, at -> at % FIELDS == FIELDS - 1 ? 0 : fields[at]);
         return new ReplacedWrites(without);
     }
 
@@ -261,12 +248,12 @@ public final class ReplacedWrites {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof ReplacedWrites writes && Arrays.equals(columns, writes.columns);
+        return other instanceof ReplacedWrites writes && Arrays.equals(fields, writes.fields);
     }
 
     @Override
     public int hashCode() {
-        return Arrays.hashCode(columns);
+        return Arrays.hashCode(fields);
     }
 
     @Override

@@ -17,13 +17,16 @@ public final class Cells {
     static final int NONE = 0;
 
     static final int CELL_BYTES = 128;
-    /** A cell begins with the number of the next one. */
+    /** The size of the number of the next cell. */
     private static final int LINK_BYTES = Integer.BYTES;
 
     private static final int CONTENT_BYTES = CELL_BYTES - LINK_BYTES;
     private static final int SLAB_BITS = 13;
     /** One less than a power of two, so that a slab and its header fit into one of G1's regions. */
     private static final int CELLS_PER_SLAB = (1 << SLAB_BITS) - 1;
+
+    /** The links follow the contents of all cells, so walking a chain misses the CPU's cache once, not for each cell. */
+    private static final int LINKS_AT = CELLS_PER_SLAB * CONTENT_BYTES;
 
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
 
@@ -124,17 +127,23 @@ public final class Cells {
     }
 
     private void copy(int chain, int at, byte[] bytes, boolean intoChain) {
-        int cell = chain;
-        int offset = at;
-        for (int done = 0; done < bytes.length; cell = next(cell), offset = Math.max(0, offset - CONTENT_BYTES)) {
-            int part = Math.min(bytes.length - done, CONTENT_BYTES - offset);
+        int skip = at;
+        for (int done = 0, cell = chain; done < bytes.length; cell = next(cell)) {
+            int from = content(cell) + skip;
+            int room = CONTENT_BYTES - skip;
+            // Adjacent cells are copied together.
+            for (; room < bytes.length - done && next(cell) == cell + 1; cell++) {
+                room += CONTENT_BYTES;
+            }
+            skip = Math.max(0, -room);
+            int part = Math.min(bytes.length - done, room);
             if (part <= 0) {
                 continue;
             }
             if (intoChain) {
-                System.arraycopy(bytes, done, slab(cell), content(cell) + offset, part);
+                System.arraycopy(bytes, done, slab(cell), from, part);
             } else {
-                System.arraycopy(slab(cell), content(cell) + offset, bytes, done, part);
+                System.arraycopy(slab(cell), from, bytes, done, part);
             }
             done += part;
         }
@@ -150,11 +159,11 @@ public final class Cells {
     }
 
     private int next(int cell) {
-        return getInt(cell, -LINK_BYTES);
+        return (int) INT.get(slab(cell), LINKS_AT + indexInSlab(cell) * LINK_BYTES);
     }
 
     private void link(int cell, int next) {
-        setInt(cell, -LINK_BYTES, next);
+        INT.set(slab(cell), LINKS_AT + indexInSlab(cell) * LINK_BYTES, next);
     }
 
     private byte[] slab(int cell) {
@@ -163,6 +172,10 @@ public final class Cells {
 
     /** Where the cell's content begins in its slab. */
     private static int content(int cell) {
-        return ((cell & CELLS_PER_SLAB) - 1) * CELL_BYTES + LINK_BYTES;
+        return indexInSlab(cell) * CONTENT_BYTES;
+    }
+
+    private static int indexInSlab(int cell) {
+        return (cell & CELLS_PER_SLAB) - 1;
     }
 }

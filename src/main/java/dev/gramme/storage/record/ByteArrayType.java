@@ -38,10 +38,7 @@ public final class ByteArrayType extends BasicDataType<byte[]> {
     @Override
     public void write(WriteBuffer out, Object storage, int count) {
         int start = out.position();
-        byte[][] arrays = arraysOf(storage);
-        for (int i = 0; i < count; i++) {
-            write(out, arrays[i]);
-        }
+        super.write(out, storage, count);
         out.putInt(crc(out.getBuffer(), start, out.position(), count));
     }
 
@@ -60,10 +57,7 @@ public final class ByteArrayType extends BasicDataType<byte[]> {
     @Override
     public void read(ByteBuffer in, Object storage, int count) {
         int start = in.position();
-        byte[][] arrays = arraysOf(storage);
-        for (int i = 0; i < count; i++) {
-            arrays[i] = read(in);
-        }
+        super.read(in, storage, count);
         int expected = crc(in, start, in.position(), count);
         if (in.getInt() != expected) {
             throw new IllegalStateException("a page of " + count + " entries fails its checksum");
@@ -76,10 +70,6 @@ public final class ByteArrayType extends BasicDataType<byte[]> {
             throw new IllegalStateException("a page claims to have " + size + " entries");
         }
         return new byte[size][];
-    }
-
-    private static byte[][] arraysOf(Object storage) {
-        return (byte[][]) storage;
     }
 
     private static int crc(ByteBuffer buffer, int start, int end, int count) {

@@ -20,10 +20,13 @@ public record MemtableEntry(byte[] bytes) {
     public static final int HEADER_BYTES = 9;
 
     private static final Visibility[] VISIBILITIES = Visibility.values();
+    private static final int SCRATCH_BYTES = 16 << 10;
+    private static final ThreadLocal<ByteWriter> SCRATCH = ThreadLocal.withInitial(() -> new ByteWriter(SCRATCH_BYTES));
 
     /** @param state null if the record is to be removed */
     public static MemtableEntry of(@Nullable VersionSet state) {
-        ByteWriter out = new ByteWriter(HEADER_BYTES + (state == null ? 0 : StateCodec.sizeHint(state)));
+        int size = HEADER_BYTES + (state == null ? 0 : StateCodec.sizeHint(state));
+        ByteWriter out = size <= SCRATCH_BYTES ? SCRATCH.get().clear() : new ByteWriter(size);
         if (state == null) {
             out.int64(0).u8(Visibility.HIDDEN.ordinal());
         } else {

@@ -47,6 +47,21 @@ class ReplacedWritesTest {
         }
     }
 
+    @Test
+    void adding_entries_in_roughly_the_order_of_time_gives_their_union() {
+        Random random = new Random(1);
+        long window = ReplacedWrites.REPLACED_WINDOW_MILLIS << HybridLogicalClock.LOGICAL_BITS;
+        ReplacedWrites writes = ReplacedWrites.NONE;
+        long time = 0;
+        for (int i = 0; i < 10_000; i++) {
+            time += random.nextInt(50) == 0 ? window / 2 : random.nextInt(-1, 5);
+            ReplacedWrite next = entry(random.nextInt(200), time);
+            List<ReplacedWrite> expected = expectedUnion(writes, ReplacedWrites.NONE.with(next));
+            writes = writes.with(next);
+            assertEquals(expected, entries(writes));
+        }
+    }
+
     private static List<ReplacedWrite> expectedUnion(ReplacedWrites a, ReplacedWrites b) {
         List<ReplacedWrite> all = new ArrayList<>(entries(a));
         all.addAll(entries(b));
