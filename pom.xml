@@ -52,8 +52,11 @@
          File names are written as the builder's locale says, whatever the locale at run time; the builder sees no
          other variables than those given here.
          The heap is a quarter of the machine, as the launcher has it on the JVM; native-image's own default is 80%.
-         A node without memory ends, as on the JVM, and is started again. -->
-    <native.build-args>--initialize-at-run-time=org.h2.store.fs.niomem.FileNioMemData,-J-Dvertx.disableURIValidation=true,-J-Djdk.tls.rejectClientInitiatedRenegotiation=true,-J-Dsun.net.inetaddr.ttl=2,-ELC_ALL=C.UTF-8,-R:MaximumHeapSizePercent=25,-H:+UnlockExperimentalVMOptions,-R:+ExitOnOutOfMemoryError,${native.gc},${native.optimisation},-H:-UnlockExperimentalVMOptions</native.build-args>
+         A node without memory ends, as on the JVM, and is started again.
+         Without a JIT compiler, Netty's object pools cost more than new objects. -->
+    <native.build-args>--initialize-at-run-time=org.h2.store.fs.niomem.FileNioMemData,-J-Dvertx.disableURIValidation=true,-J-Djdk.tls.rejectClientInitiatedRenegotiation=true,-J-Dsun.net.inetaddr.ttl=2,-ELC_ALL=C.UTF-8,-R:MaximumHeapSizePercent=25,-H:+UnlockExperimentalVMOptions,-R:+ExitOnOutOfMemoryError,-J-Dio.netty.recycler.maxCapacityPerThread=0,${native.cpu},${native.gc},${native.optimisation},-H:-UnlockExperimentalVMOptions</native.build-args>
+    <!-- See the profile native-aes. -->
+    <native.cpu>-J-Dnative.aes=false</native.cpu>
     <!-- Enables runtime.NativeGcPolicy. An object is promoted when it survives its second collection. -->
     <native.gc>-J-Dnative.short-pauses=true,-H:InitialCollectionPolicy=Proportionate,-H:MaxSurvivorSpaces=1,-R:MaximumYoungGenerationSizePercent=10</native.gc>
     <!-- GraalVM Community and Mandrel inline only trivial methods, which by default leaves out even String.charAt.
@@ -621,6 +624,19 @@
         <quarkus.native.enabled>true</quarkus.native.enabled>
         <quarkus.package.jar.enabled>false</quarkus.package.jar.enabled>
         <quarkus.native.additional-build-args>${native.build-args}</quarkus.native.additional-build-args>
+      </properties>
+    </profile>
+
+    <!-- GraalVM's default target, x86-64-v3, leaves out the instructions for AES-GCM, which TLS and transport.MessageSeal use.
+         Without them it is about 60 times slower. -->
+    <profile>
+      <id>native-aes</id>
+      <activation>
+        <os><arch>amd64</arch></os>
+        <property><name>!quarkus.native.march</name></property>
+      </activation>
+      <properties>
+        <native.cpu>-J-Dnative.aes=true,-H:CPUFeatures=AES,-H:CPUFeatures=CLMUL</native.cpu>
       </properties>
     </profile>
 

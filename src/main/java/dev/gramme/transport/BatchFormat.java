@@ -5,6 +5,7 @@ import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.codec.UnsupportedMessageException;
 import dev.gramme.protocol.message.Message;
@@ -26,7 +27,11 @@ import java.util.List;
  * with random values, encoding and decoding took 19 microseconds of CPU time per KiB instead of 2.
  */
 final class BatchFormat {
-    static final int FORMAT = 1;
+    /** Set by native builds that use the CPU's AES instructions. Elsewhere GMAC is slower than HMAC, or gains little. */
+    private static final boolean PREFERS_GMAC = Boolean.getBoolean("native.aes");
+
+    /** For smaller batches, the setup of GMAC costs more than it saves. */
+    private static final int MIN_GMAC_BYTES = 1 << 10;
     /** The receiver's name for the unknown node at an address. No node has an empty name. */
     static final String ANY_NODE = "";
     /** An upper limit for the size of a batch without its messages: format, two names, a count, and the tag. */
@@ -56,21 +61,27 @@ final class BatchFormat {
 
     /** Returns encoded messages from this node to {@code to}, as base64. */
     byte[] write(NodeId to, List<Bytes> messages) {
-        return write(to.name(), messages);
+        return write(to.name(), messages, false);
+    }
+
+    /** Whether to send GMAC tags to a peer that understands messages up to this format. */
+    static boolean allowsGmac(int peerFormat) {
+        return PREFERS_GMAC && peerFormat >= Formats.GMAC;
     }
 
     /** @param to the name of a node, or {@link #ANY_NODE} */
-    byte[] write(String to, List<Bytes> messages) {
+    byte[] write(String to, List<Bytes> messages, boolean allowsGmac) {
         ByteWriter out = scratch.clear();
-        out.u8(FORMAT).text(self.name()).text(to).count(messages.size());
+        out.u8(MessageSeal.HMAC).text(self.name()).text(to).count(messages.size());
         for (Bytes message : messages) {
             out.bytes(message);
         }
-        byte[] tag = messageSeal.tag(out.array(), out.size());
+        if (allowsGmac && out.size() >= MIN_GMAC_BYTES) {
+            out.array()[0] = MessageSeal.GMAC;
+        }
+        byte[] tag = messageSeal.of(out.array(), out.size());
         out.raw(tag, 0, tag.length);
-        byte[] text = Base64.getEncoder()
-                .encode(ByteBuffer.wrap(out.array(), 0, out.size()))
-                .array();
+        byte[] text = BulkBase64.encode(out.array(), out.size());
         if (out.size() > MAX_SCRATCH_BYTES) {
             scratch = new ByteWriter(4_096);
         }
@@ -100,13 +111,13 @@ final class BatchFormat {
      */
     Batch read(ByteBuffer body) {
         byte[] bytes = body.array();
-        int length = body.limit() - MessageSeal.TAG_BYTES;
+        int length = body.limit() == 0 ? 0 : body.limit() - MessageSeal.sizeBytes(bytes[0]);
         if (length < 1) {
             throw new MalformedException("a batch of " + body.limit() + " bytes is too short to be one");
         }
-        if (bytes[0] != FORMAT) {
+        if (bytes[0] != MessageSeal.HMAC && bytes[0] != MessageSeal.GMAC) {
             throw new MalformedException(
-                    "a batch of format " + (bytes[0] & 0xFF) + "; this version supports format " + FORMAT);
+                    "a batch of format " + (bytes[0] & 0xFF) + "; this version supports formats 1 and 2");
         }
         if (!messageSeal.isValid(bytes, length) && otherSeals.stream().noneMatch(seal -> seal.isValid(bytes, length))) {
             throw new MalformedException(

@@ -60,10 +60,9 @@ final class BridgeFrames {
                 && Arrays.equals(frame, endAt, length, SEND_END, 0, SEND_END.length);
     }
 
-    /** Returns the base64 in a frame for which {@link #isSend} is true. */
-    static ByteBuffer bodyOfSend(byte[] frame, int length) {
-        int bodyAt = HEADER_BYTES + SEND_START.length;
-        return ByteBuffer.wrap(frame, bodyAt, length - SEND_END.length - bodyAt);
+    /** Decodes the body of a frame for which {@link #isSend} is true, with {@link BulkBase64#decodeInPlace}. */
+    static ByteBuffer decodeSend(byte[] frame, int length) {
+        return BulkBase64.decodeInPlace(frame, HEADER_BYTES + SEND_START.length, length - SEND_END.length);
     }
 
     private static byte[] emptySend() {

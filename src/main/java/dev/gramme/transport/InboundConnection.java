@@ -9,7 +9,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.impl.NetSocketInternal;
 import java.nio.ByteBuffer;
-import java.util.Base64;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +63,7 @@ final class InboundConnection extends ByteToMessageDecoder {
         bridge.pipeline().addBefore(bridge.name(), "gramme-guard", this);
     }
 
-    /** The decoded body of the frame that the bridge has just parsed; null if it is in the frame. */
+    /** The decoded body of the current frame, valid until the next one; null if it is in the frame. */
     @Nullable
     ByteBuffer body() {
         return body;
@@ -174,7 +173,7 @@ final class InboundConnection extends ByteToMessageDecoder {
             return null;
         }
         try {
-            return Base64.getDecoder().decode(BridgeFrames.bodyOfSend(text, length));
+            return BridgeFrames.decodeSend(text, length);
         } catch (IllegalArgumentException notBase64) {
             return null; // The bridge's hook refuses the frame, and says why.
         }

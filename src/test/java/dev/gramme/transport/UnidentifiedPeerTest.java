@@ -100,7 +100,9 @@ class UnidentifiedPeerTest {
         try (RawClient client = new RawClient(n2.port())) {
             BatchFormat format = new BatchFormat(new NodeId("n3"), Node.CLUSTER_KEY);
             client.write(BridgeFrames.send(format.write(
-                            BatchFormat.ANY_NODE, List.of(MessageCodec.encode(aboutKeys), MessageCodec.encode(SOME))))
+                            BatchFormat.ANY_NODE,
+                            List.of(MessageCodec.encode(aboutKeys), MessageCodec.encode(SOME)),
+                            false))
                     .getBytes());
             Node.soon().until(() -> n2.received.equals(List.of(SOME)));
             assertEquals(1, n2.transport.counts().malformedMessages.intValue());

@@ -54,6 +54,7 @@ public final class Formats {
     public static final int TRANSACTIONS = 14;
     public static final int CHANGES = 14;
     public static final int SITES = 14;
+    public static final int GMAC = 14;
 
     private Formats() {}
 }

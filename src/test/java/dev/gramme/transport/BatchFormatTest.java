@@ -1,0 +1,74 @@
+package dev.gramme.transport;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.message.Message;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class BatchFormatTest {
+    private static final NodeId RECEIVER = new NodeId("n2");
+    private static final Bytes OTHER_KEY = Bytes.utf8("another key");
+    private static final Message LARGE = Node.carrying(1, new byte[1_100]);
+
+    private final BatchFormat sender = new BatchFormat(new NodeId("n1"), Node.CLUSTER_KEY);
+    private final BatchFormat receiver = new BatchFormat(RECEIVER, Node.CLUSTER_KEY);
+
+    @Test
+    void gmac_seals_only_large_batches_for_peers_that_allow_it() {
+        assertEquals(MessageSeal.GMAC, sealed(LARGE, true)[0]);
+        assertEquals(MessageSeal.HMAC, sealed(LARGE, false)[0]);
+        assertEquals(MessageSeal.HMAC, sealed(Node.carrying(1, new byte[10]), true)[0]);
+    }
+
+    @Test
+    void equal_batches_get_different_nonces() {
+        assertFalse(Arrays.equals(sealed(LARGE, true), sealed(LARGE, true)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_changed_or_truncated_batch_is_refused_and_the_intact_one_still_accepted(boolean gmac) {
+        byte[] batch = sealed(LARGE, gmac);
+        for (int at = 0; at < batch.length; at++) {
+            byte[] changed = batch.clone();
+            changed[at] ^= 3; // In the first byte, this selects the other kind of seal.
+            ByteBuffer truncated = ByteBuffer.wrap(batch, 0, at);
+            assertThrows(MalformedException.class, () -> receiver.read(ByteBuffer.wrap(changed)));
+            assertThrows(MalformedException.class, () -> receiver.read(truncated));
+            assertEquals(List.of(LARGE), receiver.read(ByteBuffer.wrap(batch)).messages());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_batch_is_accepted_with_any_of_the_cluster_keys_and_no_other(boolean gmac) {
+        ByteBuffer batch = ByteBuffer.wrap(sealed(LARGE, gmac));
+        BatchFormat rotating = new BatchFormat(RECEIVER, OTHER_KEY, Node.CLUSTER_KEY);
+        assertEquals(List.of(LARGE), rotating.read(batch).messages());
+        assertThrows(MalformedException.class, () -> new BatchFormat(RECEIVER, OTHER_KEY).read(batch));
+    }
+
+    @Test
+    void messages_do_not_change_when_the_connection_reuses_its_buffer() {
+        byte[] batch = sealed(LARGE, true);
+        List<Message> messages = receiver.read(ByteBuffer.wrap(batch)).messages();
+        Arrays.fill(batch, (byte) 7);
+        assertEquals(List.of(LARGE), messages);
+    }
+
+    private byte[] sealed(Message message, boolean gmac) {
+        return Base64.getDecoder().decode(sender.write(RECEIVER.name(), List.of(MessageCodec.encode(message)), gmac));
+    }
+}
