@@ -333,8 +333,6 @@ public final class RestClient {
 
     /** No node gave a usable response. The message is shown to the user. */
     public static final class RequestFailedException extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
         private final boolean maybeDone;
 
         public RequestFailedException(String message, boolean maybeDone) {

@@ -5,8 +5,6 @@ package dev.gramme.cli;
  * user.
  */
 public final class UnusableSettingException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     UnusableSettingException(String message) {
         super(message);
     }

@@ -4,8 +4,6 @@ package dev.gramme.http;
  * Ends a request with a {@link Problem}. It has no stack trace, because the fault is the client's and not the code's.
  */
 public final class ProblemException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     private final transient Problem problem;
 
     ProblemException(Problem problem) {

@@ -4,6 +4,7 @@ import dev.gramme.transport.HostAndPort;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -80,11 +81,9 @@ final class SeedResolver implements AutoCloseable {
     }
 
     private static List<String> lookUp(HostAndPort seed) throws UnknownHostException {
-        List<String> addresses = new ArrayList<>();
-        for (InetAddress address : InetAddress.getAllByName(seed.host())) {
-            addresses.add(new HostAndPort(address.getHostAddress(), seed.port()).toString());
-        }
-        return addresses;
+        return Arrays.stream(InetAddress.getAllByName(seed.host()))
+                .map(address -> new HostAndPort(address.getHostAddress(), seed.port()).toString())
+                .toList();
     }
 
     @Override

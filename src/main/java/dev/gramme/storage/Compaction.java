@@ -43,10 +43,6 @@ final class Compaction {
         this.pace = pace;
     }
 
-    private boolean isQuiet() {
-        return quietMillis() >= StorageSettings.QUIET_MILLIS;
-    }
-
     /** For how long clients have written next to nothing. */
     long quietMillis() {
         long now = System.nanoTime();
@@ -63,7 +59,7 @@ final class Compaction {
         if (mustWait()) {
             return false;
         }
-        boolean isQuiet = isQuiet();
+        boolean isQuiet = quietMillis() >= StorageSettings.QUIET_MILLIS;
         try {
             boolean isShort = partitions.freeableBytes() > partitions.room(false);
             boolean isMore = compact(isQuiet || isShort ? TIMES_WHEN_QUIET_OR_SHORT : TIMES_WHEN_BUSY)

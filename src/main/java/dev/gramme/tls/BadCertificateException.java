@@ -2,8 +2,6 @@ package dev.gramme.tls;
 
 /** The files of a certificate can't be used. The message names the file, what is wrong, and what to do. */
 public final class BadCertificateException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     public BadCertificateException(String message) {
         super(message);
     }

@@ -29,7 +29,11 @@ final class BridgeFrames {
     private static final byte[] SEND_END = ascii("\"}");
 
     /** The frame that the bridge gets in place of one whose body was decoded already. For reading only. */
-    static final byte[] SEND_WITHOUT_BODY = emptySend();
+    static final byte[] SEND_WITHOUT_BODY = ByteBuffer.allocate(HEADER_BYTES + SEND_START.length + SEND_END.length)
+            .putInt(SEND_START.length + SEND_END.length)
+            .put(SEND_START)
+            .put(SEND_END)
+            .array();
 
     private BridgeFrames() {}
 
@@ -63,15 +67,6 @@ final class BridgeFrames {
     /** Decodes the body of a frame for which {@link #isSend} is true, with {@link BulkBase64#decodeInPlace}. */
     static ByteBuffer decodeSend(byte[] frame, int length) {
         return BulkBase64.decodeInPlace(frame, HEADER_BYTES + SEND_START.length, length - SEND_END.length);
-    }
-
-    private static byte[] emptySend() {
-        int length = SEND_START.length + SEND_END.length;
-        return ByteBuffer.allocate(HEADER_BYTES + length)
-                .putInt(length)
-                .put(SEND_START)
-                .put(SEND_END)
-                .array();
     }
 
     /** Returns a frame that sends {@code base64} back to a client. */

@@ -35,10 +35,6 @@ public record TransportSettings(
         return new TransportSettings(self, listen, List.of(clusterKeys), TransportBounds.DEFAULT, null, false);
     }
 
-    public TransportSettings withBounds(TransportBounds other) {
-        return new TransportSettings(self, listen, clusterKeys, other, tls, plainToo);
-    }
-
     public TransportSettings withTls(Supplier<NodeTls> certificates, boolean alsoPlain) {
         return new TransportSettings(self, listen, clusterKeys, bounds, certificates, alsoPlain);
     }

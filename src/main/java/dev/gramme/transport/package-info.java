@@ -18,7 +18,7 @@
  * itself. Each node also keeps one {@linkplain Link connection} to the bridge of every {@linkplain Peer peer}. A reply
  * travels over the connection of the node that replies, and waits for one attempt to open it.
  *
- * <p>JSON, the event bus, system calls and the HMAC have a fixed cost per frame. So all messages that were queued while
+ * <p>JSON, the event bus, system calls and the seal have a fixed cost per frame. So all messages that were queued while
  * the loop was busy go into one frame as a {@linkplain BatchFormat batch}. Under load, that more than halves the CPU
  * time per message. A transport runs on one event loop.
  *
@@ -49,7 +49,7 @@
  *
  * <h2>Security</h2>
  *
- * <p>The bridge works in one direction, so a challenge is not possible. Instead, each frame has a truncated HMAC under
+ * <p>The bridge works in one direction, so a challenge is not possible. Instead, each frame has an HMAC or a GMAC under
  * the cluster key, which covers sender and receiver ({@link MessageSeal}). An attacker who can read the network can
  * replay a frame to its original receiver. That does no harm, because every message may arrive twice.
  *

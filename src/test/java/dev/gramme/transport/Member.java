@@ -58,8 +58,7 @@ final class Member implements AutoCloseable {
         id = new NodeId(name);
         transport = Node.join(PeerTransport.open(
                 vertx,
-                TransportSettings.of(id, new HostAndPort("127.0.0.1", 0), origin.key())
-                        .withBounds(Node.QUICK),
+                Node.bounded(TransportSettings.of(id, new HostAndPort("127.0.0.1", 0), origin.key()), Node.QUICK),
                 (from, message) -> happens(new Event.Received(from, message)),
                 this::undeliverable));
         Ring initial = founds ? Claim.first(origin.partitions(), REPLICAS, List.of(new RingMember(id, "", 100))) : null;

@@ -52,7 +52,7 @@ final class Node implements AutoCloseable {
     }
 
     static Node open(String name, int port, TransportBounds bounds) {
-        return new Node(settings(name, port).withBounds(bounds));
+        return new Node(bounded(settings(name, port), bounds));
     }
 
     static Node open(TransportSettings settings) {
@@ -60,8 +60,7 @@ final class Node implements AutoCloseable {
     }
 
     static TransportSettings settings(String name, int port) {
-        return TransportSettings.of(new NodeId(name), new HostAndPort("127.0.0.1", port), CLUSTER_KEY)
-                .withBounds(QUICK);
+        return bounded(TransportSettings.of(new NodeId(name), new HostAndPort("127.0.0.1", port), CLUSTER_KEY), QUICK);
     }
 
     int port() {
@@ -127,5 +126,9 @@ final class Node implements AutoCloseable {
     public void close() {
         transport.close();
         join(vertx.close());
+    }
+
+    static TransportSettings bounded(TransportSettings plain, TransportBounds bounds) {
+        return new TransportSettings(plain.self(), plain.listen(), plain.clusterKeys(), bounds, null, false);
     }
 }

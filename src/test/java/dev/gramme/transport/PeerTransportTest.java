@@ -233,8 +233,10 @@ class PeerTransportTest {
     void a_node_with_another_cluster_key_is_refused_and_learns_why() {
         PeerTransport other = Node.join(PeerTransport.open(
                 vertx,
-                TransportSettings.of(new NodeId("n3"), new HostAndPort("127.0.0.1", 0), Bytes.utf8("another key"))
-                        .withBounds(Node.QUICK),
+                Node.bounded(
+                        TransportSettings.of(
+                                new NodeId("n3"), new HostAndPort("127.0.0.1", 0), Bytes.utf8("another key")),
+                        Node.QUICK),
                 (from, message) -> {},
                 (to, message) -> {}));
         TreeMap<NodeId, HostAndPort> peers = new TreeMap<>();

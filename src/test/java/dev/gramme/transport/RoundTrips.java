@@ -102,8 +102,7 @@ final class RoundTrips {
                 2_000);
         return Node.join(PeerTransport.open(
                 Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1)),
-                TransportSettings.of(self, new HostAndPort("127.0.0.1", 0), Node.CLUSTER_KEY)
-                        .withBounds(bounds),
+                Node.bounded(TransportSettings.of(self, new HostAndPort("127.0.0.1", 0), Node.CLUSTER_KEY), bounds),
                 receiver,
                 (to, lost) -> System.err.println("not sent to " + to)));
     }

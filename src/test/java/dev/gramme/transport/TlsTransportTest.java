@@ -185,8 +185,7 @@ class TlsTransportTest {
     }
 
     private static TransportSettings keyed(String name, Bytes... keys) {
-        return TransportSettings.of(new NodeId(name), new HostAndPort("127.0.0.1", 0), keys)
-                .withBounds(Node.QUICK);
+        return Node.bounded(TransportSettings.of(new NodeId(name), new HostAndPort("127.0.0.1", 0), keys), Node.QUICK);
     }
 
     @Test

@@ -73,8 +73,10 @@ class UnidentifiedPeerTest {
         Vertx vertx = Vertx.vertx();
         PeerTransport unknownSender = Node.join(PeerTransport.open(
                 vertx,
-                TransportSettings.of(new NodeId("n3"), new HostAndPort("127.0.0.1", 0), Bytes.utf8("another key"))
-                        .withBounds(Node.QUICK),
+                Node.bounded(
+                        TransportSettings.of(
+                                new NodeId("n3"), new HostAndPort("127.0.0.1", 0), Bytes.utf8("another key")),
+                        Node.QUICK),
                 (from, message) -> {},
                 (to, message) -> {}));
         unknownSender.contact(at(n1), SOME);

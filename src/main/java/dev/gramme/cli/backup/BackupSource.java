@@ -65,8 +65,6 @@ final class BackupSource {
 
     /** The node can't deliver what was asked of it. The message is shown to the user. */
     static final class UnavailableException extends Exception {
-        private static final long serialVersionUID = 1L;
-
         private final boolean notOwner;
 
         UnavailableException(String message) {

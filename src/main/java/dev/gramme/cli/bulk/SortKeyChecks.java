@@ -24,8 +24,6 @@ final class SortKeyChecks {
 
     /** The bucket can't take the input. */
     static final class NoRecordsException extends IOException {
-        private static final long serialVersionUID = 1L;
-
         private NoRecordsException(String bucket) {
             super("the input has sort keys, but bucket " + bucket + " has no records. To allow them, run: "
                     + OwnExecutable.launcher() + " bucket set " + bucket + " --records");

@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** A row or line is not a valid record. The reader can continue after it. */
 public final class BadRecordException extends IOException {
-    private static final long serialVersionUID = 1L;
-
     public BadRecordException(long line, String problem) {
         super("line " + line + ": " + problem);
     }

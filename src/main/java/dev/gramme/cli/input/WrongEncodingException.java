@@ -4,8 +4,6 @@ import java.io.IOException;
 
 /** Bytes are not valid text in the chosen encoding. The reader can't continue after them. */
 public final class WrongEncodingException extends IOException {
-    private static final long serialVersionUID = 1L;
-
     WrongEncodingException(String problem) {
         super(problem);
     }

@@ -56,38 +56,10 @@ public record BucketProperties(
         times = times.stream().allMatch(each -> each == time) ? List.of() : List.copyOf(times);
     }
 
-    /** Properties that were all set at the same time. */
+    /** A bucket without records and indexes, whose properties were all set at the same time. */
     public BucketProperties(
-            String bucket,
-            ConflictPolicy policy,
-            int r,
-            int w,
-            int ttlSeconds,
-            boolean resolvesToLatest,
-            boolean hasRecords,
-            Indexes indexes,
-            @Nullable TableDefinition table,
-            long time) {
-        this(
-                bucket,
-                policy,
-                r,
-                w,
-                ttlSeconds,
-                resolvesToLatest,
-                hasRecords,
-                indexes,
-                table,
-                false,
-                null,
-                time,
-                List.of());
-    }
-
-    /** A bucket without records and indexes. */
-    public BucketProperties(
-            String bucket, ConflictPolicy policy, int r, int w, int ttlSeconds, boolean resolvesToLatest, long time) {
-        this(bucket, policy, r, w, ttlSeconds, resolvesToLatest, false, Indexes.NONE, null, time);
+            String bucket, ConflictPolicy policy, int r, int w, int ttlSeconds, boolean latest, long time) {
+        this(bucket, policy, r, w, ttlSeconds, latest, false, Indexes.NONE, null, false, null, time, List.of());
     }
 
     /** A bucket whose values never expire, and whose reads return all siblings. */

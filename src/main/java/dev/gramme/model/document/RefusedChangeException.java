@@ -4,8 +4,6 @@ import dev.gramme.model.request.Failure;
 
 /** The document, or the text of the change, does not allow the change. The message says why, and what to do. */
 public final class RefusedChangeException extends RuntimeException {
-    private static final long serialVersionUID = 1;
-
     private final Failure failure;
     private final boolean isTooLarge;
 

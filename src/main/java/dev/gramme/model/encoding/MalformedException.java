@@ -2,8 +2,6 @@ package dev.gramme.model.encoding;
 
 /** Thrown when bytes are not a valid message, record or token. The message says what is wrong, and where. */
 public class MalformedException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     public MalformedException(String message) {
         super(message);
     }

@@ -15,8 +15,6 @@ import java.io.IOException;
  * cache. Turning the cache off instead would select a slower parser that reports no byte offsets.
  */
 public final class ClientJsonFactory extends JsonFactory {
-    private static final long serialVersionUID = 1;
-
     public ClientJsonFactory(JsonFactoryBuilder settings) {
         super(settings.disable(Feature.INTERN_FIELD_NAMES));
     }

@@ -40,10 +40,8 @@ public record RingDiff(Ring from, Ring to, List<Gain> gained) {
      * place can't always go directly to a node that gains one, and the true minimum may be higher.
      */
     public int leastPossible() {
-        int least = 0;
-        for (NodeId node : to.memberIds()) {
-            least += Math.max(0, to.ownedPartitions(node) - from.ownedPartitions(node));
-        }
-        return least;
+        return to.memberIds().stream()
+                .mapToInt(node -> Math.max(0, to.ownedPartitions(node) - from.ownedPartitions(node)))
+                .sum();
     }
 }

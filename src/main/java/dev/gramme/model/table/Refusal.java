@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 
 /** An error as DynamoDB reports it. Programs read its type, and some its message, so both are worded as AWS does. */
 public final class Refusal extends RuntimeException {
-    private static final long serialVersionUID = 1L;
     private static final String OWN = "com.amazonaws.dynamodb.v20120810#";
     private static final String OF_SERVICES = "com.amazon.coral.service#";
 

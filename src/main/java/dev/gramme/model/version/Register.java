@@ -45,10 +45,6 @@ public record Register(
     }
 
     /** Returns the state that a proposer asks the owners to accept. */
-    public static VersionSet proposed(Ballot ballot, Version version, Bytes requests) {
-        return proposed(ballot, version, requests, null, Bytes.EMPTY);
-    }
-
     public static VersionSet proposed(
             Ballot ballot, Version version, Bytes requests, @Nullable KeyLock lock, Bytes changes) {
         return alone(version).with(new Register(ballot, ballot, requests, lock, changes));

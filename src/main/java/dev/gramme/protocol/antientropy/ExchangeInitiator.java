@@ -18,9 +18,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Begins the exchanges of one loop when they are due, and runs them, a few at a time. Not thread-safe.
- */
+/** Begins the exchanges of one loop when they are due, and runs them, a few at a time. Not thread-safe. */
 public final class ExchangeInitiator {
     private final NodeId self;
     private final ExchangeLimits limits;

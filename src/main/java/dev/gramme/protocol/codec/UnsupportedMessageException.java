@@ -4,8 +4,6 @@ import dev.gramme.model.encoding.MalformedException;
 
 /** Thrown for a message that seems valid but is newer than this version: it has a newer format, or an unknown type. */
 public final class UnsupportedMessageException extends MalformedException {
-    private static final long serialVersionUID = 1L;
-
     public UnsupportedMessageException(String message) {
         super(message);
     }

@@ -130,12 +130,7 @@ public final class OperationTable {
 
     /** Whether a request on {@code partition} is in progress that began under an older fence. */
     boolean isAnyOlderThan(int partition, long fence) {
-        for (Operation operation : byId.values()) {
-            if (operation.partition == partition && operation.fence < fence) {
-                return true;
-            }
-        }
-        return false;
+        return byId.values().stream().anyMatch(each -> each.partition == partition && each.fence < fence);
     }
 
     /** Removes {@code operation} if it is finished, else sets its next deadline. Call this after each step. */

@@ -2,8 +2,6 @@ package dev.gramme.protocol.core;
 
 /** Thrown if this node can't read some of its data now. The store itself reports the damage. */
 public class UnreadableException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     public UnreadableException(String message) {
         super(message);
     }

@@ -24,9 +24,7 @@ import java.util.TreeMap;
  * <p>Not thread-safe: one per loop.
  */
 final class HintExpiry {
-    /**
-     * The most hints that expire in one turn. The turn ends earlier after a slice of background work.
-     */
+    /** The most hints that expire in one turn. The turn ends earlier after a slice of background work. */
     static final int HINTS_PER_TURN = 16;
 
     /**

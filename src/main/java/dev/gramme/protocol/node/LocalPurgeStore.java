@@ -94,10 +94,9 @@ record LocalPurgeStore(
     @Override
     public @Nullable Page purgeable(int partition, List<Key> keys, long wallMillis, long ageMillis) {
         try {
-            List<ReplicaStore.Entry> entries = new ArrayList<>();
-            for (Key key : keys) {
-                entries.add(new ReplicaStore.Entry(key, store.read(partition, key)));
-            }
+            List<ReplicaStore.Entry> entries = keys.stream()
+                    .map(key -> new ReplicaStore.Entry(key, store.read(partition, key)))
+                    .toList();
             return purgeable(entries, null, wallMillis, ageMillis);
         } catch (StoreBrokenException e) {
             return null;

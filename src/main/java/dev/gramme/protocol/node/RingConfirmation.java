@@ -62,14 +62,11 @@ final class RingConfirmation {
     }
 
     private boolean isOutdated(Topology topology, Collection<MemberRecord> records) {
-        for (MemberRecord record : records) {
-            if (record.progress().settled() > topology.readRing().version()
-                    && !record.id().equals(self)
-                    && topology.members().contains(record.id())) {
-                return true;
-            }
-        }
-        return false;
+        return records.stream()
+                .anyMatch(record ->
+                        record.progress().settled() > topology.readRing().version()
+                                && !record.id().equals(self)
+                                && topology.members().contains(record.id()));
     }
 
     private boolean isConfirmed(Collection<NodeId> members) {

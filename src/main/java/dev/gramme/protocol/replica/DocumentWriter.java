@@ -31,8 +31,6 @@ final class DocumentWriter {
     private final VersionMinter minter;
 
     private final Map<Dot, Latest> latest = new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1;
-
         @Override
         protected boolean removeEldestEntry(Map.Entry<Dot, Latest> eldest) {
             return size() > MAX_LATEST;

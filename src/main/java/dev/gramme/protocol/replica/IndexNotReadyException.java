@@ -4,8 +4,6 @@ import dev.gramme.protocol.core.UnreadableException;
 
 /** Thrown by a listing of keys while the store still builds the index that it needs. The store answers soon. */
 public final class IndexNotReadyException extends UnreadableException {
-    private static final long serialVersionUID = 1L;
-
     public IndexNotReadyException(String message) {
         super(message);
     }

@@ -72,13 +72,8 @@ public final class PendingStateView {
 
     /** @throws StoreBrokenException if the store can't be read */
     public VersionSet owned(int partition, Key key) {
-        if (!thisEvent.isEmpty()) {
-            VersionSet written = thisEvent.get(new Location(key, null));
-            if (written != null) {
-                return written;
-            }
-        }
-        return store.read(partition, key);
+        VersionSet written = thisEvent.isEmpty() ? null : thisEvent.get(new Location(key, null));
+        return written != null ? written : store.read(partition, key);
     }
 
     /** All hints for {@code key}, merged. */
@@ -95,13 +90,8 @@ public final class PendingStateView {
 
     @Nullable
     VersionSet hint(int partition, Key key, NodeId owner) {
-        if (!thisEvent.isEmpty()) {
-            VersionSet written = thisEvent.get(new Location(key, owner));
-            if (written != null) {
-                return written;
-            }
-        }
-        return hints.read(partition, key, owner);
+        VersionSet written = thisEvent.isEmpty() ? null : thisEvent.get(new Location(key, owner));
+        return written != null ? written : hints.read(partition, key, owner);
     }
 
     /** @return the token of the write */

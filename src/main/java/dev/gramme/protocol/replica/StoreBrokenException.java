@@ -4,8 +4,6 @@ import dev.gramme.protocol.core.UnreadableException;
 
 /** Thrown if a store can't be read. The message names the file, the place in it, and what was found there. */
 public class StoreBrokenException extends UnreadableException {
-    private static final long serialVersionUID = 1L;
-
     public StoreBrokenException(String message) {
         super(message);
     }

@@ -166,13 +166,7 @@ record VersionWriter(
         Bytes idempotencyKey = command.action().idempotencyKey();
         Version existing = before.find(idempotencyKey);
         if (existing != null) {
-            CausalContext context = existing.writerContext(command.seen(), before);
-            return new NewState(
-                    before,
-                    existing.dot(),
-                    existing.time(),
-                    context,
-                    existing.content().expiresMillis());
+            return stateWith(existing, command, before);
         }
         ReplacedWrite replaced = before.replaced().find(idempotencyKey);
         return replaced == null
@@ -197,6 +191,10 @@ record VersionWriter(
                 .withContiguity(command.seen(), before.context());
         VersionSet after =
                 before.put(replaces, version).applyPolicy(bucket.policy()).rememberingOverridden(version);
+        return stateWith(version, command, after);
+    }
+
+    private static NewState stateWith(Version version, PutCommand command, VersionSet after) {
         CausalContext context = version.writerContext(command.seen(), after);
         return new NewState(
                 after, version.dot(), version.time(), context, version.content().expiresMillis());

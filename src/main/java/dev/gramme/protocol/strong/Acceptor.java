@@ -29,7 +29,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Votes on the keys of strong buckets that this node owns. The package's essay explains the rules. */
-public final class Acceptor {
+public record Acceptor(
+        NodeId self, PendingStateView stateView, IncompletePartitions incompletePartitions, DotSource dots) {
     /**
      * A vote that holds for this node at once, and counts when it is durable.
      *
@@ -48,19 +49,6 @@ public final class Acceptor {
         public boolean mayWaitForDisk() {
             return false;
         }
-    }
-
-    private final NodeId self;
-    private final PendingStateView stateView;
-    private final IncompletePartitions incompletePartitions;
-    private final DotSource dots;
-
-    public Acceptor(
-            NodeId self, PendingStateView stateView, IncompletePartitions incompletePartitions, DotSource dots) {
-        this.self = self;
-        this.stateView = stateView;
-        this.incompletePartitions = incompletePartitions;
-        this.dots = dots;
     }
 
     /** Returns why this node can't propose in the partition now; {@link ReplicaStatus#OK} if it can. */

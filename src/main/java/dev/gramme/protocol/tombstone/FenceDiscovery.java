@@ -238,12 +238,8 @@ final class FenceDiscovery {
     }
 
     private boolean isAnyUnanswered(int partition) {
-        for (NodeId owner : topology.settled().owners(partition)) {
-            if (unanswered.containsKey(new Question(partition, owner))) {
-                return true;
-            }
-        }
-        return false;
+        return topology.settled().owners(partition).stream()
+                .anyMatch(owner -> unanswered.containsKey(new Question(partition, owner)));
     }
 
     private void ask(EventContext event) {

@@ -6,8 +6,6 @@ import java.util.Map;
 
 /** Stands for another exception in a log, with its causes and stack traces. Its text has no control characters. */
 final class PrintableThrowable extends Throwable {
-    private static final long serialVersionUID = 1L;
-
     private final String text;
 
     private PrintableThrowable(Throwable original) {

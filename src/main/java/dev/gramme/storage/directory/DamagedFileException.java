@@ -7,8 +7,6 @@ import java.io.IOException;
  * contents.
  */
 public final class DamagedFileException extends IOException {
-    private static final long serialVersionUID = 1L;
-
     public DamagedFileException(String message) {
         super(message);
     }

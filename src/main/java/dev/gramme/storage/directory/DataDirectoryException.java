@@ -2,8 +2,6 @@ package dev.gramme.storage.directory;
 
 /** The data directory can't be used: the message says which one, what is wrong with it, and what to do. */
 public class DataDirectoryException extends RuntimeException {
-    private static final long serialVersionUID = 1L;
-
     public DataDirectoryException(String message) {
         super(message);
     }

@@ -84,9 +84,7 @@ public final class KnownFiles {
         return new TreeMap<>(extents);
     }
 
-    /**
-     * The size of the partition's file; 0 if it was never opened, so that nobody knows how much of it was replaced.
-     */
+    /** The size of the partition's file; 0 if it was never opened, so that nobody knows how much of it was replaced. */
     long fileBytes(int partition) {
         return fileBytes.get(partition);
     }

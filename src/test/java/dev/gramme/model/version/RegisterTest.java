@@ -12,7 +12,12 @@ class RegisterTest {
         VersionSet plain = random.nextBoolean() ? VersionSet.EMPTY : Register.alone(version(10 + random.nextInt(2)));
         VersionSet state = accepted == 0
                 ? plain
-                : Register.proposed(new Ballot(accepted, 1, 1), version(accepted), Bytes.utf8("requests " + accepted));
+                : Register.proposed(
+                        new Ballot(accepted, 1, 1),
+                        version(accepted),
+                        Bytes.utf8("requests " + accepted),
+                        null,
+                        Bytes.EMPTY);
         return random.nextBoolean() ? state : Register.promising(state, new Ballot(1 + random.nextInt(5), 2, 0));
     }
 

@@ -98,7 +98,8 @@ class FormatThirteenTest {
     void the_state_of_a_strong_key() {
         Version deleted = new Version(new Dot(5, 2), 9, Content.delete());
         VersionSet state = Register.promising(
-                Register.proposed(new Ballot(3, 5, 1), deleted, Bytes.utf8("r")), new Ballot(4, 6, 0));
+                Register.proposed(new Ballot(3, 5, 1), deleted, Bytes.utf8("r"), null, Bytes.EMPTY),
+                new Ballot(4, 6, 0));
         String hex = "01 0000000000000005 02 01 00 02 0000000000000009 01 00 00 00 00"
                 + " 23 0000000000000003 0000000000000005 01 0000000000000004 0000000000000006 00 0172 00";
         Message stored = new Message.ReplicaPut(7, Key.of("b", "k"), state, null, 0);

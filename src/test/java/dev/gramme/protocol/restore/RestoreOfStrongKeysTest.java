@@ -42,6 +42,8 @@ class RestoreOfStrongKeysTest {
     private static final VersionSet BACKED_UP = Register.proposed(
             new Ballot(5, 9, 1),
             new Version(new Dot(9, 1), 5, Content.value(Bytes.utf8("v"), "text/plain")),
+            Bytes.EMPTY,
+            null,
             Bytes.EMPTY);
     private static final List<Message.KeyState> PAGE = List.of(new Message.KeyState(KEY, 0, BACKED_UP));
     private static final RestoreOptions CHECK = new RestoreOptions(0, false, true);

@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Test;
 class RestorePlanTest {
     private static final Version VALUE = new Version(new Dot(1, 1), 1, Content.value(Bytes.utf8("v"), "text/plain"));
     private static final VersionSet PLAIN = Register.alone(VALUE);
-    private static final VersionSet AGREED = Register.proposed(new Ballot(1, 1, 1), VALUE, Bytes.EMPTY);
+    private static final VersionSet AGREED =
+            Register.proposed(new Ballot(1, 1, 1), VALUE, Bytes.EMPTY, null, Bytes.EMPTY);
     private static final BucketProperties ORDERS = table("orders", 1, "id");
 
     private final List<BucketProperties> manifest = new ArrayList<>();

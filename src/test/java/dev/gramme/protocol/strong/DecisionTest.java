@@ -199,7 +199,7 @@ class DecisionTest {
         byte[] one = Register.of(state).requests().array();
         ByteWriter full = new ByteWriter(one.length * RecentRequests.MAX_REQUESTS);
         IntStream.range(0, RecentRequests.MAX_REQUESTS).forEach(i -> full.raw(one, 0, one.length));
-        state = Register.proposed(new Ballot(1, 7, 1), Decision.versionOf(state), full.toBytes());
+        state = Register.proposed(new Ballot(1, 7, 1), Decision.versionOf(state), full.toBytes(), null, Bytes.EMPTY);
 
         assertEquals(Failure.OVERLOADED, ((PutOutcome.Failed) round(1, 2, 2)).failure());
         assertInstanceOf(PutOutcome.Written.class, round(RecentRequests.ALL_SECONDS + 1, 2, 2));

@@ -30,6 +30,8 @@ class SweepTest {
                         new Dot(7, 1),
                         1,
                         TransactionRecord.open(Bytes.utf8("digest")).encode(0, 0)),
+                Bytes.EMPTY,
+                null,
                 Bytes.EMPTY);
         Sweep sweep = new Sweep(new EmptyOutboxStore(), (partition, key) -> open, 0, 1, 8);
         sweep.withNotes(List.of(new Mutation.SetState(0, RECORD, open)), at(0));

@@ -201,18 +201,19 @@ public class BucketResource {
         // Only listings use these in a strong bucket, and they must meet every write.
         int majority = buckets.replicas() / 2 + 1;
         return new BucketProperties(
-                        current.bucket(),
-                        policy,
-                        policy == ConflictPolicy.STRONG ? majority : r,
-                        policy == ConflictPolicy.STRONG ? majority : w,
-                        ttl(wanted.ttlSeconds()),
-                        latest(wanted.resolve()),
-                        wanted.records(),
-                        indexes(wanted.indexes()),
-                        wanted.table() == null ? current.table() : new TableDefinition(wanted.table(), false),
-                        current.time())
-                .withLocal(isLocal(wanted.quorum()))
-                .withStream(stream(wanted, change, current.stream()));
+                current.bucket(),
+                policy,
+                policy == ConflictPolicy.STRONG ? majority : r,
+                policy == ConflictPolicy.STRONG ? majority : w,
+                ttl(wanted.ttlSeconds()),
+                latest(wanted.resolve()),
+                wanted.records(),
+                indexes(wanted.indexes()),
+                wanted.table() == null ? current.table() : new TableDefinition(wanted.table(), false),
+                isLocal(wanted.quorum()),
+                stream(wanted, change, current.stream()),
+                current.time(),
+                List.of());
     }
 
     private static @Nullable ChangeStream stream(Bucket wanted, ObjectNode change, @Nullable ChangeStream present) {

@@ -40,11 +40,7 @@ final class ContentHeaders {
         if (type == null || type.isEmpty()) {
             return DEFAULT_TYPE;
         }
-        if (type.length() > MAX_TYPE_CHARACTERS) {
-            String detail = "Content-Type has " + type.length() + " characters; at most " + MAX_TYPE_CHARACTERS
-                    + " are allowed";
-            throw ProblemKind.BAD_HEADER.exception(detail);
-        }
+        checkLength("Content-Type", type);
         if (CommandCodec.isReserved(type)) {
             throw ProblemKind.BAD_HEADER.failed(
                     type + " is a type that only the nodes themselves write",
@@ -85,11 +81,7 @@ final class ContentHeaders {
             }
         }
         String encoding = String.join(", ", headers.getAll(HttpHeaders.CONTENT_ENCODING));
-        if (encoding.length() > MAX_TYPE_CHARACTERS) {
-            String detail = "Content-Encoding has " + encoding.length() + " characters; at most " + MAX_TYPE_CHARACTERS
-                    + " are allowed";
-            throw ProblemKind.BAD_HEADER.exception(detail);
-        }
+        checkLength("Content-Encoding", encoding);
         if (!encoding.isEmpty()) {
             metadata = metadata.isEmpty() ? new TreeMap<>() : metadata;
             metadata.put(Content.ENCODING, encoding);
@@ -178,5 +170,12 @@ final class ContentHeaders {
 
     static String instant(long millis) {
         return Instant.ofEpochMilli(millis).toString();
+    }
+
+    private static void checkLength(String header, String value) {
+        if (value.length() > MAX_TYPE_CHARACTERS) {
+            throw ProblemKind.BAD_HEADER.exception(
+                    header + " has " + value.length() + " characters; at most " + MAX_TYPE_CHARACTERS + " are allowed");
+        }
     }
 }

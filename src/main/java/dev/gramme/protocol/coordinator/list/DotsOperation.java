@@ -20,9 +20,7 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/**
- * Asks all members for their last dots. The answer lacks those of members that are down or stay silent.
- */
+/** Asks all members for their last dots. The answer lacks those of members that are down or stay silent. */
 public final class DotsOperation extends Operation {
     /** Times that a member is asked if it is silent or unreachable: the connection may come back at once. */
     private static final int ATTEMPTS = 3;

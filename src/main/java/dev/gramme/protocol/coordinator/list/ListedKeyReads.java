@@ -67,7 +67,7 @@ final class ListedKeyReads {
         while (inFlight < (withValues ? window.size(MAX_IN_FLIGHT) : MAX_IN_FLIGHT) && isMoreWanted(event)) {
             int position = next++;
             KeyPage.ListedKey key = page.keys().get(position);
-            if (needsGet(key)) {
+            if (withValues || !key.certain()) {
                 inFlight++;
                 getter.get(
                         key,
@@ -88,10 +88,6 @@ final class ListedKeyReads {
         }
         isBeginning = false;
         hasBegunAll = !isMoreWanted(event);
-    }
-
-    private boolean needsGet(KeyPage.ListedKey key) {
-        return withValues || !key.certain();
     }
 
     private boolean isMoreWanted(EventContext event) {

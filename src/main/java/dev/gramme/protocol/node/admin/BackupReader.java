@@ -107,11 +107,9 @@ public final class BackupReader {
 
     /** Pages of digests count as well, because their states were read. Trees do not, because they are in memory. */
     private static long bytesRead(BackupReply answer) {
-        long bytes = 0;
-        for (Message.KeyState record : answer.page().records()) {
-            bytes += RECORD_COST_BYTES + StateCodec.sizeHint(record.state());
-        }
-        return bytes;
+        return answer.page().records().stream()
+                .mapToLong(record -> RECORD_COST_BYTES + StateCodec.sizeHint(record.state()))
+                .sum();
     }
 
     private BackupReply answer(BackupRequest asked, EventContext context) {

@@ -30,8 +30,6 @@ public final class ForegroundLatency {
     private final BackgroundAdmission control;
     private final Map<Long, Long> requests = new HashMap<>();
     private final Map<FromPeer, Long> writes = new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1L;
-
         @Override
         protected boolean removeEldestEntry(Map.Entry<FromPeer, Long> eldest) {
             return size() > MAX_WATCHED;
