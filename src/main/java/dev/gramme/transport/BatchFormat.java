@@ -27,7 +27,7 @@ import java.util.List;
  * with random values, encoding and decoding took 19 microseconds of CPU time per KiB instead of 2.
  */
 final class BatchFormat {
-    /** Set by native builds that use the CPU's AES instructions. Elsewhere GMAC is slower than HMAC, or gains little. */
+    /** Set by native builds that use the CPU's AES instructions. Elsewhere GMAC is slower, or gains little. */
     private static final boolean PREFERS_GMAC = Boolean.getBoolean("native.aes");
 
     /** For smaller batches, the setup of GMAC costs more than it saves. */

@@ -25,7 +25,7 @@ public final class Cells {
     /** One less than a power of two, so that a slab and its header fit into one of G1's regions. */
     private static final int CELLS_PER_SLAB = (1 << SLAB_BITS) - 1;
 
-    /** The links follow the contents of all cells, so walking a chain misses the CPU's cache once, not for each cell. */
+    /** The links follow the contents of all cells, so walking a chain seldom misses the CPU's cache. */
     private static final int LINKS_AT = CELLS_PER_SLAB * CONTENT_BYTES;
 
     private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
