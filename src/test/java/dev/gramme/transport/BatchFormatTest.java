@@ -26,7 +26,7 @@ class BatchFormatTest {
     private final BatchFormat receiver = new BatchFormat(RECEIVER, Node.CLUSTER_KEY);
 
     @Test
-    void gmac_seals_only_large_batches_for_peers_that_allow_it() {
+    void gmac_seals_only_large_batches_and_only_if_the_caller_allows_it() {
         assertEquals(MessageSeal.GMAC, sealed(LARGE, true)[0]);
         assertEquals(MessageSeal.HMAC, sealed(LARGE, false)[0]);
         assertEquals(MessageSeal.HMAC, sealed(Node.carrying(1, new byte[10]), true)[0]);

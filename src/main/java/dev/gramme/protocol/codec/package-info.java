@@ -69,7 +69,7 @@
  *       command that restores a strong key has this format too, and goes only to owners that understand it. Each
  *       property of a bucket has its own time, and large catalogues are compared by segments; older members get one
  *       time for each bucket, and the whole catalogue. Local quorums, the locks and commands of transactions, and the
- *       messages and properties of change streams are in this format too.
+ *       messages and properties of change streams are in this format too, and so are the transport's GMAC tags.
  * </ul>
  */
 @NullMarked
