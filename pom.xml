@@ -165,6 +165,8 @@
             <java.util.logging.manager>org.jboss.logmanager.LogManager</java.util.logging.manager>
             <!-- As the server command sets it. -->
             <vertx.disableURIValidation>true</vertx.disableURIValidation>
+            <!-- As a native build sets it. The process tests on the JVM run without it. -->
+            <native.aes>true</native.aes>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -38,7 +38,10 @@ class StaticStateTest {
     @Test
     void no_static_initialiser_reads_what_differs_between_machines() {
         assertTrue(PROGRAM.size() > 100);
-        assertEquals(List.of(), new StaticInitialisers(PROGRAM).askedOfTheMachine());
+        // This property says which instructions the executable was compiled for, so the build has to store it.
+        List<String> ofTheBuild =
+                List.of("dev.gramme.transport.BatchFormat asks java.lang.Boolean.getBoolean(java.lang.String)");
+        assertEquals(ofTheBuild, new StaticInitialisers(PROGRAM).askedOfTheMachine());
     }
 
     @Test

@@ -33,6 +33,12 @@ class BatchFormatTest {
     }
 
     @Test
+    void no_released_version_is_sent_gmac_tags() {
+        assertFalse(BatchFormat.allowsGmac(13));
+        assertEquals(Boolean.getBoolean("native.aes"), BatchFormat.allowsGmac(14));
+    }
+
+    @Test
     void equal_batches_get_different_nonces() {
         assertFalse(Arrays.equals(sealed(LARGE, true), sealed(LARGE, true)));
     }
