@@ -3,6 +3,7 @@ package dev.gramme.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.ring.NodeId;
@@ -33,9 +34,9 @@ class BatchFormatTest {
     }
 
     @Test
-    void no_released_version_is_sent_gmac_tags() {
+    void gmac_is_allowed_only_from_format_14() {
         assertFalse(BatchFormat.allowsGmac(13));
-        assertEquals(Boolean.getBoolean("native.aes"), BatchFormat.allowsGmac(14));
+        assertTrue(BatchFormat.allowsGmac(14), "needs -Dnative.aes=true, which pom.xml sets");
     }
 
     @Test
