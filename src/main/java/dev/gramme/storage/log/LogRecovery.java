@@ -75,6 +75,9 @@ public final class LogRecovery {
     /** Of that segment. */
     private LogFormat.Frames frames = new LogFormat.Frames(LogFormat.FRAME_HEADER_BYTES, 0);
 
+    /** Up to this offset, a later frame says that the segment was fsynced. */
+    private int forcedEnd;
+
     private long mutations;
     private long cutBytes;
 
@@ -167,6 +170,7 @@ public final class LogRecovery {
             reportDamage(file, "log segment " + file + " has a damaged header at byte 0");
         }
         segment = number;
+        forcedEnd = 0;
         int end = readFrames(file, in, last);
         if (last || end < in.limit()) {
             settle(file, in, end);
@@ -234,6 +238,9 @@ public final class LogRecovery {
                     "log segment " + file + " has a malformed mutation in the frame at byte " + offset + ": "
                             + malformed.getMessage());
         }
+        if (offset > LogFormat.HEADER_BYTES && in.getLong(offset + 16) == in.getLong(offset + 8) - 1) {
+            forcedEnd = offset;
+        }
         nextFrame = in.getLong(offset + 8) + 1;
         return offset + frames.headerBytes() + length;
     }
@@ -268,9 +275,9 @@ public final class LogRecovery {
     }
 
     /**
-     * Truncates the segment, and rewrites and fsyncs the rest. The rewrite is needed because the previous process may
-     * have stopped after a failed fsync, and the kernel doesn't retry such pages by itself. A damaged segment stays as
-     * it was found, as evidence; another start finds its end in the same way.
+     * Truncates the segment, and rewrites and fsyncs what may not be durable: the previous process may have stopped
+     * after a failed fsync, and the kernel doesn't retry such pages by itself. A damaged segment stays as it was found,
+     * as evidence; another start finds its end in the same way.
      */
     private void settle(Path file, ByteBuffer in, int end) throws IOException {
         if (damagedSegments.contains(file)) {
@@ -278,7 +285,7 @@ public final class LogRecovery {
         }
         try (Disk.LogFile open = disk.open(file)) {
             open.truncate(end);
-            open.write(in.slice(0, end), 0);
+            open.write(in.slice(forcedEnd, end - forcedEnd), forcedEnd);
             open.force();
         }
     }

@@ -4,12 +4,16 @@ import dev.gramme.storage.directory.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /** A disk that counts, and that can be full. */
 final class CountingDisk implements Disk {
     int created;
     int forced;
     boolean full;
+    /** The offsets at which each write began and ended. */
+    final List<List<Long>> writes = new ArrayList<>();
 
     @Override
     public LogFile create(Path file) throws IOException {
@@ -44,6 +48,7 @@ final class CountingDisk implements Disk {
             if (full) {
                 throw new IOException("No space left on device");
             }
+            writes.add(List.of(position, position + source.remaining()));
             real.write(source, position);
         }
 

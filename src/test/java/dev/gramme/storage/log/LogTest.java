@@ -32,6 +32,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Cuts the log, flips its bits and removes segments. Forced writes must be found, or their loss reported; unforced ones
@@ -42,6 +44,7 @@ class LogTest {
     private static final int ROUNDS = Integer.getInteger("gramme.test.flips", 150);
 
     private final FrameBuffer frame = new FrameBuffer();
+    private final CountingDisk recoveryDisk = new CountingDisk();
 
     @TempDir
     Path temporary;
@@ -60,7 +63,7 @@ class LogTest {
 
     private LogRecovery.Result recoverFrom(long firstSegment, List<Mutation> into) throws IOException {
         return new LogRecovery(
-                        Disk.REAL,
+                        recoveryDisk,
                         log,
                         KEY,
                         PARTITIONS,
@@ -355,6 +358,32 @@ class LogTest {
             assertEquals(mutations(5), found.subList(0, 5));
             assertEquals(mutations(found.size() - 5), found.subList(5, found.size()));
         }
+    }
+
+    @Test
+    void recovery_rewrites_only_the_frames_after_the_last_known_fsync() throws IOException {
+        LogWriter writer = writer(1 << 20);
+        long forcedEnd = write(writer, 20, true).getLast();
+        long end = write(writer, 5, false).getLast();
+
+        recover(new ArrayList<>());
+
+        assertEquals(List.of(List.of(forcedEnd, end)), recoveryDisk.writes);
+        assertEquals(1, recoveryDisk.forced);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 20})
+    void recovery_rewrites_a_segment_with_its_header_if_no_fsync_of_it_is_known(int earlierFrames) throws IOException {
+        LogWriter writer = writer(1 << 20);
+        write(writer, earlierFrames, true);
+        writer.roll();
+        long earlierBytes = writer.bytes();
+        long end = write(writer, 5, false).getLast() - earlierBytes;
+
+        recover(new ArrayList<>());
+
+        assertEquals(List.of(List.of(0L, end)), recoveryDisk.writes);
     }
 
     @Test
