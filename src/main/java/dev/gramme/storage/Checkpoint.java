@@ -124,9 +124,6 @@ final class Checkpoint {
             NeededSegments needed = choice.needed();
             mark.write(needed);
             dropSegments(needed.first());
-            if (everything && !context.settings().areClientsBusy(stores.unflushedBytes())) {
-                writer.deleteSpares();
-            }
         } catch (IOException failure) {
             fail(context.directory().checkpointFile(), "could not be written", failure);
             return false;

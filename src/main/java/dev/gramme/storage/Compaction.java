@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * Reclaims the space of obsolete pages, one file at a time, between checkpoints. A copy costs as much as several
  * checkpoints of the file. So while clients write, only files that are several times as large as their live data are
  * compacted, and files from which much was deleted. The others follow when clients are quiet, or when they could free
- * more space than the disk has left.
+ * more space than the disk has left. The log's spare files are also deleted when clients are quiet.
  */
 final class Compaction {
     private static final System.Logger LOG = System.getLogger(Compaction.class.getName());
@@ -60,6 +60,9 @@ final class Compaction {
             return false;
         }
         boolean isQuiet = quietMillis() >= StorageSettings.QUIET_MILLIS;
+        if (isQuiet && !log.deleteSpares()) {
+            waitBeforeRetry();
+        }
         try {
             boolean isShort = partitions.freeableBytes() > partitions.room(false);
             boolean isMore = compact(isQuiet || isShort ? TIMES_WHEN_QUIET_OR_SHORT : TIMES_WHEN_BUSY)

@@ -11,6 +11,7 @@ import static dev.gramme.storage.Fixture.settings;
 import static dev.gramme.storage.Fixture.state;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -85,6 +86,21 @@ class CompactionTest {
         }
         try (NodeStorage again = NodeStorage.open(settings(directory))) {
             assertAllThere(again, 1);
+        }
+    }
+
+    @Test
+    void spare_log_files_outlast_a_full_checkpoint_and_are_deleted_when_clients_are_idle() throws IOException {
+        Path log = directory.resolve("log");
+        try (NodeStorage storage = NodeStorage.open(settings(directory))) {
+            for (int number = 0; number < 3; number++) {
+                persistNow(storage, set(number, state(1, "x".repeat(40_000))));
+            }
+            assertTrue(storage.checkpoint());
+
+            assertNotEquals(List.of(), Fixture.files(log, ".spare"));
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> Fixture.files(log, ".spare").isEmpty());
         }
     }
 
