@@ -2,12 +2,13 @@ package dev.gramme.storage.log;
 
 /**
  * Spaces the log's fsyncs by the number of concurrent writers. A fast disk would otherwise fsync for every few changes,
- * which costs CPU time and a whole block each. The largest recent group estimates that number. So a few writers are
- * hardly delayed, except for about a third of a second after a burst or a large batch.
+ * which costs CPU time and a whole block each. The largest recent groups estimate that number. The estimate grows
+ * gradually, so a short burst, such as hints for a restarted node, hardly delays the writes after it.
  */
 final class CommitInterval {
     private static final long NANOS_PER_WRITER = 125_000;
     private static final int MAX_WRITERS = 32;
+    private static final double MAX_GROWTH_PER_GROUP = 1.4;
 
     /** The time constant with which a large group is forgotten. */
     private static final double DECAY_NANOS = 100e6;
@@ -18,7 +19,7 @@ final class CommitInterval {
     /** Returns the minimum time from the start of a group of this many records to the start of the next. */
     long nanosAfter(int records, long nowNanos) {
         double remembered = writers * Math.exp(Math.min(0, lastNanos - nowNanos) / DECAY_NANOS);
-        writers = Math.clamp(records, remembered, MAX_WRITERS);
+        writers = Math.clamp(records, remembered, Math.clamp(remembered * MAX_GROWTH_PER_GROUP, 1, MAX_WRITERS));
         lastNanos = nowNanos;
         return (long) ((writers - 1) * NANOS_PER_WRITER);
     }

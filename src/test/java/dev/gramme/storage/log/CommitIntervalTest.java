@@ -16,15 +16,31 @@ class CommitIntervalTest {
 
     @Test
     void the_interval_grows_with_the_writers_up_to_a_limit() {
-        assertThat(interval.nanosAfter(4, 0)).isBetween(1L, 500_000L);
-        assertThat(interval.nanosAfter(100_000, 0)).isBetween(3_000_000L, 4_000_000L);
+        assertThat(nanosAfterManyGroupsOf(4)).isBetween(1L, 500_000L);
+        assertThat(nanosAfterManyGroupsOf(100_000)).isBetween(3_000_000L, 4_000_000L);
     }
 
     @Test
-    void a_burst_outlasts_one_small_group_but_is_soon_forgotten() {
-        long nanos = interval.nanosAfter(100_000, 0);
+    void a_high_load_outlasts_one_small_group_but_is_soon_forgotten() {
+        long nanos = nanosAfterManyGroupsOf(100_000);
 
         assertThat(interval.nanosAfter(1, nanos)).isGreaterThan(nanos / 2);
         assertThat(interval.nanosAfter(1, 400_000_000)).isZero();
+    }
+
+    @Test
+    void a_short_burst_hardly_delays_the_next_writer() {
+        nanosAfterManyGroupsOf(1);
+        interval.nanosAfter(500, 1_000_000);
+        interval.nanosAfter(500, 2_000_000);
+
+        assertThat(interval.nanosAfter(1, 3_000_000)).isLessThan(200_000);
+    }
+
+    private long nanosAfterManyGroupsOf(int records) {
+        for (int i = 0; i < 20; i++) {
+            interval.nanosAfter(records, 0);
+        }
+        return interval.nanosAfter(records, 0);
     }
 }
