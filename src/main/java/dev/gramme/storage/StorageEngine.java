@@ -197,6 +197,7 @@ final class StorageEngine {
         stopThreads();
         boolean clean = writer.broken().isEmpty() && checkpointer.checkpoint(true, false);
         clean = clean && stores.unflushedBytes() == 0;
+        writer.deleteSpares();
         stores.close();
         background.shutdown();
         try {

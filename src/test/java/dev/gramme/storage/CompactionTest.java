@@ -105,6 +105,15 @@ class CompactionTest {
     }
 
     @Test
+    void a_clean_shutdown_leaves_no_spare_log_files() throws IOException {
+        try (NodeStorage storage = NodeStorage.open(settings(directory))) {
+            persistNow(storage, set(1, state(1, "one")));
+        }
+
+        assertEquals(List.of(), Fixture.files(directory.resolve("log"), ".spare"));
+    }
+
+    @Test
     void a_node_compacts_its_files_by_itself() {
         Path file = directory.resolve("partitions/0001.mv");
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
