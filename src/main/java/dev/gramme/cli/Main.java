@@ -23,7 +23,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** The program's entry point. Only {@code server} starts Quarkus; the other commands open no port and start fast. */
 @QuarkusMain
 public final class Main {
-    private static final String VERSION = "gramme 0.4.0";
+    private static final String VERSION = "gramme 0.5.0-SNAPSHOT";
 
     /** The commands whose output is data that somebody keeps. */
     private static final Set<String> WITH_DATA = Set.of("get", "ls", "export");

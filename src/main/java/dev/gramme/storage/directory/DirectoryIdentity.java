@@ -26,9 +26,9 @@ public record DirectoryIdentity(
      * an index in each partition's file, which finds keys by bucket and name. In format 12 a file may be a copy, whose
      * versions count on from the original's, and {@code checkpoint} says which log segments each file needs. Format 13
      * has states whose contexts name long ranges of versions, and {@code checkpoint} names the valid version of each
-     * file, and where it lies. Format 14 may hold whatever messages of format 14 carry.
+     * file, and where it lies. Formats 14 and 15 may hold whatever messages of the same format carry.
      */
-    public static final int FORMAT = 14;
+    public static final int FORMAT = 15;
 
     /** The format of the first release. No directory in use has an older one. */
     static final int FIRST_RELEASED = 8;
