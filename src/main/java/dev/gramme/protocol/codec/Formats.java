@@ -56,5 +56,7 @@ public final class Formats {
     public static final int SITES = 14;
     public static final int GMAC = 14;
 
+    public static final int GMAC_SUBKEYS = 15;
+
     private Formats() {}
 }
