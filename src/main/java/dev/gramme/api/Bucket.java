@@ -2,9 +2,13 @@ package dev.gramme.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +38,15 @@ public record Bucket(
 
         @Schema(minimum = "1", description = "The number of replicas that a write waits for.")
         int w,
+
+        @Schema(
+                description =
+                        "Which of r and w were set explicitly; the others follow the cluster's defaults. Absent if"
+                                + " neither was, and while a member runs a version before 0.5.")
+        @JsonInclude(JsonInclude.Include.NON_NULL)
+        @JsonSetter(nulls = Nulls.SET)
+        @Nullable
+        List<String> chosenQuorums,
 
         @Schema(
                 enumeration = {"sloppy", "local"},
@@ -95,5 +108,18 @@ public record Bucket(
         consistency = consistency == null ? EVENTUAL : consistency;
         indexes = indexes == null ? Map.of() : indexes;
         droppedIndexes = droppedIndexes == null ? List.of() : droppedIndexes;
+    }
+
+    /** Returns R and W by their names, as far as somebody chose them. In older versions, only the number tells. */
+    public SortedMap<String, Integer> chosenNumbers() {
+        SortedMap<String, Integer> chosen = new TreeMap<>();
+        if (table == null && !consistency.equals(STRONG)) {
+            Map.of("r", r, "w", w).forEach((name, number) -> {
+                if (chosenQuorums == null ? number != Math.min(2, n) : chosenQuorums.contains(name)) {
+                    chosen.put(name, number);
+                }
+            });
+        }
+        return chosen;
     }
 }

@@ -1,6 +1,8 @@
 package dev.gramme.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 @RegisterForReflection
 @Schema(
         description = "Omitted properties keep their values. You can send back a bucket as you read it: the fields"
-                + " bucket and n are ignored.")
+                + " bucket, n and chosenQuorums are ignored, and default quorums stay defaults.")
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record BucketChange(
         @Nullable String bucket,
@@ -23,8 +25,13 @@ public record BucketChange(
         String resolve,
 
         @Nullable Integer n,
-        @Schema(minimum = "1") @Nullable Integer r,
-        @Schema(minimum = "1") @Nullable Integer w,
+
+        @Schema(minimum = "0", description = "0 resets it to the default.") @Nullable
+        Integer r,
+
+        @Schema(minimum = "0", description = "0 resets it to the default.") @Nullable
+        Integer w,
+
         @Schema(enumeration = {"sloppy", "local"}) @Nullable String quorum,
 
         @Schema(minimum = "0", maximum = "315360000") @Nullable
@@ -38,6 +45,7 @@ public record BucketChange(
         @Schema(
                 description = "All indexes of the bucket: any that you omit from this object are dropped, and the"
                         + " response lists them in droppedIndexes.")
+        @JsonSetter(nulls = Nulls.SET)
         @Nullable
         Map<String, List<String>> indexes,
 

@@ -7,6 +7,7 @@ import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
@@ -32,6 +33,11 @@ record LocalBuckets(
     public BucketProperties properties(String bucket) {
         BucketProperties known = all().get(bucket);
         return known == null ? BucketProperties.defaults(bucket, replicas) : known;
+    }
+
+    @Override
+    public ClusterView view() {
+        return environment.view();
     }
 
     @Override

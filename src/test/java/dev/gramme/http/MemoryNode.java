@@ -654,7 +654,8 @@ public class MemoryNode
 
     @Override
     public Uni<BucketProperties> set(BucketProperties properties, Set<BucketProperties.Property> named) {
-        return set(properties);
+        BucketProperties present = properties(properties.bucket());
+        return set(present.merge(properties.at(present.time() + 1).only(named, REPLICAS)));
     }
 
     @Override

@@ -151,7 +151,8 @@ public final class RestoreCommand extends ClientCommand {
             reportOutdated(target.cluster(), since, outdated, progress.files() > 0, alternative);
             return ExitStatus.FAILED;
         }
-        warnings(plan, target).forEach(warning -> System.err.println("gramme: warning: " + Printable.of(warning)));
+        warnings(backup, plan, target)
+                .forEach(warning -> System.err.println("gramme: warning: " + Printable.of(warning)));
         for (BucketProperties change : plan.changes()) {
             target.set(change, contents.declares(change.bucket()), giveUp);
         }
@@ -184,8 +185,9 @@ public final class RestoreCommand extends ClientCommand {
         return ExitStatus.OK;
     }
 
-    private static List<String> warnings(RestorePlan plan, RestoreTarget target) {
+    private static List<String> warnings(StoredBackup backup, RestorePlan plan, RestoreTarget target) {
         List<String> warnings = new ArrayList<>(plan.notes());
+        warnings.addAll(QuorumWarnings.of(backup.buckets(), plan, target));
         if (plan.hasStrongKeys() && target.mayMergeStrongKeys()) {
             warnings.add(
                     "if all owners of a strong key run an older version, and the key already has a value, the older of"

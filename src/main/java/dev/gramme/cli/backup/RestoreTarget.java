@@ -174,8 +174,8 @@ final class RestoreTarget implements RestorePlan.Target {
             BucketProperties bucket = new BucketProperties(
                             each.bucket(),
                             ConflictPolicy.named(each.conflictPolicy()).orElseThrow(),
-                            each.r(),
-                            each.w(),
+                            each.chosenNumbers().getOrDefault("r", BucketProperties.DEFAULT_QUORUM),
+                            each.chosenNumbers().getOrDefault("w", BucketProperties.DEFAULT_QUORUM),
                             each.ttlSeconds(),
                             each.resolve().equals("latest"),
                             0)
@@ -193,7 +193,7 @@ final class RestoreTarget implements RestorePlan.Target {
     /**
      * Sends only the properties that change, so that it undoes no concurrent change of the others.
      *
-     * @param isDeclared whether a bucket without properties of its own gets all of them, also the defaults
+     * @param isDeclared whether a bucket without properties of its own gets all of them, except for default quorums
      */
     void set(BucketProperties bucket, boolean isDeclared, Duration giveUp) throws InterruptedException {
         BucketProperties before =
@@ -208,8 +208,8 @@ final class RestoreTarget implements RestorePlan.Target {
                 isWhole || bucket.policy() != before.policy() ? bucket.policy().text() : null,
                 bucket.resolvesToLatest() && !before.resolvesToLatest() ? "latest" : null,
                 null,
-                isWhole ? bucket.r() : null,
-                isWhole ? bucket.w() : null,
+                isWhole && bucket.r() != BucketProperties.DEFAULT_QUORUM ? bucket.r() : null,
+                isWhole && bucket.w() != BucketProperties.DEFAULT_QUORUM ? bucket.w() : null,
                 isWhole && bucket.isLocal() ? "local" : null,
                 isWhole || bucket.ttlSeconds() != before.ttlSeconds() ? bucket.ttlSeconds() : null,
                 null,

@@ -51,10 +51,16 @@ public final class SetBucketCommand extends ClientCommand {
             description = "What reads return by default if a key has siblings: siblings (all of them) or latest.")
     private @Nullable String resolve;
 
-    @Option(names = "--r", paramLabel = "R", description = "Number of replicas that a read waits for.")
+    @Option(
+            names = "--r",
+            paramLabel = "R",
+            description = "Number of replicas that a read waits for; 0 resets it to the default.")
     private @Nullable Integer read;
 
-    @Option(names = "--w", paramLabel = "W", description = "Number of replicas that a write waits for.")
+    @Option(
+            names = "--w",
+            paramLabel = "W",
+            description = "Number of replicas that a write waits for; 0 resets it to the default.")
     private @Nullable Integer write;
 
     @Option(

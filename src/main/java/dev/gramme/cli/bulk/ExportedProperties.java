@@ -7,10 +7,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.api.Bucket;
+import dev.gramme.api.BucketChange;
 import dev.gramme.api.Json;
 import dev.gramme.cli.KeyArguments;
 import dev.gramme.cli.KnownKey;
 import dev.gramme.cli.RestClient;
+import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.text.Printable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,24 +29,24 @@ record ExportedProperties(ObjectNode json) {
     private static final List<String> NAMES =
             List.of("conflictPolicy", "resolve", "r", "w", "quorum", "ttlSeconds", "records", "indexes");
 
+    private static final List<String> QUORUMS = List.of("r", "w");
+
     static ExportedProperties none() {
         return new ExportedProperties(JsonNodeFactory.instance.objectNode());
     }
 
     static ExportedProperties of(Bucket bucket) {
-        // A strong bucket chooses R and W itself.
-        boolean isStrong = bucket.consistency().equals(Bucket.STRONG);
-        int quorum = isStrong ? bucket.r() : Math.min(2, bucket.n());
         JsonNode defaults = JsonNodeFactory.instance
                 .objectNode()
                 .put("conflictPolicy", "siblings")
                 .put("resolve", "siblings")
-                .put("r", quorum)
-                .put("w", quorum)
                 .put("ttlSeconds", 0)
                 .put("records", false);
         ObjectNode own = ((ObjectNode) Json.tree(bucket)).retain(NAMES);
         own.properties().removeIf(each -> each.getValue().equals(defaults.get(each.getKey())));
+        QUORUMS.stream()
+                .filter(name -> !bucket.chosenNumbers().containsKey(name))
+                .forEach(own::remove);
         return new ExportedProperties(own);
     }
 
@@ -86,12 +88,18 @@ record ExportedProperties(ObjectNode json) {
         try {
             Bucket target = nodes.get(path, Bucket.class);
             change.setAll(lackingIn(target));
+            for (String quorum : QUORUMS) {
+                // A chosen quorum stays a choice, also if it equals this cluster's default.
+                if (json.has(quorum) && json.path(quorum).asInt() <= target.n()) {
+                    change.set(quorum, json.get(quorum));
+                }
+            }
             of(target).json.fieldNames().forEachRemaining(change::remove);
             if (!change.isEmpty() && KnownKey.isEmpty(bucket, nodes)) {
-                ObjectNode all = ((ObjectNode) Json.tree(target)).setAll(change);
-                target = nodes.put(path, Json.read(Json.write(all), Bucket.class), Bucket.class);
+                target = nodes.put(path, Json.read(Json.write(change), BucketChange.class), Bucket.class);
                 System.err.println("bucket " + bucket + " now has the properties of the export: " + text(change));
             }
+            warnOfQuorums(target);
             if (!lackingIn(target).isEmpty()) {
                 System.err.println("gramme: warning: unlike bucket " + bucket + ", the exported bucket had "
                         + text(lackingIn(target)) + ". The import changes only default properties of an empty bucket");
@@ -109,11 +117,28 @@ record ExportedProperties(ObjectNode json) {
         }
     }
 
+    /** An export does not tell for which N its quorums were chosen. */
+    private void warnOfQuorums(Bucket target) {
+        target.chosenNumbers().forEach((name, number) -> {
+            if (number == json.path(name).asInt() && number < BucketProperties.defaultQuorum(target.n())) {
+                System.err.println("gramme: warning: like the exported bucket, " + target.bucket() + " has " + name
+                        + "=" + number + ", which is below the default. To reset it, run 'gramme bucket set "
+                        + target.bucket() + " --" + name + " 0'");
+            }
+        });
+        for (String name : QUORUMS) {
+            if (json.path(name).asInt() > target.n()) {
+                System.err.println("gramme: warning: the exported bucket had " + name + "="
+                        + json.path(name).asInt() + ", but this cluster has only N = " + target.n());
+            }
+        }
+    }
+
     /** Returns those of these properties that the bucket does not have. R and W are capped at its N. */
     private ObjectNode lackingIn(Bucket bucket) {
         JsonNode present = Json.tree(bucket);
         ObjectNode lacking = json.deepCopy();
-        for (String quorum : List.of("r", "w")) {
+        for (String quorum : QUORUMS) {
             if (lacking.path(quorum).asInt() > bucket.n()) {
                 lacking.put(quorum, bucket.n());
             }

@@ -55,13 +55,18 @@ final class StatusText {
         return table.toString();
     }
 
+    private static String replicas(RingHead ring) {
+        int owners = Math.min(ring.replicas(), ring.members().size());
+        return owners + " replicas of each" + (owners < ring.replicas() ? " instead of N = " + ring.replicas() : "");
+    }
+
     /** Describes the ring in one line. */
     static String ring(ClusterStatus status) {
         RingHead ring = status.ring();
         String settled = ring.version() == 0
                 ? "no ring is known yet"
                 : "ring " + ring.version() + ": " + Units.count(ring.members().size(), "member") + ", "
-                        + ring.partitions() + " partitions, " + ring.replicas() + " replicas of each";
+                        + ring.partitions() + " partitions, " + replicas(ring);
         RingChange change = status.change();
         return change == null || change.to() == null
                 ? settled

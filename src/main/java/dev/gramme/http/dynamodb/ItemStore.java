@@ -80,12 +80,11 @@ class ItemStore {
     }
 
     private RequestOptions consistent(StoredTable stored) {
-        ClusterView view = ring.view();
-        if (stored.table().isAlwaysWritable() || !view.sites().areApart()) {
+        if (stored.table().isAlwaysWritable()) {
             return inSite(STRICT);
         }
-        // Index entries lie on a majority too, so queries go on without one of three sites.
-        return new RequestOptions(view.ring().replicas() / 2 + 1, 0, true, STRICT.timeoutMillis(), null);
+        // Index entries lie on a majority too, so queries need no more owners than the items do.
+        return new RequestOptions(ring.view().ring().majority(), 0, true, STRICT.timeoutMillis(), null);
     }
 
     /** With several sites, the majority that a table asks for by default is that of this site's owners. */

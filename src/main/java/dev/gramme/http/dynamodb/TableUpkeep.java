@@ -12,7 +12,6 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableBuckets;
-import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.protocol.deletion.DeleteAnswer;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.BulkDeletes;
@@ -159,10 +158,7 @@ class TableUpkeep {
 
     /** Begins a background delete, or finds the one that was begun before. */
     private Uni<?> empty(BucketProperties bucket) {
-        int r = BackgroundDeletes.ownersToAsk(
-                buckets.replicas(),
-                bucket.leastCopies(ring.view()),
-                ring.view().ring().members().size());
+        int r = bucket.ownersToMeetWrites(ring.view());
         return deletes.begin(
                         "table-" + Long.toHexString(bucket.time()),
                         KeyRange.all(bucket.bucket()).in(bucket),

@@ -1,5 +1,6 @@
 package dev.gramme.http.health;
 
+import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.node.admin.ClusterSnapshot.MemberState;
@@ -13,8 +14,9 @@ import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
 
 /**
- * Passes while every member is up, every disk takes writes, every partition has N live owners, and this node has no
- * incomplete partition. Otherwise an operator could replace the next disk before this one holds its copies again.
+ * Passes while every member is up, every disk takes writes, all owners of every partition are live, and this node has
+ * no incomplete partition. Otherwise an operator could replace the next disk before this one holds its copies again. A
+ * ring with fewer members than N can pass, unless it has too few for the default W.
  *
  * <p>A member that announced a restart counts as down too, because its partitions do have one owner less. The check
  * also lists it under {@code restarting}, so that an alarm can wait for it.
@@ -32,7 +34,8 @@ public record ClusterCheck(LocalNode node, RingAdmin ringAdmin, AntiEntropy anti
                     .build();
         }
         ClusterView view = ringAdmin.view();
-        QuorumAvailability quorums = QuorumAvailability.of(view, 1, 1);
+        QuorumAvailability quorums = QuorumAvailability.of(
+                view, 1, BucketProperties.defaultQuorum(view.ring().replicas()));
         RingStatus ring = ringAdmin.cluster().ring();
         int incomplete = antiEntropy.partitionsIncomplete();
         long hints = node.hints().values().stream().mapToLong(Long::longValue).sum();
@@ -47,6 +50,8 @@ public record ClusterCheck(LocalNode node, RingAdmin ringAdmin, AntiEntropy anti
                 .withData("restarting", restarting(quorums, state.draining()))
                 .withData("readOnly", QuorumAvailability.names(quorums.readOnly()))
                 .withData("partitions", quorums.partitions())
+                .withData("n", view.ring().replicas())
+                .withData("ownersPerPartition", view.ring().ownersPerPartition())
                 .withData("partitionsBelowN", quorums.belowN())
                 .withData("partitionsLacking", incomplete)
                 .withData("hints", hints)
@@ -55,6 +60,7 @@ public record ClusterCheck(LocalNode node, RingAdmin ringAdmin, AntiEntropy anti
                         && quorums.down().isEmpty()
                         && quorums.readOnly().isEmpty()
                         && quorums.belowN() == 0
+                        && quorums.unwritable() == 0
                         && incomplete == 0)
                 .build();
     }

@@ -13,7 +13,7 @@ import java.util.List;
  * @param partitions Q
  * @param unreadable partitions with fewer than R nodes to read from, fallbacks included
  * @param unwritable partitions with fewer than W nodes to write to, fallbacks included
- * @param belowN partitions with fewer than N live owners
+ * @param belowN partitions with an owner that is not live
  * @param suspects members of the settled or the next ring that are suspected, in order of id
  * @param down members that are down, in order of id
  * @param readOnly members that are up but whose disk takes no writes, in order of id
@@ -36,7 +36,7 @@ record QuorumAvailability(
             PreferenceList reads = view.forReads(partition);
             unreadable += reads.entries().size() < r ? 1 : 0;
             unwritable += view.forWrites(partition).entries().size() < w ? 1 : 0;
-            belowN += reads.primaryCount() < view.ring().replicas() ? 1 : 0;
+            belowN += reads.primaryCount() < view.ring().ownersPerPartition() ? 1 : 0;
         }
         List<NodeId> suspects = new ArrayList<>();
         List<NodeId> down = new ArrayList<>();

@@ -2,6 +2,7 @@ package dev.gramme.model.bucket;
 
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.ConflictPolicy;
 import java.util.Comparator;
 import java.util.List;
@@ -13,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The settings of a bucket, which are the same on every node. Each {@link Property} merges on its own.
  *
- * @param r the default R of its gets, 1 to N
- * @param w the default W of its puts, 1 to N
+ * @param r as stored: 1 to N, or {@link #DEFAULT_QUORUM}. Requests use {@link #readQuorum}, because the number counts
+ *     only if it {@linkplain #isChosen was chosen}. Otherwise it is there for members from before format 15
+ * @param w likewise; requests use {@link #writeQuorum}
  * @param ttlSeconds the time to live of values whose put does not set one, 1 to {@link TimeToLive#MAX_SECONDS}; 0 if
  *     they never expire
  * @param resolvesToLatest whether reads return the latest of several siblings by default, and not all of them
@@ -39,6 +41,9 @@ public record BucketProperties(
         @Nullable ChangeStream stream,
         long time,
         List<Long> times) {
+    /** Stands for an R or W that follows the cluster's default. */
+    public static final int DEFAULT_QUORUM = 0;
+
     /** The parts that can be set on their own. Of two values, the one that was set later holds. */
     public enum Property {
         POLICY,
@@ -69,8 +74,41 @@ public record BucketProperties(
 
     /** Returns the defaults: R = W = 2, or 1 if N is 1, and siblings are kept. */
     public static BucketProperties defaults(String bucket, int replicas) {
-        int quorum = Math.min(2, replicas);
+        int quorum = defaultQuorum(replicas);
         return new BucketProperties(bucket, ConflictPolicy.SIBLINGS, quorum, quorum, 0);
+    }
+
+    /** It follows N and not the owners, so a ring that has shrunk to one member acknowledges no single copy. */
+    public static int defaultQuorum(int replicas) {
+        return Math.min(2, replicas);
+    }
+
+    /** Returns what becomes of a chosen R or W in another cluster. If that has no choice, it gets the default. */
+    public static int fitQuorum(int chosen, int replicas) {
+        return chosen > replicas && replicas == 1 ? DEFAULT_QUORUM : Math.min(chosen, replicas);
+    }
+
+    /** Whether a client has set {@link Property#R} or {@link Property#W} to a number that counts. */
+    public boolean isChosen(Property quorum) {
+        return !usesMajorities() && timeOf(quorum) > 0 && (quorum == Property.R ? r : w) != DEFAULT_QUORUM;
+    }
+
+    /** Returns the R of requests that set none. */
+    public int readQuorum(Ring ring) {
+        return isChosen(Property.R) ? r : quorumUnlessChosen(ring);
+    }
+
+    /** Returns the W of requests that set none. */
+    public int writeQuorum(Ring ring) {
+        return isChosen(Property.W) ? w : quorumUnlessChosen(ring);
+    }
+
+    private int quorumUnlessChosen(Ring ring) {
+        return usesMajorities() ? ring.majority() : defaultQuorum(ring.replicas());
+    }
+
+    private boolean usesMajorities() {
+        return policy == ConflictPolicy.STRONG || table != null;
     }
 
     public BucketProperties withRecords() {
@@ -156,7 +194,18 @@ public record BucketProperties(
      */
     public int leastCopies(ClusterView view) {
         boolean isLocalTable = view.sites().areApart() && table != null && policy == ConflictPolicy.MERGE;
-        return isLocal || isLocalTable ? Math.min(w, view.leastLocalQuorum()) : w;
+        int copies = writeQuorum(view.ring());
+        return isLocal || isLocalTable ? Math.min(copies, view.leastLocalQuorum()) : copies;
+    }
+
+    /** Returns how many owners a read must ask to meet every write that has {@link #leastCopies}. */
+    public int ownersToMeetWrites(ClusterView view) {
+        return Math.max(1, view.ring().ownersPerPartition() - leastCopies(view) + 1);
+    }
+
+    /** Whether R or W has been set back to the default, which members from before format 15 can't store. */
+    public boolean hasResetQuorum() {
+        return r == DEFAULT_QUORUM || w == DEFAULT_QUORUM;
     }
 
     public long timeOf(Property property) {

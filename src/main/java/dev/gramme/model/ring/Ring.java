@@ -85,6 +85,20 @@ public final class Ring {
         return replicas;
     }
 
+    /** Returns how many owners each partition has. Whatever counts owners starts from this, and not from N. */
+    public int ownersPerPartition() {
+        return Math.min(replicas, members.size());
+    }
+
+    /** Returns the smallest majority of a partition's owners. */
+    public int majority() {
+        return majorityOf(ownersPerPartition());
+    }
+
+    public static int majorityOf(int owners) {
+        return owners / 2 + 1;
+    }
+
     /** By id; unmodifiable. */
     public SortedMap<NodeId, RingMember> members() {
         return members;

@@ -6,6 +6,7 @@ import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
 import java.util.HexFormat;
@@ -74,7 +75,7 @@ public final class TableBuckets {
      */
     public static BucketProperties properties(String bucket, Table table, boolean isEmpty, int replicas) {
         ConflictPolicy policy = table.isAlwaysWritable() ? ConflictPolicy.MERGE : ConflictPolicy.STRONG;
-        int majority = replicas / 2 + 1;
+        int majority = Ring.majorityOf(replicas);
         List<Index> indexes = table.indexes().stream()
                 .map(index -> isEmpty ? index.inBucket().built() : index.inBucket())
                 .toList();

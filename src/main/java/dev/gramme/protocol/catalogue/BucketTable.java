@@ -220,10 +220,10 @@ public final class BucketTable {
             return "a bucket's name has 1 to 64 letters, digits, dots, dashes or underscores, not '"
                     + properties.bucket() + "'";
         }
-        if (properties.r() < 1 || properties.r() > replicas) {
+        if (properties.r() < 0 || properties.r() > replicas) {
             return "r must be 1 to N = " + replicas + ", not " + properties.r();
         }
-        if (properties.w() < 1 || properties.w() > replicas) {
+        if (properties.w() < 0 || properties.w() > replicas) {
             return "w must be 1 to N = " + replicas + ", not " + properties.w();
         }
         if (!TimeToLive.isValidForBucket(properties.ttlSeconds())) {

@@ -58,5 +58,8 @@ public final class Formats {
 
     public static final int GMAC_SUBKEYS = 15;
 
+    /** An R or W of a bucket that has been set back to the default. */
+    public static final int DEFAULT_QUORUMS = 15;
+
     private Formats() {}
 }

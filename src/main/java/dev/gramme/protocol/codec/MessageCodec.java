@@ -194,6 +194,9 @@ public final class MessageCodec {
 
     /** Returns the format that every member must understand while a bucket has these properties; 0 for any. */
     public static int formatFor(BucketProperties bucket) {
+        if (bucket.hasResetQuorum()) {
+            return Formats.DEFAULT_QUORUMS;
+        }
         if (bucket.stream() != null) {
             return Formats.CHANGES;
         }

@@ -28,16 +28,17 @@ public record GetRequest(
 
     public static GetRequest of(Requester requester, GetCommand command, EventContext event) {
         Key key = command.key();
-        int bucketR = event.cluster().bucket(key.bucket()).r();
         int partition = event.cluster().partitionOf(key);
         Quorum quorum = command.options().quorum();
         Ring ring = event.cluster().view().ring();
+        int bucketR = event.cluster().bucket(key.bucket()).readQuorum(ring);
+        int r = QuorumRules.effective(
+                command.options().r(), bucketR, quorum, event.cluster().sites(), ring.owners(partition));
         return new GetRequest(
                 requester,
                 key,
                 partition,
-                QuorumRules.effective(
-                        command.options().r(), bucketR, quorum, event.cluster().sites(), ring.owners(partition)),
+                QuorumRules.ofExistingOwners(r, ring),
                 quorum,
                 quorum.isStrict() ? ring.version() : 0,
                 event.nanosIn(command.options().timeoutMillis()));

@@ -12,7 +12,7 @@ import dev.gramme.model.request.SharedChange;
 import dev.gramme.model.request.Terms;
 import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.Key;
-import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.coordinator.put.SharedVersions;
@@ -33,7 +33,8 @@ public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partiti
     public static PutRequest of(ReplyTarget replyTarget, ClientWrite write, EventContext event) {
         BucketProperties bucket = event.cluster().bucket(write.key().bucket());
         int partition = event.cluster().partitionOf(write.key());
-        List<NodeId> owners = event.cluster().view().topology().latest().owners(partition);
+        // A growing ring needs its larger majority before any node reads from it.
+        Ring ring = event.cluster().view().topology().latest();
         return new PutRequest(
                 replyTarget,
                 bucket.policy() == ConflictPolicy.STRONG
@@ -44,10 +45,10 @@ public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partiti
                 partition,
                 QuorumRules.effective(
                         write.options().w(),
-                        bucket.w(),
+                        bucket.writeQuorum(ring),
                         write.options().quorum(),
                         event.cluster().sites(),
-                        owners),
+                        ring.owners(partition)),
                 event.nanosIn(write.options().timeoutMillis()));
     }
 

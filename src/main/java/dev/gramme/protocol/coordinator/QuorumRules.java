@@ -2,6 +2,7 @@ package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Sites;
 import java.util.List;
 
@@ -20,6 +21,12 @@ public final class QuorumRules {
     /** As {@link #effective(int, int)}, but a local quorum needs a majority of this site's {@code owners}. */
     public static int effective(int asked, int bucket, Quorum quorum, Sites sites, List<NodeId> owners) {
         return quorum == Quorum.LOCAL ? sites.majorityOf(owners) : effective(asked, bucket);
+    }
+
+    /** Returns R, but no more than all owners: a ring with fewer members than N has no further copy to read. */
+    public static int ofExistingOwners(int r, Ring ring) {
+        int owners = ring.ownersPerPartition();
+        return owners > 0 && isPossible(r, ring.replicas()) ? Math.min(r, owners) : r;
     }
 
     /** R and W are from 1 to N: there are no more replicas to reply. */

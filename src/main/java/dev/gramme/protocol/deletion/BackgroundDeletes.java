@@ -58,16 +58,6 @@ public final class BackgroundDeletes {
         this.records = new DeleteRecords(client, settings.requestMillis());
     }
 
-    /**
-     * Returns how many owners must list their keys, so that every write that W owners have acknowledged is found.
-     *
-     * @param replicas N
-     * @param members of the ring; a small one has fewer owners than N
-     */
-    public static int ownersToAsk(int replicas, int w, int members) {
-        return Math.min(replicas - w + 1, members);
-    }
-
     /** Begins to look for deletes that this node must carry on. */
     public void start() {
         client.after(settings.retryMillis(), this::look);
@@ -121,7 +111,7 @@ public final class BackgroundDeletes {
     /**
      * Begins a delete, unless there is one with this id already.
      *
-     * @param r from {@link #ownersToAsk}
+     * @param r how many owners must list their keys, so that every acknowledged write is found
      */
     public void begin(String id, KeyRange range, int r, Consumer<DeleteAnswer> then) {
         withRecords(then, entries -> {

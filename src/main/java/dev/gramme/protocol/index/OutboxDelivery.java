@@ -185,8 +185,8 @@ final class OutboxDelivery {
         Key entry = attempt.update.id.entry();
         Key key = Entries.valueOf(entry, ring.partitions());
         List<Index> indexes = event.cluster().bucket(key.bucket()).indexes().all();
-        int majority = ring.owners(attempt.update.id.partition()).size() / 2 + 1;
-        RequestOptions strict = new RequestOptions(majority, 0, true, RequestOptions.DEFAULT_TIMEOUT_MILLIS, null);
+        RequestOptions strict =
+                new RequestOptions(ring.majority(), 0, true, RequestOptions.DEFAULT_TIMEOUT_MILLIS, null);
         reads++;
         store.get(
                 new GetCommand(key, strict),

@@ -186,6 +186,9 @@ final class BucketRegistry {
     }
 
     private static String newestProperty(BucketProperties asked) {
+        if (asked.hasResetQuorum()) {
+            return "resetting r or w to the default";
+        }
         if (asked.isLocal()) {
             return "quorum local";
         }

@@ -77,8 +77,8 @@ public final class BackupContents {
         BucketProperties needed = new BucketProperties(
                         name,
                         isStrong ? ConflictPolicy.STRONG : bucket.policy(),
-                        Math.min(replicas, bucket.r()),
-                        Math.min(replicas, bucket.w()),
+                        BucketProperties.fitQuorum(bucket.r(), replicas),
+                        BucketProperties.fitQuorum(bucket.w(), replicas),
                         bucket.ttlSeconds(),
                         bucket.resolvesToLatest(),
                         0)

@@ -5,6 +5,7 @@ import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.ConflictPolicy;
@@ -116,7 +117,7 @@ public final class RestorePlan {
             notes.add("table " + name + " is left out, because it was deleted after the backup. To get its items back, "
                     + (present == null ? "create the table and " : "") + "add --return-deleted");
         } else if (present == null) {
-            int majority = target.replicas() / 2 + 1;
+            int majority = Ring.majorityOf(target.replicas());
             changes.add(new BucketProperties(bucket, wanted.bucket.policy(), majority, majority, 0)
                     .withRecords()
                     .with(wanted.bucket.indexes())

@@ -3,6 +3,7 @@ package dev.gramme.runtime.beans;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.Index;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import io.smallrye.mutiny.Uni;
@@ -13,6 +14,9 @@ import java.util.SortedMap;
 public interface Buckets {
     /** N, the number of copies of each key. It is the same in all buckets. */
     int replicas();
+
+    /** The cluster as this node sees it, from which the quorums of buckets follow. */
+    ClusterView view();
 
     /** Q, on which the keys of records depend. */
     int partitions();

@@ -13,13 +13,33 @@ const STREAMS = { none: 'Off', keys: 'Changed keys with their current values' };
 const HISTORY = { history: 'Every change with its old and new value' };
 const NUMBERS = ['r', 'w', 'ttlSeconds'];
 
+const defaultQuorum = (n) => Math.min(2, n);
+
+/** Returns 0 for the default. While a member runs an older version, only the number tells. */
+const chosenQuorum = (properties, name) =>
+  properties.chosenQuorums?.includes(name) || properties[name] !== defaultQuorum(properties.n) ? properties[name] : 0;
+
 /** @param chosen the choices in the form that decide which other controls it has */
 export function showSettings(page, properties, chosen = {}) {
-  const saved = { quorum: 'sloppy', changes: 'none', ...properties };
+  const saved = {
+    quorum: 'sloppy',
+    changes: 'none',
+    ...properties,
+    r: chosenQuorum(properties, 'r'),
+    w: chosenQuorum(properties, 'w'),
+  };
   const { conflictPolicy, quorum, n } = { ...saved, ...chosen };
   const choose = (name) => (value) => showSettings(page, properties, { ...chosen, [name]: value });
   const number = (label, name, options) =>
     input(label, name, { type: 'number', value: saved[name], required: true, ...options });
+  const replicas = (label, name) =>
+    input(label, name, {
+      type: 'number',
+      value: saved[name] || '',
+      placeholder: `Default (${defaultQuorum(n)})`,
+      min: 1,
+      max: n,
+    });
   const isStrong = conflictPolicy === 'strong';
   const eventual = () =>
     html`${conflictPolicy === 'siblings' ? select('Reads of a key with siblings return', 'resolve', RESOLVE, saved.resolve) : nothing}
@@ -27,9 +47,7 @@ export function showSettings(page, properties, chosen = {}) {
     ${
       quorum === 'local'
         ? nothing
-        : html`<div class="row">
-            ${number('Read quorum (R)', 'r', { min: 1, max: n })} ${number('Write quorum (W)', 'w', { min: 1, max: n })}
-          </div>`
+        : html`<div class="row">${replicas('Read quorum (R)', 'r')} ${replicas('Write quorum (W)', 'w')}</div>`
     }`;
   page.show(
     html`<form class="panel slim" id="properties" @submit=${page.run((event) => save(page, saved, event.target))}>

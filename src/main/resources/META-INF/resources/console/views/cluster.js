@@ -47,7 +47,8 @@ function leaveIfForbidden(error) {
 
 function view(status, owners, chosen, point) {
   const colours = coloursOf(status.members);
-  const { partitions, replicas, version } = status.ring;
+  const { partitions, version } = status.ring;
+  const replicas = Math.min(status.ring.replicas, status.ring.members.length);
   return html`<h1 class="sr">Cluster</h1>
     ${health(status)} ${sites(status)}
     <div class="cluster">

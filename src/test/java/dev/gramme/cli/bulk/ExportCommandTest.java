@@ -62,7 +62,7 @@ class ExportCommandTest {
         String bucket = uri.split("[/?]", -1)[3];
         if (uri.startsWith("/v1/buckets/")) {
             if (asked.method().equals("PUT")) {
-                properties.put(bucket, new JsonObject(asked.body()));
+                properties.merge(bucket, new JsonObject(asked.body()), JsonObject::mergeIn);
             }
             return Reply.json(new JsonObject("{\"conflictPolicy\":\"siblings\",\"n\":3,\"r\":2,\"w\":2}")
                     .put("bucket", bucket)

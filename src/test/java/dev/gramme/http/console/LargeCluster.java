@@ -149,6 +149,7 @@ public final class LargeCluster implements AutoCloseable {
                                 2,
                                 2,
                                 null,
+                                null,
                                 0,
                                 Bucket.EVENTUAL,
                                 false,

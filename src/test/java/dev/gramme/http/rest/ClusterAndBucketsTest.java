@@ -68,6 +68,15 @@ class ClusterAndBucketsTest {
     }
 
     @Test
+    void quorums_are_defaults_until_they_are_chosen_and_after_a_reset() {
+        String read = setBucket("{\"ttlSeconds\":9}").extract().asString();
+        setBucket(read).body("chosenQuorums", equalTo(null));
+        setBucket(read.replace("\"w\":2", "\"w\":3")).body("chosenQuorums", equalTo(List.of("w")));
+        setBucket("{\"r\":2}").body("chosenQuorums", equalTo(List.of("r", "w")));
+        setBucket("{\"w\":0}").body("chosenQuorums", equalTo(List.of("r"))).body("w", equalTo(2));
+    }
+
+    @Test
     void the_answer_names_the_indexes_that_a_change_has_dropped() {
         setBucket("{\"indexes\":{\"city\":[\"/city\"],\"due\":[\"/due\"]}}").body("droppedIndexes", equalTo(null));
         setBucket("{\"r\":1}").body("droppedIndexes", equalTo(null));
@@ -110,7 +119,7 @@ class ClusterAndBucketsTest {
                 "7",
                 "",
                 "null",
-                "{\"r\":0}",
+                "{\"r\":-1}",
                 "{\"r\":4}",
                 "{\"r\":\"2\"}",
                 "{\"w\":2.5}",

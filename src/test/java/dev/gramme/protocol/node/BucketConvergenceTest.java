@@ -77,10 +77,26 @@ class BucketConvergenceTest {
     @Test
     void impossible_properties_are_refused_with_the_reason() {
         Process first = cluster.start(1);
-        assertObjection(first, "users", 0, 1, "r must be 1 to N = 3, not 0");
+        assertObjection(first, "users", -1, 1, "r must be 1 to N = 3, not -1");
         assertObjection(first, "users", 1, 4, "w must be 1 to N = 3, not 4");
         assertObjection(first, "no/slash", 1, 1, "a bucket's name");
         assertTrue(first.published.isEmpty());
+    }
+
+    @Test
+    void only_the_reset_of_a_quorum_excludes_members_of_format_14() {
+        BucketRegistry registry = new BucketRegistry(3, new TreeMap<>());
+        List<Effect> effects = new ArrayList<>();
+        BucketProperties reset =
+                new BucketProperties("b", ConflictPolicy.SIBLINGS, 2, BucketProperties.DEFAULT_QUORUM, 0);
+        assertTrue(set(registry, BucketProperties.defaults("b", 3), List.of(member(14)), effects));
+
+        assertFalse(set(registry, reset, List.of(member(14)), effects));
+        assertTrue(set(registry, reset, List.of(member(15)), effects));
+
+        assertTrue(registry.objectionTo(member(14)).contains("resetting r or w"));
+        Message changes = registry.takeChanges();
+        assertEquals(changes, MessageCodec.decode(MessageCodec.encode(changes)));
     }
 
     @Test

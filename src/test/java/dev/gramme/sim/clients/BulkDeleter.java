@@ -71,7 +71,7 @@ public final class BulkDeleter {
                 Bytes prefix = Bytes.utf8(
                         random.pick(hasOwnWorkload ? List.of("", "cold", "cold1", "hot") : List.of("cold1", "cold2")));
                 int replicas = cluster.scenario().replicas();
-                int r = BackgroundDeletes.ownersToAsk(replicas, cluster.bucketQuorum(), replicas);
+                int r = replicas - cluster.bucketQuorum() + 1;
                 KeyRange range = cluster.scenario().hasRecords() && random.chance(0.5)
                         ? Lister.someRecords(bucket, random, false)
                         : Lister.keys(bucket, prefix, cluster);

@@ -10,6 +10,7 @@ import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Renewal;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
@@ -141,6 +142,11 @@ final class RestCoordinator implements RequestCoordinator, Buckets, CausalContex
     }
 
     @Override
+    public ClusterView view() {
+        return process.view();
+    }
+
+    @Override
     public int replicas() {
         return cluster.scenario().replicas();
     }
@@ -149,7 +155,7 @@ final class RestCoordinator implements RequestCoordinator, Buckets, CausalContex
     public BucketProperties properties(String bucket) {
         ConflictPolicy policy =
                 bucket.equals(Bucket.LAST_WRITE_WINS) ? ConflictPolicy.LAST_WRITE_WINS : ConflictPolicy.SIBLINGS;
-        return new BucketProperties(bucket, policy, cluster.bucketQuorum(), cluster.bucketQuorum(), 0);
+        return new BucketProperties(bucket, policy, cluster.bucketQuorum(), cluster.bucketQuorum(), 1);
     }
 
     @Override

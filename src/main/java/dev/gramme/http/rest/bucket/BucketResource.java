@@ -1,5 +1,6 @@
 package dev.gramme.http.rest.bucket;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.api.Bucket;
 import dev.gramme.api.Json;
@@ -21,9 +22,12 @@ import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.runtime.beans.AccessKeys;
@@ -41,10 +45,12 @@ import jakarta.ws.rs.core.MediaType;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,7 +62,7 @@ import org.jspecify.annotations.Nullable;
 public class BucketResource {
     private static final int MAX_BODY_BYTES = 64 * 1024;
     /** Fields that an answer has and a request may repeat. Their values are ignored. */
-    private static final Set<String> IGNORED = Set.of("bucket", "n", "droppedIndexes");
+    private static final Set<String> IGNORED = Set.of("bucket", "n", "chosenQuorums", "droppedIndexes");
 
     private final Buckets buckets;
     private final AccessKeys accessKeys;
@@ -100,13 +106,16 @@ public class BucketResource {
             JsonBody.checkType(http.request().getHeader(HttpHeaders.CONTENT_TYPE));
             return AdminBody.readAndLog(http, MAX_BODY_BYTES, limits)
                     .chain(body -> set(current, JsonBody.parse(body)))
-                    .map(set -> Reply.json(200, json(set, buckets.replicas(), droppedIndexes(current, set))))
+                    .map(set -> Reply.json(200, json(set, droppedIndexes(current, set))))
                     .onFailure(IllegalArgumentException.class)
                     .transform(failure -> JsonBody.invalid(String.valueOf(failure.getMessage())));
         });
     }
 
     private Uni<BucketProperties> set(BucketProperties current, ObjectNode change) {
+        if (change.has("n")) {
+            dropRepeatedDefaults(current, change);
+        }
         BucketProperties wanted = changed(current, change);
         Set<Property> named = named(change);
         if (TableBuckets.isReserved(current.bucket())) {
@@ -136,6 +145,23 @@ public class BucketResource {
                         : Uni.createFrom().voidItem());
     }
 
+    /** A client that sends back a bucket as it has read it does not choose the quorums that it leaves alone. */
+    private void dropRepeatedDefaults(BucketProperties current, ObjectNode change) {
+        JsonNode shown = Json.tree(json(current));
+        for (String name : List.of("r", "w")) {
+            if (!chosenQuorums(current).contains(name) && shown.path(name).equals(change.get(name))) {
+                change.remove(name);
+            }
+        }
+    }
+
+    private static List<String> chosenQuorums(BucketProperties properties) {
+        return Stream.of(Property.R, Property.W)
+                .filter(properties::isChosen)
+                .map(quorum -> quorum.name().toLowerCase(Locale.ROOT))
+                .toList();
+    }
+
     private static Set<Property> named(ObjectNode change) {
         Set<Property> named = EnumSet.allOf(Property.class);
         named.removeIf(property -> !change.has(
@@ -162,7 +188,10 @@ public class BucketResource {
         if (change.hasNonNull("table") && (current.table() == null || current.isRetired())) {
             return restoreTable(bucket, change.path("table").asText());
         }
-        if (json(wanted).equals(json(current))) {
+        Bucket shown = json(current);
+        boolean repeatsQuorums = change.path("r").asInt(shown.r()) == shown.r()
+                && change.path("w").asInt(shown.w()) == shown.w();
+        if (json(wanted).equals(shown) && (repeatsQuorums || current.policy() == ConflictPolicy.STRONG)) {
             return Uni.createFrom().item(current);
         }
         if (current.table() == null && named.isEmpty() && wanted.policy() == current.policy()) {
@@ -196,10 +225,10 @@ public class BucketResource {
                     "the bucket " + current.bucket() + " has records enabled, which can't be undone",
                     "To remove the records, delete them.");
         }
-        int r = quorum("r", wanted.r());
-        int w = quorum("w", wanted.w());
-        // Only listings use these in a strong bucket, and they must meet every write.
-        int majority = buckets.replicas() / 2 + 1;
+        int r = quorum("r", all);
+        int w = quorum("w", all);
+        // Only older members use these in a strong bucket, for listings, which must meet every write.
+        int majority = Ring.majorityOf(buckets.replicas());
         return new BucketProperties(
                 current.bucket(),
                 policy,
@@ -213,7 +242,7 @@ public class BucketResource {
                 isLocal(wanted.quorum()),
                 stream(wanted, change, current.stream()),
                 current.time(),
-                List.of());
+                current.times());
     }
 
     private static @Nullable ChangeStream stream(Bucket wanted, ObjectNode change, @Nullable ChangeStream present) {
@@ -274,11 +303,13 @@ public class BucketResource {
         return resolve == ReadParameters.Resolve.LATEST;
     }
 
-    private int quorum(String name, int number) {
-        if (number >= 1 && number <= buckets.replicas()) {
+    private int quorum(String name, ObjectNode all) {
+        int number = all.path(name).asInt(-1);
+        if (number >= 0 && number <= buckets.replicas()) {
             return number;
         }
-        throw JsonBody.invalid(name + " must be a number from 1 to " + buckets.replicas() + ", not " + number);
+        throw JsonBody.invalid(name + " must be a number from 1 to " + buckets.replicas()
+                + ", or 0 for the default, not " + all.path(name));
     }
 
     /** Either of the fields {@code consistency} and {@code conflictPolicy} makes a bucket strong. */
@@ -306,14 +337,25 @@ public class BucketResource {
     }
 
     private Bucket json(BucketProperties properties) {
-        return json(properties, buckets.replicas());
+        return json(properties, List.of());
     }
 
-    public static Bucket json(BucketProperties properties, int replicas) {
-        return json(properties, replicas, List.of());
+    private Bucket json(BucketProperties properties, List<String> droppedIndexes) {
+        ClusterView view = buckets.view();
+        List<String> chosen = chosenQuorums(properties);
+        // A client may send the answer back to an older member, which refuses fields that it does not know.
+        boolean isShown = !chosen.isEmpty()
+                && view.nodesNotUnderstanding(Formats.DEFAULT_QUORUMS).isEmpty();
+        return json(properties, view.ring(), isShown ? chosen : null, droppedIndexes);
     }
 
-    private static Bucket json(BucketProperties properties, int replicas, List<String> droppedIndexes) {
+    /** Returns a bucket as a backup has it. That always says which quorums were chosen, also if none was. */
+    public static Bucket forBackup(BucketProperties properties, Ring ring) {
+        return json(properties, ring, chosenQuorums(properties), List.of());
+    }
+
+    private static Bucket json(
+            BucketProperties properties, Ring ring, @Nullable List<String> chosenQuorums, List<String> droppedIndexes) {
         TableDefinition table = properties.table();
         ChangeStream stream = properties.stream();
         Map<String, List<String>> fields = new TreeMap<>();
@@ -322,9 +364,10 @@ public class BucketResource {
                 properties.bucket(),
                 properties.policy().text(),
                 ReadParameters.Resolve.of(properties.resolvesToLatest()).text,
-                replicas,
-                properties.r(),
-                properties.w(),
+                ring.replicas(),
+                properties.readQuorum(ring),
+                properties.writeQuorum(ring),
+                chosenQuorums,
                 properties.isLocal() ? Quorum.LOCAL.text() : null,
                 properties.ttlSeconds(),
                 properties.policy() == ConflictPolicy.STRONG ? Bucket.STRONG : Bucket.EVENTUAL,

@@ -133,7 +133,8 @@ public class BackupResource {
                 backups.promisedFences(),
                 owned,
                 buckets.catalogue().list(Catalogue.Kind.USED).stream()
-                        .map(each -> BucketResource.json(each, buckets.replicas()))
+                        .map(each ->
+                                BucketResource.forBackup(each, buckets.view().ring()))
                         .toList(),
                 roots,
                 backups.millisSinceTransaction());

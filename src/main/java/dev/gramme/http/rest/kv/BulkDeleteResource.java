@@ -127,10 +127,7 @@ public class BulkDeleteResource {
                 : new KeyRange(bucket, prefix(query, limits.keyBytes()), Bytes.EMPTY).in(buckets.properties(bucket));
         Client.check(http, bucket, range.prefix(), Right.WRITE, Right.READ);
         Bytes idempotencyKey = idempotencyKeys.of(http.request().getHeader(IdempotencyKeys.HEADER));
-        int r = BackgroundDeletes.ownersToAsk(
-                buckets.replicas(),
-                buckets.properties(bucket).leastCopies(ring.view()),
-                ring.view().ring().members().size());
+        int r = buckets.properties(bucket).ownersToMeetWrites(ring.view());
         return deletes.begin(IdempotencyKeys.nameFor(bucket, idempotencyKey), range, r)
                 .map(answer -> reply(http, answer, bucket, 202, idempotencyKey));
     }

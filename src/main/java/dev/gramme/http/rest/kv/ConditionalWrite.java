@@ -69,7 +69,8 @@ record ConditionalWrite(
         }
         RetriedWrite retried = RetriedWrite.find(command, read.versions());
         if (retried != null) {
-            int w = buckets.properties(command.key().bucket()).w();
+            int w = buckets.properties(command.key().bucket())
+                    .writeQuorum(buckets.view().topology().latest());
             return coordinator
                     .renew(retried.keeping(read))
                     .map(kept -> KvReplies.of(retried.outcome(kept, w), command, uri, contexts, done));

@@ -203,7 +203,7 @@ public record DocumentWrites(
             }
             RequestOptions asked = command.options();
             // So many replicas that one of them has the change. With several sites, this site's have answered first.
-            int r = Math.max(asked.r(), Math.max(1, buckets.replicas() + 1 - written.acks()));
+            int r = Math.max(asked.r(), Math.max(1, buckets.view().ring().ownersPerPartition() + 1 - written.acks()));
             RequestOptions options =
                     new RequestOptions(r, 0, asked.strict(), asked.timeoutMillis(), written.coordinator());
             if (asked.quorum() == Quorum.LOCAL || (buckets.spanSites() && !asked.strict())) {

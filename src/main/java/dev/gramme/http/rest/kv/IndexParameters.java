@@ -8,6 +8,7 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.index.IndexQuery;
 import java.util.Base64;
@@ -36,7 +37,7 @@ record IndexParameters(
     }
 
     /** @param text as in the request line, not decoded */
-    static IndexParameters parse(String text, BucketProperties bucket, int replicas) {
+    static IndexParameters parse(String text, BucketProperties bucket, Ring ring) {
         RangeParameters given = new RangeParameters(text, NAMES, Integer.MAX_VALUE);
         Index index = index(given, bucket);
         if (given.text("equals") == null) {
@@ -59,15 +60,15 @@ record IndexParameters(
                         ? ListPosition.MAX_LIMIT
                         : RequestOptionsParser.number("limit", limit, 1, ListPosition.MAX_LIMIT),
                 ValueForm.parse(given.text("values")),
-                options(given.others(), bucket, replicas),
+                options(given.others(), bucket, ring),
                 new RangeParameters(text, Set.of(AFTER), Integer.MAX_VALUE).others());
     }
 
     /** Entries are stored on a majority of their owners, whatever the bucket's W, so a strict query needs no more. */
-    private static RequestOptions options(String query, BucketProperties bucket, int replicas) {
-        RequestOptions asked = RequestOptionsParser.parse(query, bucket, replicas, null);
+    private static RequestOptions options(String query, BucketProperties bucket, Ring ring) {
+        RequestOptions asked = RequestOptionsParser.parse(query, bucket, ring.replicas(), null);
         return asked.quorum() == Quorum.STRICT && asked.r() == 0
-                ? new RequestOptions(replicas / 2 + 1, 0, true, asked.timeoutMillis(), null)
+                ? new RequestOptions(ring.majority(), 0, true, asked.timeoutMillis(), null)
                 : asked;
     }
 

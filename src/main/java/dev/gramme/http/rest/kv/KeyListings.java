@@ -66,7 +66,9 @@ public record KeyListings(
         // An index finds any key, and a link tells of the last one that was looked at.
         Client.check(http, bucket, Bytes.EMPTY, Right.READ);
         IndexParameters asked = IndexParameters.parse(
-                String.valueOf(http.request().query()), buckets.properties(bucket), buckets.replicas());
+                String.valueOf(http.request().query()),
+                buckets.properties(bucket),
+                buckets.view().ring());
         return builds.partitionsDone(bucket, asked.query().index())
                 .invoke(done -> refuseUnlessBuilt(asked.query().index(), done))
                 .chain(() -> new IndexListing(coordinator, buckets.partitions(), asked).read())

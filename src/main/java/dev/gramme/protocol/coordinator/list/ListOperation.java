@@ -12,6 +12,7 @@ import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.Formats;
@@ -141,7 +142,7 @@ public final class ListOperation extends Operation {
         if (cluster.bucket(keys.range().bucket()).policy() != ConflictPolicy.STRONG) {
             return keys;
         }
-        int majority = cluster.view().ring().owners(keys.partition()).size() / 2 + 1;
+        int majority = cluster.view().ring().majority();
         RequestOptions asked = keys.options();
         RequestOptions strict = new RequestOptions(majority, 0, true, asked.timeoutMillis(), asked.preferred());
         return new ListCommand.Keys(keys.partition(), keys.range(), keys.limit(), keys.values(), strict);
@@ -151,17 +152,14 @@ public final class ListOperation extends Operation {
         return switch (command) {
             case ListCommand.Keys keys -> {
                 BucketProperties bucket = cluster.bucket(keys.range().bucket());
-                // A strict listing asks so many owners that one of them has each acknowledged write.
-                int r = keys.options().quorum() == Quorum.STRICT
-                        ? Math.max(
-                                bucket.r(), cluster.view().ring().replicas() - bucket.leastCopies(cluster.view()) + 1)
-                        : bucket.r();
-                yield QuorumRules.effective(
-                        keys.options().r(),
-                        r,
-                        keys.options().quorum(),
-                        cluster.sites(),
-                        cluster.view().ring().owners(keys.partition()));
+                Ring ring = cluster.view().ring();
+                Quorum quorum = keys.options().quorum();
+                int bucketR = quorum == Quorum.STRICT
+                        ? Math.max(bucket.readQuorum(ring), bucket.ownersToMeetWrites(cluster.view()))
+                        : bucket.readQuorum(ring);
+                int r = QuorumRules.effective(
+                        keys.options().r(), bucketR, quorum, cluster.sites(), ring.owners(keys.partition()));
+                yield QuorumRules.ofExistingOwners(r, ring);
             }
             case ListCommand.Buckets ignored -> 1;
         };

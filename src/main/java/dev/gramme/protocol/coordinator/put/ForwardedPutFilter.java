@@ -64,7 +64,9 @@ public final class ForwardedPutFilter {
             return false;
         }
         event.out().count(MetricEvent.FORMER_LIFE_REFUSED);
-        int bucketW = event.cluster().bucket(message.key().bucket()).w();
+        int bucketW = event.cluster()
+                .bucket(message.key().bucket())
+                .writeQuorum(event.cluster().view().topology().latest());
         PutOutcome.Indeterminate unknown = new PutOutcome.Indeterminate(
                 0,
                 QuorumRules.effective(message.command().options().w(), bucketW),

@@ -197,13 +197,10 @@ public final class RestoreOperation {
         };
         inFlight++;
         if (page.options.isCheck()) {
-            // A ring may have fewer members than R.
-            int r = Math.min(
-                    context.cluster().bucket(key.bucket()).r(),
-                    context.cluster().view().ring().members().size());
-            RequestOptions options = new RequestOptions(r, 0, false, RequestOptions.DEFAULT_TIMEOUT_MILLIS, null);
             coordinator.get(
-                    read -> ended.accept(checked(key, restore, read, context)), new GetCommand(key, options), context);
+                    read -> ended.accept(checked(key, restore, read, context)),
+                    new GetCommand(key, RequestOptions.DEFAULT),
+                    context);
         } else {
             coordinator.put(
                     written -> ended.accept(outcomeOf(key, written)),

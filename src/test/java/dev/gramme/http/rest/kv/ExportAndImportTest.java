@@ -174,6 +174,24 @@ class ExportAndImportTest {
     }
 
     @Test
+    void an_import_sets_only_the_quorums_that_were_chosen() {
+        gramme("bucket", "set", "b", "--r", "2", "--ttl", "60");
+        gramme("bucket", "set", "copy", "--index", "city=/city");
+
+        gramme("import", export().toString(), "--bucket", "copy");
+
+        assertThat(gramme("bucket", "get", "copy").out()).contains("chosenQuorums=[\"r\"]", "ttlSeconds=60", "/city");
+    }
+
+    @Test
+    void an_import_warns_of_a_quorum_below_the_default() {
+        gramme("bucket", "set", "b", "--w", "1");
+
+        assertThat(gramme("import", export().toString(), "--bucket", "copy").err())
+                .contains("w=1, which is below the default");
+    }
+
+    @Test
     void the_lines_of_an_export_are_a_batch() {
         gramme("bucket", "set", "b", "--ttl", "60");
 

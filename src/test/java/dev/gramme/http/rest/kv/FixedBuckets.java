@@ -2,6 +2,7 @@ package dev.gramme.http.rest.kv;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Index;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.runtime.beans.Buckets;
 import io.smallrye.mutiny.Uni;
@@ -11,6 +12,11 @@ import java.util.SortedMap;
 
 /** Buckets with the default properties, for parsers that ask for nothing else. */
 record FixedBuckets(int replicas, int partitions) implements Buckets {
+    @Override
+    public ClusterView view() {
+        throw new UnsupportedOperationException("these buckets belong to no cluster");
+    }
+
     @Override
     public boolean spanSites() {
         return false;

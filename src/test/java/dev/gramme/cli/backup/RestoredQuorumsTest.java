@@ -1,0 +1,61 @@
+package dev.gramme.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.api.Bucket;
+import dev.gramme.api.Json;
+import dev.gramme.http.rest.bucket.BucketResource;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.node.MiniCluster;
+import dev.gramme.protocol.restore.BackupContents;
+import dev.gramme.protocol.restore.KnownBuckets;
+import dev.gramme.protocol.restore.RestorePlan;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Restores a bucket into a cluster with N = 3. */
+class RestoredQuorumsTest {
+    private final KnownBuckets target = new KnownBuckets(List.of(), bucket -> false);
+
+    private RestorePlan plan(Bucket bucket) {
+        BackupContents contents =
+                new BackupContents(RestoreTarget.properties(List.of(bucket)).values());
+        return new RestorePlan(contents, target, List.of(), false);
+    }
+
+    @Test
+    void quorums_that_nobody_chose_stay_defaults() throws IOException {
+        BucketProperties alone = new BucketProperties("b", ConflictPolicy.MERGE, 1, 1, 7)
+                .only(Set.of(BucketProperties.Property.POLICY), 1);
+        Bucket bucket =
+                Json.read(Json.write(BucketResource.forBackup(alone, new MiniCluster(1, 1).ring)), Bucket.class);
+
+        assertThat(plan(bucket).changes()).containsExactly(new BucketProperties("b", ConflictPolicy.MERGE, 0, 0, 0));
+        assertThat(QuorumWarnings.of(List.of(bucket), plan(bucket), target)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "n":1,"r":1,"w":1                       | 0 | before version 0.5
+            "n":1,"r":1,"w":1,"chosenQuorums":["w"] | 1 | r + w no longer exceeds N
+            "n":6,"r":2,"w":4                       | 3 | gets r=2 and w=3 of N = 3
+            "n":6,"r":2,"w":2,"chosenQuorums":["w"] | 2 | w had been set explicitly
+            """)
+    void chosen_and_doubtful_quorums_get_a_warning(String fields, int storedW, String warning) throws IOException {
+        String json = "{\"bucket\":\"b\",\"conflictPolicy\":\"merge\"," + fields + "}";
+        Bucket bucket = Json.read(json.getBytes(StandardCharsets.UTF_8), Bucket.class);
+
+        assertThat(plan(bucket).changes())
+                .containsExactly(new BucketProperties("b", ConflictPolicy.MERGE, 0, storedW, 0));
+        assertThat(QuorumWarnings.of(List.of(bucket), plan(bucket), target))
+                .singleElement()
+                .asString()
+                .contains(warning);
+    }
+}
