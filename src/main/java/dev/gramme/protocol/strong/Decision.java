@@ -1,6 +1,7 @@
 package dev.gramme.protocol.strong;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.document.PlainDocument;
 import dev.gramme.model.document.RefusedChangeException;
@@ -115,6 +116,9 @@ public final class Decision {
             case Action.Put put -> writeOnce(command, () -> put(put, command));
             case Action.Patch patch -> writeOnce(command, () -> patch(patch, command));
             case Action.ItemChange change -> writeOnce(command, () -> changeItem(change, command));
+            case Action.Restore restore
+            when command.key().bucket().equals(Catalogue.TRANSACTIONS) ->
+                restoreTransaction(versionOf(restore.state()));
             case Action.Restore restore ->
                 lock != null ? LOCKED : unsent.isFull(current) ? UnsentChanges.FULL : restore(restore);
             case Action.Lock asked -> lock(asked, ((Terms) command.mode()).isShown());
@@ -160,6 +164,7 @@ public final class Decision {
             lock = null;
             if (release.content() != null) {
                 replace(release.lock(), release.content(), time);
+                requests.committed(current.time());
             }
             deleteIfExpired();
         }
@@ -182,7 +187,8 @@ public final class Decision {
         }
         Register backedUp = Register.of(restore.state());
         boolean hasHigherBallot = accepted != null && backedUp.accepted().isAbove(accepted);
-        if (RestoredVersions.replaces(restore, current, hasHigherBallot, wallMillis)) {
+        boolean isSuccessor = hasHigherBallot || RestoredVersions.follows(restore.state(), current, requests.encode());
+        if (RestoredVersions.replaces(restore, current, isSuccessor, wallMillis)) {
             change(RestoredVersions.restored(versionOf(restore.state()), current), false);
             RecentRequests restored = new RecentRequests(backedUp.requests(), wallMillis);
             if (hasHigherBallot && !restore.isForeign()) {
@@ -195,6 +201,17 @@ public final class Decision {
             deleteIfExpired();
         }
         return written(current, false);
+    }
+
+    /**
+     * Restores the record of a transaction that has ended. Times do not matter here: a tombstone only says that some
+     * attempt was aborted. An attempt that is still running has a record without an expiry, and must end first.
+     */
+    private PutOutcome restoreTransaction(Version ended) {
+        if (!hasValue()) {
+            change(RestoredVersions.restored(ended, current), false);
+        }
+        return hasValue() && current.content().expiresMillis() == 0 ? LOCKED : written(current, false);
     }
 
     /** Runs {@code write} if the command's conditions hold, unless an earlier attempt has decided its outcome. */

@@ -7,6 +7,7 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.Terms;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ReplacedWrite;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -23,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each entry has 16 bytes: the hash of the idempotency key (8), the time in seconds since the epoch (4), a digest of
  * the request (3), and its result (1). The oldest entry comes first, after the {@link RecentAnswers}.
+ *
+ * <p>One entry stands for the last transaction that wrote the key, and has the time of that version in place of a hash.
+ * No request matches it, so older versions of Gramme keep it without understanding it.
  */
 final class RecentRequests {
     static final int ALL_SECONDS = 15;
@@ -32,6 +36,8 @@ final class RecentRequests {
     private static final int LASTING_SECONDS = 86_400;
     private static final int ENTRY_BYTES = 16;
     private static final int DIGEST_MASK = 0xFFFFFF;
+    /** The last byte of a transaction's entry. */
+    private static final byte COMMITTED = 0x7F;
 
     /** The order of the constants is part of the stored format. */
     enum Result {
@@ -105,6 +111,39 @@ final class RecentRequests {
         long keyHash = ReplacedWrite.hash(command.action().idempotencyKey());
         answers.add(keyHash, nowSeconds, answer);
         entries.int64(keyHash).int32(nowSeconds).int32(digest(command, result) << Byte.SIZE | result.ordinal());
+    }
+
+    /** Notes the version that a transaction has written, in place of that of an earlier transaction. */
+    void committed(long versionTime) {
+        ByteWriter others = new ByteWriter(entries.size() + ENTRY_BYTES);
+        for (int at = 0; at < entries.size(); at += ENTRY_BYTES) {
+            if (entries.array()[at + ENTRY_BYTES - 1] != COMMITTED) {
+                others.raw(entries.array(), at, ENTRY_BYTES);
+            }
+        }
+        entries = others.int64(versionTime).int32(nowSeconds).int32(COMMITTED);
+    }
+
+    /** Returns the writes among encoded requests, however old they are by now. */
+    static WriteHistory historyOf(Bytes encoded) {
+        int start = RecentAnswers.rowsIn(encoded.array()) * ENTRY_BYTES;
+        ByteReader in = new ByteReader(encoded.array(), start, encoded.size() - start);
+        boolean mayHaveForgotten = in.remaining() >= LASTING * ENTRY_BYTES;
+        List<WriteHistory.Write> writes = new ArrayList<>();
+        long committedTime = 0;
+        long oldestSeconds = Long.MAX_VALUE;
+        while (in.remaining() >= ENTRY_BYTES) {
+            long hashOrTime = in.int64("hash");
+            long seconds = Integer.toUnsignedLong(in.int32("time"));
+            byte result = (byte) in.int32("digest and result");
+            oldestSeconds = Math.min(oldestSeconds, seconds);
+            if (result == COMMITTED) {
+                committedTime = Math.max(committedTime, hashOrTime);
+            } else if (result == Result.DONE.ordinal()) {
+                writes.add(new WriteHistory.Write(hashOrTime, seconds));
+            }
+        }
+        return new WriteHistory(writes, committedTime, mayHaveForgotten ? oldestSeconds : 0);
     }
 
     /** Also remembers the requests of the key in a backup, so that their retries do not act a second time. */

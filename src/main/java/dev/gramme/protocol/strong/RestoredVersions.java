@@ -6,6 +6,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
 import java.nio.ByteBuffer;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -17,6 +18,10 @@ import java.util.TreeMap;
  * many writes. The time of a version rises without a write as well: when a value expires, when a tombstone has to
  * outlive a refusal, and when a version is restored. Such a version carries the time of its write along, a restored one
  * in place of its idempotency key and a tombstone in its metadata. Older nodes keep both without understanding them.
+ *
+ * <p>The cluster's own backup may have caught a proposal that then lost against a rival with an earlier time. So within
+ * the limit of clock drift, a later time is not enough: the backup's version must {@linkplain #follows follow} the
+ * current one, or have a higher ballot.
  */
 public final class RestoredVersions {
     private static final String WRITTEN = "written";
@@ -29,20 +34,51 @@ public final class RestoredVersions {
     /**
      * Whether the version in the backup replaces the current one.
      *
-     * @param hasHigherBallot whether the backup's state was accepted at a higher ballot than the current one
+     * @param isSuccessor whether the two versions are known not to be rivals
      */
-    public static boolean replaces(Action.Restore restore, Version current, boolean hasHigherBallot, long wallMillis) {
+    public static boolean replaces(Action.Restore restore, Version current, boolean isSuccessor, long wallMillis) {
         Version backedUp = Decision.versionOf(restore.state());
         long lead = writtenTime(backedUp) - writtenTime(current);
         boolean isRenewed = lead == 0
                 && backedUp.content().expiresMillis()
                         > Math.max(wallMillis, current.content().expiresMillis());
-        // The cluster's own backup may have caught a proposal that then lost against a rival with an earlier time.
         boolean mayHaveLost = !restore.isForeign()
-                && !hasHigherBallot
+                && !isSuccessor
                 && !isRestored(current)
                 && HybridLogicalClock.millis(lead) <= HybridLogicalClock.MAX_DRIFT_MILLIS;
         return (lead > 0 || isRenewed) && (!mayHaveLost || current.dot().equals(Register.NEVER_WRITTEN));
+    }
+
+    /**
+     * Whether a later version in a backup was built on the current one, or was certainly decided. In neither case has
+     * it lost against the current one.
+     *
+     * @param requests the encoded requests of the current state
+     */
+    static boolean follows(VersionSet backup, Version current, Bytes requests) {
+        WriteHistory there = RecentRequests.historyOf(Register.of(backup).requests());
+        WriteHistory here = RecentRequests.historyOf(requests);
+        // A transaction writes only after its commit, so no rival can take the place of its version.
+        if (writtenTime(current) <= there.committedTime()) {
+            return true;
+        }
+        Version backedUp = Decision.versionOf(backup);
+        Bytes backedUpWrite = backedUp.content().idempotencyKey();
+        // An undecided proposal remembers its write. This one is older, or is that of a transaction in version 0.4.
+        if (!backedUpWrite.isEmpty()
+                && !isRestored(backedUp)
+                && !there.contains(backedUpWrite)
+                && !backedUp.dot().equals(current.dot())) {
+            return true;
+        }
+        if (writtenTime(current) == here.committedTime()) {
+            return there.hasForgotten(here.committedTime()) && there.sharesNoWriteWith(here);
+        }
+        Bytes currentWrite = current.content().idempotencyKey();
+        boolean hasExpired = currentWrite.isEmpty() && current.content().tombstone();
+        return (hasExpired || there.contains(currentWrite) || there.hasForgotten(writtenTime(current)))
+                && (here.committedTime() <= there.committedTime() || there.hasForgotten(here.committedTime()))
+                && there.continues(here);
     }
 
     /** Returns the backup's version as the successor of the current one. It keeps its dot, and so its ETag. */
@@ -74,7 +110,7 @@ public final class RestoredVersions {
     }
 
     /** Returns the hybrid logical time at which a client wrote the version; 0 if none did. */
-    private static long writtenTime(Version version) {
+    public static long writtenTime(Version version) {
         Content content = version.content();
         if (version.dot().equals(Register.NEVER_WRITTEN)) {
             return 0;

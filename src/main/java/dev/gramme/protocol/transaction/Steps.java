@@ -147,9 +147,14 @@ final class Steps {
 
     /** @param otherwise receives the first outcome of a release that may not have happened */
     void release(List<TransactionRecord.Release> releases, Runnable then, Consumer<PutOutcome> otherwise) {
+        release(releases, 0, then, otherwise);
+    }
+
+    private void release(
+            List<TransactionRecord.Release> releases, long time, Runnable then, Consumer<PutOutcome> otherwise) {
         all(
                 releases,
-                (release, done) -> send(release.key(), release.action(), Terms.NONE, 0, done),
+                (release, done) -> send(release.key(), release.action(), Terms.NONE, time, done),
                 outcomes -> outcomes.stream()
                         .filter(outcome -> !(outcome instanceof PutOutcome.Written))
                         .findFirst()
@@ -159,8 +164,10 @@ final class Steps {
     /** Makes the releases of a record that is no longer open. {@code then} need not wait for the record's end. */
     void finish(TransactionRecord.Stored stored, Runnable then, Consumer<PutOutcome> otherwise) {
         TransactionRecord record = stored.record();
+        // The values get the time of the commit. Otherwise a recovery on an older disk would outdate a later backup.
         release(
                 record.releases(),
+                stored.time(),
                 () -> {
                     if (record.state() == TransactionRecord.State.DECIDED) {
                         afterwards()

@@ -77,7 +77,7 @@ public record TransactionRecord(
                 : new PutOutcome.Failed(((PutOutcome.Failed) outcome).failure(), "");
     }
 
-    TransactionRecord ended() {
+    public TransactionRecord ended() {
         return new TransactionRecord(State.ENDED, digest, attempt, outcomes, List.of());
     }
 
@@ -87,7 +87,7 @@ public record TransactionRecord(
     }
 
     /** @param rememberedMillis how long the record stays once it has ended */
-    Content encode(long rememberedMillis, long wallMillis) {
+    public Content encode(long rememberedMillis, long wallMillis) {
         ByteWriter out = new ByteWriter(256)
                 .count(state.ordinal())
                 .varint(rememberedMillis)
@@ -102,9 +102,13 @@ public record TransactionRecord(
                 .withExpiry(state == State.ENDED ? Math.max(1, wallMillis + rememberedMillis) : 0);
     }
 
-    /** A record as one version of its key has it. */
-    record Stored(Key key, Dot version, long rememberedMillis, TransactionRecord record) {
-        static Stored decode(Key key, Version version) {
+    /**
+     * A record as one version of its key has it.
+     *
+     * @param time hybrid logical time of that version
+     */
+    public record Stored(Key key, Dot version, long time, long rememberedMillis, TransactionRecord record) {
+        public static Stored decode(Key key, Version version) {
             ByteReader in = new ByteReader(version.content().value());
             in.u8("a transaction's state");
             long rememberedMillis = in.varint("the time to remember");
@@ -120,7 +124,7 @@ public record TransactionRecord(
             }
             TransactionRecord record =
                     new TransactionRecord(stateOf(version.content()), digest, attempt, outcomes, releases);
-            return new Stored(key, version.dot(), rememberedMillis, record);
+            return new Stored(key, version.dot(), version.time(), rememberedMillis, record);
         }
     }
 }

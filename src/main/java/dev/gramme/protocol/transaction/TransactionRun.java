@@ -222,7 +222,8 @@ final class TransactionRun {
         steps.write(record, attempt, decided, transaction.rememberedMillis(), outcome -> {
             if (outcome instanceof PutOutcome.Written written) {
                 finishOwn(
-                        new TransactionRecord.Stored(record, written.dot(), transaction.rememberedMillis(), decided),
+                        new TransactionRecord.Stored(
+                                record, written.dot(), written.time(), transaction.rememberedMillis(), decided),
                         outcomes);
             } else if (!Steps.isRefused(outcome, Failure.CONDITION_FAILED)) {
                 // The locks must stay, because the decision may still appear.

@@ -16,8 +16,13 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Of a strong key and its version in a backup, the one that was written later stays. */
 class RestoredVersionsTest {
@@ -54,6 +59,39 @@ class RestoredVersionsTest {
 
         void delete() {
             run(new Action.Put(Content.delete().withIdempotencyKey(Bytes.utf8("d" + ++counter))), Terms.NONE);
+        }
+
+        /** @param value null for a transaction that only reads, or is aborted */
+        void transact(String value) {
+            PutOutcome lock = run(new Action.Lock(Bytes.utf8("t"), new Dot(8, ++counter), false), Terms.NONE);
+            run(
+                    new Action.Release(((PutOutcome.Written) lock).dot(), value == null ? null : content(value)),
+                    Terms.NONE);
+        }
+
+        void write(String how, String value) {
+            switch (how) {
+                case "put" -> put(value);
+                case "many puts" -> {
+                    IntStream.range(0, 2 * RecentRequests.LASTING).forEach(i -> put(value + i));
+                    put(value);
+                }
+                case "transaction" -> transact(value);
+                case "transaction of 0.4" -> {
+                    Bytes requests = Register.of(state).requests();
+                    transact(value);
+                    state = Register.proposed(
+                            Register.of(state).accepted(), Decision.versionOf(state), requests, null, Bytes.EMPTY);
+                }
+                default -> throw new IllegalArgumentException(how);
+            }
+        }
+
+        void writeNothing() {
+            transact(null);
+            read();
+            run(new Action.Trim(null), Terms.NONE);
+            run(new Action.Put(content("r" + ++counter)), Terms.replacing(new Dot(5, 5)));
         }
 
         void refuseWrite() {
@@ -159,5 +197,79 @@ class RestoredVersionsTest {
         here.run(refused, IF_PRESENT);
 
         assertThat(here.read()).isEqualTo("second");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "put, put",
+        "put, transaction",
+        "transaction, put",
+        "transaction, transaction",
+        "put, many puts",
+        "many puts, put",
+        "transaction, many puts",
+        "put, transaction of 0.4",
+        "transaction of 0.4, transaction of 0.4"
+    })
+    void rounds_that_write_nothing_do_not_make_an_older_value_stay(String older, String newer) {
+        for (long idleMillis : List.of(0L, 3 * 86_400_000L)) {
+            there.state = VersionSet.EMPTY;
+            there.write(older, "older");
+            here.state = there.state;
+            there.write(newer, "newer");
+            wallMillis += idleMillis;
+            here.writeNothing();
+
+            assertThat(here.restore(there.state, false)).isEqualTo("newer");
+        }
+    }
+
+    @Test
+    void a_value_that_has_expired_on_an_older_disk_gives_way_to_its_successor() {
+        there.run(new Action.Put(content("older").withExpiry(wallMillis + 2_500)), Terms.NONE);
+        here.state = there.state;
+        there.put("newer");
+        assertThat(here.read()).isEmpty();
+
+        assertThat(here.restore(there.state, false)).isEqualTo("newer");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "put, put",
+        "put, transaction",
+        "transaction, put",
+        "transaction, transaction",
+        "many puts, put",
+        "put, many puts",
+        "many puts, transaction of 0.4"
+    })
+    void the_proposal_of_an_owner_that_has_missed_a_write_does_not_undo_it(String shared, String missed) {
+        here.write(shared, "shared");
+        there.state = here.state;
+        here.write(missed, "acknowledged");
+        there.put("proposed by a rival");
+        here.writeNothing();
+
+        assertThat(here.restore(there.state, false)).isEqualTo("acknowledged");
+    }
+
+    @Test
+    void a_proposal_with_the_same_writes_in_another_order_is_a_rival() {
+        List.of("shared", "b", "a").forEach(here::put);
+        List.of("shared", "a", "b").forEach(there::put);
+        here.read();
+
+        assertThat(here.restore(there.state, false)).isEqualTo("a");
+    }
+
+    @Test
+    void transactions_do_not_push_a_request_out_of_the_memory_of_its_key() {
+        here.put("retried");
+        IntStream.rangeClosed(1, 200).forEach(i -> here.transact("t" + i));
+
+        here.put("retried");
+
+        assertThat(here.read()).isEqualTo("t200");
     }
 }
