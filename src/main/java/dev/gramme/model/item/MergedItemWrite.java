@@ -87,7 +87,7 @@ public final class MergedItemWrite {
         return store(change.asPatch(call.idempotencyKey()), read, () -> done);
     }
 
-    /** Writes to a majority if it can, and otherwise to any node. */
+    /** Writes to a majority if it can. Otherwise any two nodes suffice, or one that can reach no other. */
     private ItemStep store(Action action, GetOutcome.Read read, Supplier<ItemStep> then) {
         VersionSet seen = read.versions();
         PutCommand command =

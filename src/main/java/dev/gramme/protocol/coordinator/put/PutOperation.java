@@ -71,8 +71,10 @@ final class PutOperation extends Operation implements WriteWaiter {
     static PutOutcome.@Nullable Failed start(PutRequest request, EventContext event, CoordinatorContext context) {
         NodeId self = context.self();
         ClusterView view = event.cluster().view();
-        WritePlan plan =
-                new WritePlan(request.partition(), request.needed(), request.quorum(), self, view, context.latency());
+        SecondCopy secondCopy = SecondCopy.of(
+                request.quorum(), event.cluster().bucket(request.key().bucket()));
+        WritePlan plan = new WritePlan(
+                request.partition(), request.needed(), request.quorum(), secondCopy, self, view, context.latency());
         PutOutcome.Failed refusal = Admission.refusal(request, plan, event, context);
         if (refusal != null) {
             return refusal;

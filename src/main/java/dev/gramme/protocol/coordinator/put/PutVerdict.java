@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Says how a put ends once its coordinator {@code self} has written the version:
  *
  * <ul>
- *   <li>Written: the places of W owners are filled by durable copies.
+ *   <li>Written: the places of W owners are filled by durable copies, and no {@link SecondCopy} is awaited.
  *   <li>Indeterminate: the deadline has passed, or every node that was asked has answered or is down. A node that
  *       refused or did not answer may have the version all the same.
  * </ul>
@@ -22,7 +22,7 @@ record PutVerdict(WritePlan plan, WriteResult.Written version, NodeId self) {
     /** The outcome while there is time left; null if the put is undecided. */
     @Nullable
     PutOutcome outcome(ClusterView view) {
-        if (plan.isWritten()) {
+        if (plan.isWritten() && !plan.awaitsSecondCopy(view)) {
             return written();
         }
         return isAnyAnswerPossible(view) ? null : indeterminate();
@@ -71,10 +71,12 @@ record PutVerdict(WritePlan plan, WriteResult.Written version, NodeId self) {
                 .map(attempt -> attempt.node)
                 .distinct()
                 .toList();
-        String detail = "stored by " + plan.filled() + " of " + plan.needed()
+        // If enough places are filled, the second copy is missing.
+        int needed = plan.isWritten() ? 2 : plan.needed();
+        String detail = "stored by " + plan.filled() + " of " + needed
                 + (plan.quorums().size() > 1 ? " of the old or of the new owners" : " nodes")
                 + (silent.isEmpty() ? "" : ", no answer from " + silent)
                 + "; retry with the same idempotency key";
-        return new PutOutcome.Indeterminate(plan.filled(), plan.needed(), detail);
+        return new PutOutcome.Indeterminate(plan.filled(), needed, detail);
     }
 }

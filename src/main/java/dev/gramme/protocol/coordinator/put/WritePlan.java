@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>Each owner that is up gets the version.
  *   <li>Each {@linkplain Places open place} goes to the next node in its owner's site that is up and can take it.
  *   <li>If fewer than W places are held even then, the nodes of all sites may take them, and then the suspects.
+ *   <li>If one place is enough, another node keeps a hint as a {@link SecondCopy}.
  *   <li>The coordinator keeps a hint for each owner that would not get the version otherwise.
  * </ol>
  *
@@ -33,6 +34,7 @@ public final class WritePlan {
     private final int partition;
     private final int needed;
     private final Quorum quorum;
+    private final SecondCopy secondCopy;
     private final Sites sites;
     private final NodeId self;
     private final PeerLatency latency;
@@ -45,10 +47,18 @@ public final class WritePlan {
     private List<NodeId> owners;
 
     /** Makes the first plan, in which the coordinator {@code self} stores the version too. */
-    WritePlan(int partition, int needed, Quorum quorum, NodeId self, ClusterView view, PeerLatency latency) {
+    WritePlan(
+            int partition,
+            int needed,
+            Quorum quorum,
+            SecondCopy secondCopy,
+            NodeId self,
+            ClusterView view,
+            PeerLatency latency) {
         this.partition = partition;
         this.needed = needed;
         this.quorum = quorum;
+        this.secondCopy = secondCopy;
         this.sites = view.sites();
         this.self = self;
         this.latency = latency;
@@ -106,6 +116,9 @@ public final class WritePlan {
         if (tooFewNodes() != null) {
             choose(view::mayStore, view, true);
         }
+        if (lacksSecondCopy()) {
+            chooseSecondCopy(view);
+        }
         for (NodeId owner : owners) {
             if (!isServed(owner) && find(self, owner) == null) {
                 add(self, owner);
@@ -136,6 +149,61 @@ public final class WritePlan {
                 }
             }
         }
+    }
+
+    /** Asks the nearest node that can take the second copy, unless one that is as near is expected to have it. */
+    private void chooseSecondCopy(ClusterView view) {
+        for (NodeId node : sites.nearFirst(view.walk(partition))) {
+            if (!secondCopy.mayBeAt(node, sites)
+                    || isCopyExpected(other -> sites.isNear(other) || !sites.isNear(node))) {
+                return;
+            }
+            if (!node.equals(self) && firstAt(node) == null && isUsable(node, view::isWritable)) {
+                List<NodeId> others =
+                        owners.stream().filter(owner -> !owner.equals(self)).toList();
+                add(
+                        node,
+                        others.stream()
+                                .filter(owner -> !isServed(owner))
+                                .findFirst()
+                                .orElse(others.getFirst()));
+                return;
+            }
+        }
+    }
+
+    /** Whether one of these nodes, other than the coordinator, has the version or is expected to store it. */
+    private boolean isCopyExpected(Predicate<NodeId> among) {
+        return attempts.stream()
+                .anyMatch(attempt -> attempt.isReliedOn()
+                        && attempt.state != WriteAttempt.State.FORMER_OWNER
+                        && !attempt.node.equals(self)
+                        && among.test(attempt.node));
+    }
+
+    private boolean lacksSecondCopy() {
+        return secondCopy != SecondCopy.NOWHERE && needed() == 1 && owners.size() > 1 && nodesWithCopy() < 2;
+    }
+
+    private long nodesWithCopy() {
+        return attempts.stream()
+                .filter(attempt -> attempt.state == WriteAttempt.State.STORED)
+                .map(attempt -> attempt.node)
+                .distinct()
+                .count();
+    }
+
+    /** Whether the put must not be acknowledged yet, because it is on one disk while another can be reached. */
+    boolean awaitsSecondCopy(ClusterView view) {
+        if (!lacksSecondCopy()) {
+            return false;
+        }
+        Predicate<NodeId> mayHaveIt = node -> !node.equals(self) && secondCopy.mayBeAt(node, sites);
+        return isCopyExpected(mayHaveIt)
+                || view.walk(partition).stream()
+                        .filter(mayHaveIt)
+                        .anyMatch(node ->
+                                view.isWritable(node) && !view.suspects().contains(node));
     }
 
     private boolean isUsable(NodeId node, Predicate<NodeId> mayBeAsked) {
@@ -227,7 +295,7 @@ public final class WritePlan {
 
     /** Whether an answer of {@code node} can decide the put. */
     boolean mayCount(NodeId node) {
-        return quorum != Quorum.LOCAL || sites.isNear(node);
+        return quorum != Quorum.LOCAL || sites.isNear(node) || (isWritten() && lacksSecondCopy());
     }
 
     boolean isAnyWaitedFor() {

@@ -41,7 +41,8 @@ class WritePlanTest {
 
     private void begin(Topology topology, String self, int w, boolean strict, String up, String suspects) {
         view = view(topology, up, suspects);
-        plan = new WritePlan(0, w, strict ? Quorum.STRICT : Quorum.SLOPPY, new NodeId(self), view, latency);
+        plan = new WritePlan(
+                0, w, strict ? Quorum.STRICT : Quorum.SLOPPY, SecondCopy.NOWHERE, new NodeId(self), view, latency);
     }
 
     private void begin(Topology topology, String self, int w, String up) {
@@ -202,7 +203,7 @@ class WritePlanTest {
             int w = 1 + random.nextInt(topology.quorums(partition).getLast().size());
 
             view = randomView(topology, answering, random);
-            plan = new WritePlan(partition, w, Quorum.SLOPPY, self, view, latency);
+            plan = new WritePlan(partition, w, Quorum.SLOPPY, SecondCopy.NOWHERE, self, view, latency);
             answerInRandomOrder(topology, answering, random);
 
             assertThat(plan.isWritten()).as("seed %d: %s", seed, attempts()).isEqualTo(answering.size() >= w);
