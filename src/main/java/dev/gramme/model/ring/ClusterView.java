@@ -247,7 +247,7 @@ public final class ClusterView {
     }
 
     /**
-     * Returns the owners from which this node, {@code self}, copies a partition that it gains: {@link
+     * Returns the owners from which this node, {@code self}, copies a partition that it receives: {@link
      * Topology#sources}, and before them the owners that it replaces in its own site.
      *
      * <p>Its predecessor may be in another site, and lack a write that a local quorum of this site has acknowledged. If
@@ -258,7 +258,7 @@ public final class ClusterView {
         if (!sites.areApart() || sources.isEmpty()) {
             return sources;
         }
-        List<NodeId> before = sites.near(topology.remainingOwners(partition));
+        List<NodeId> before = sites.near(topology.remainingOwners(partition, self));
         List<NodeId> after = sites.near(topology.latest().owners(partition));
         LinkedHashSet<NodeId> all = new LinkedHashSet<>(before);
         if (after.size() <= before.size()) {

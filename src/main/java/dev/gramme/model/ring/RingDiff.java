@@ -2,6 +2,7 @@ package dev.gramme.model.ring;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The difference between two rings: the places (copies of partitions) that nodes have in {@code to} and did not have in
@@ -43,5 +44,15 @@ public record RingDiff(Ring from, Ring to, List<Gain> gained) {
         return to.memberIds().stream()
                 .mapToInt(node -> Math.max(0, to.ownedPartitions(node) - from.ownedPartitions(node)))
                 .sum();
+    }
+
+    /** See {@link Topology#shrinks}. If a zone loses a single owner, its old and new majorities still overlap. */
+    public static boolean shrinks(Ring before, Ring after, int partition) {
+        List<NodeId> owners = after.owners(partition);
+        return owners.size() < before.owners(partition).size()
+                || owners.stream()
+                        .map(owner -> Objects.requireNonNull(after.members().get(owner))
+                                .zone())
+                        .anyMatch(zone -> before.ownersIn(zone, partition) - after.ownersIn(zone, partition) > 1);
     }
 }

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param proposal null outside a transition; a withdrawal is not a proposal here
  * @param phase this node's phase in the transition; null if there is none
  * @param transferring whether all members that the proposal needs are prepared, so that this node may fetch the
- *     partitions that it gains
- * @param received the gained partitions that are already complete here; must not be modified
+ *     partitions that it {@linkplain #receives receives}
+ * @param received those of them that it has copied already; must not be modified
  * @param isPhaseForgotten whether this node adopted the proposal with an empty disk, and may have been further before
  */
 public record Topology(
@@ -64,6 +64,23 @@ public record Topology(
     /** Whether {@code node} owns the partition in the proposed ring only. */
     public boolean gains(NodeId node, int partition) {
         return latest().owns(node, partition) && !settled.owns(node, partition);
+    }
+
+    /**
+     * Whether the transition leaves the partition with fewer owners, or takes several owners from a zone that keeps
+     * some. A majority of the old owners may then be a minority of the new ones: four of six can become one of three.
+     */
+    public boolean shrinks(int partition) {
+        Ring target = target();
+        return target != null && RingDiff.shrinks(settled, target, partition);
+    }
+
+    /**
+     * Whether {@code node} must copy the partition before it is {@link Phase#RECEIVED}: it gains the partition, or
+     * stays in a set of owners that {@linkplain #shrinks shrinks}.
+     */
+    public boolean receives(NodeId node, int partition) {
+        return latest().owns(node, partition) && (!settled.owns(node, partition) || shrinks(partition));
     }
 
     /**
@@ -110,27 +127,29 @@ public record Topology(
     }
 
     /**
-     * Returns the owners from which {@code joiningNode} copies {@code partition}: the owner whose place it takes, or
-     * all remaining settled owners if that one is excluded.
+     * Returns the owners from which {@code node} copies {@code partition}: the owner whose place it takes, or all
+     * other remaining owners if that one is excluded or the set of owners shrinks.
      *
      * <p>A new owner takes the place of one former owner, so whatever any W owners hold, the W owners in the same
-     * places hold afterwards. The list is empty if the node does not gain the partition, or if nobody held it.
+     * places hold afterwards. If places disappear, every owner gets all that any of them held. The list is empty if
+     * the node does not {@linkplain #receives receive} the partition, or if no other node is left that held it.
      */
-    public List<NodeId> sources(int partition, NodeId joiningNode) {
+    public List<NodeId> sources(int partition, NodeId node) {
         Ring target = target();
-        if (target == null || proposal == null || !gains(joiningNode, partition)) {
+        if (target == null || proposal == null || !receives(node, partition)) {
             return List.of();
         }
-        NodeId predecessor = predecessor(partition, joiningNode, target);
+        NodeId predecessor = shrinks(partition) ? null : predecessor(partition, node, target);
         if (predecessor != null && !proposal.excluded().contains(predecessor)) {
             return List.of(predecessor);
         }
-        return remainingOwners(partition);
+        return remainingOwners(partition, node);
     }
 
-    /** Returns the settled owners of the partition that the transition does not exclude. */
-    public List<NodeId> remainingOwners(int partition) {
+    /** Returns the settled owners of the partition, other than {@code self}, that the transition does not exclude. */
+    public List<NodeId> remainingOwners(int partition, NodeId self) {
         List<NodeId> remainingOwners = new ArrayList<>(settled.owners(partition));
+        remainingOwners.remove(self);
         if (proposal != null) {
             remainingOwners.removeAll(proposal.excluded());
         }
@@ -153,26 +172,26 @@ public record Topology(
                 || (proposal != null && proposal.excluded().stream().anyMatch(n -> settled.owns(n, partition)))) {
             return List.of();
         }
-        List<NodeId> others = new ArrayList<>(settled.owners(partition));
+        List<NodeId> others = remainingOwners(partition, joiningNode);
         others.removeAll(sources);
         return others;
     }
 
     /**
-     * Returns the node that takes the place of {@code leaver} in {@code partition}; null if it stays an owner or has no
-     * successor.
+     * Returns the nodes that inherit what {@code leaver} holds of {@code partition}: the one that takes its place, or
+     * all new owners if their set shrinks. Empty if it stays an owner.
      */
-    public @Nullable NodeId successor(int partition, NodeId leaver) {
+    public List<NodeId> successors(int partition, NodeId leaver) {
         Ring target = target();
-        if (target == null || target.owns(leaver, partition)) {
-            return null;
+        if (target == null || target.owns(leaver, partition) || !settled.owns(leaver, partition)) {
+            return List.of();
         }
-        for (NodeId joiningNode : target.owners(partition)) {
-            if (!settled.owns(joiningNode, partition) && leaver.equals(predecessor(partition, joiningNode, target))) {
-                return joiningNode;
-            }
+        if (shrinks(partition)) {
+            return target.owners(partition);
         }
-        return null;
+        return target.owners(partition).stream()
+                .filter(node -> gains(node, partition) && leaver.equals(predecessor(partition, node, target)))
+                .toList();
     }
 
     /** Returns the former owner whose place a new owner takes: the i-th new owner replaces the i-th one that leaves. */

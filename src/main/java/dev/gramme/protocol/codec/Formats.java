@@ -61,5 +61,8 @@ public final class Formats {
     /** An R or W of a bucket that has been set back to the default. */
     public static final int DEFAULT_QUORUMS = 15;
 
+    /** No new message, but the owners of a partition merge their copies when their set shrinks. */
+    public static final int SHRINKING = 15;
+
     private Formats() {}
 }

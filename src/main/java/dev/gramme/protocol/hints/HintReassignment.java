@@ -39,8 +39,7 @@ final class HintReassignment {
             List<NodeId> owners = topology.owners(partition);
             return owners.isEmpty() ? null : owners;
         }
-        NodeId successor = topology.successor(partition, owner);
-        return successor == null ? List.of() : List.of(successor);
+        return topology.successors(partition, owner);
     }
 
     /**

@@ -57,7 +57,9 @@ record RingAccess(NodeId self) {
     private boolean isHintFromFormerMember(Message.KeyRequest request, ClusterView view) {
         return request instanceof Message.ReplicaPut put
                 && self.equals(put.hintFor())
-                && view.topology().successor(view.ring().partitionOf(put.key()), self) == null;
+                && view.topology()
+                        .successors(view.ring().partitionOf(put.key()), self)
+                        .isEmpty();
     }
 
     /** Whether this node and {@code from} are both in the ring. */

@@ -69,7 +69,8 @@
  * <p>A node that knows of a change needs a majority of the old owners and a majority of the new ones, and only old
  * owners propose. Partitions are copied when no request is left that asks the old owners alone. A new owner takes the
  * values and promises of the owner whose place it takes, so every majority of the new owners has what a majority of the
- * old ones had.
+ * old ones had. If the set of owners shrinks, each of the new owners takes the values and promises of all remaining
+ * old ones. Half of the old owners include one of every majority, so the other half may be removed by force.
  *
  * <p>A new owner votes before it has the copy, because the old majority knows what it lacks. If its partition is
  * incomplete, its vote counts only until the asking node reads from the new owners: from then on other nodes may ask
@@ -86,8 +87,8 @@
  *       forgotten votes without knowing it.
  *   <li>A copy of a write to a busy key that is delayed for longer than the key remembers, where no node can notice it:
  *       in the network, or in a suspended machine whose monotonic clock stands still.
- *   <li>Two owners of a key that lose their data at the same time or during one change of the ring, or that
- *        are removed by force together.
+ *   <li>Two owners of a key that lose their data at the same time or during one change of the ring.
+ *   <li>The forced removal of more than half of a key's owners.
  * </ul>
  */
 @NullMarked

@@ -21,8 +21,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the partitions that this node gains when the ring changes, for one loop: a few at a time, each from the nodes
- * that hold it. Not thread-safe.
+ * Copies the partitions that this node {@linkplain Topology#receives receives} when the ring changes, for one loop: a
+ * few at a time, each from the nodes that hold it. Not thread-safe.
  *
  * <p>Progress is kept in memory only. After a restart the sources offer the data again, and send only the states that
  * are missing. Data that was received for another proposal is as good a start as any.
@@ -82,7 +82,7 @@ public final class IncomingTransfers {
         if (target != null && topology.transferring() && !started) {
             started = true;
             for (int p = loop; p < target.partitions(); p += loops) {
-                if (topology.gains(self, p) && !topology.received().get(p)) {
+                if (topology.receives(self, p) && !topology.received().get(p)) {
                     queue.add(p);
                 }
             }
@@ -98,13 +98,13 @@ public final class IncomingTransfers {
     }
 
     /**
-     * Remembers which of the gained partitions have data here. This must happen before the first write that goes to the
+     * Remembers which of these partitions have data here. This must happen before the first write that goes to the
      * owners of both rings: a single key is no reason to compare digests.
      */
     private void rememberHeldPartitions(Topology topology) {
         Ring target = topology.target();
         for (int p = loop; target != null && p < target.partitions(); p += loops) {
-            heldBefore.set(p, topology.gains(self, p) && transferStore.holds(p));
+            heldBefore.set(p, topology.receives(self, p) && transferStore.holds(p));
         }
     }
 
@@ -134,17 +134,18 @@ public final class IncomingTransfers {
             int partition = queue.remove();
             List<NodeId> sources = event.cluster().view().sources(partition, self);
             if (sources.isEmpty()) {
-                // No node held the partition.
+                // No other node is left that held the partition.
                 IncompletePartitions incomplete = transferStore.incompletePartitions();
-                PartitionTransfer.markReceived(partition, incomplete.lossOf(partition), incomplete, event);
+                PartitionTransfer.markReceived(self, partition, incomplete.lossOf(partition), incomplete, event);
                 event.out().partitionReceived(id, partition, 0, 0);
             } else {
                 PartitionTransfer transfer = new PartitionTransfer(
+                        self,
                         partition,
                         id,
                         sources,
                         topology.otherSources(partition, self),
-                        topology.remainingOwners(partition),
+                        topology.remainingOwners(partition, self),
                         heldBefore.get(partition),
                         transferStore);
                 active.put(partition, transfer);

@@ -3,6 +3,7 @@ package dev.gramme.protocol.transfer;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
@@ -41,6 +42,7 @@ final class PartitionTransfer {
     static final int MAX_REFUSALS = 8;
 
     final int partition;
+    private final NodeId self;
     private final Proposal.Id proposal;
     private final List<NodeId> otherOwners;
     private final List<NodeId> remainingOwners;
@@ -84,6 +86,7 @@ final class PartitionTransfer {
      * @param offers whether this node already holds much of the partition, so that digests come first
      */
     PartitionTransfer(
+            NodeId self,
             int partition,
             Proposal.Id proposal,
             List<NodeId> sources,
@@ -91,6 +94,7 @@ final class PartitionTransfer {
             List<NodeId> remainingOwners,
             boolean offers,
             TransferStore transferStore) {
+        this.self = self;
         this.partition = partition;
         this.proposal = proposal;
         this.firstSources = sources;
@@ -330,14 +334,18 @@ final class PartitionTransfer {
 
     /**
      * Marks the partition as complete, because this node has received everything that it must hold. Every partition of
-     * a new data directory is incomplete until then.
+     * a new data directory is incomplete until then. An owner that stays is left to its rebuild, which also waits for
+     * excluded owners, because the change may still be cancelled.
      *
      * @param loss the number of the partition's loss before the first page was requested
      */
-    static void markReceived(int partition, long loss, IncompletePartitions incompletePartitions, EventContext event) {
-        if (loss != IncompletePartitions.NONE && !event.cluster().mustStayIncomplete(partition)) {
-            incompletePartitions.markComplete(
-                    partition, loss, event.cluster().view().topology().epoch());
+    static void markReceived(
+            NodeId self, int partition, long loss, IncompletePartitions incompletePartitions, EventContext event) {
+        Topology topology = event.cluster().view().topology();
+        if (loss != IncompletePartitions.NONE
+                && topology.gains(self, partition)
+                && !event.cluster().mustStayIncomplete(partition)) {
+            incompletePartitions.markComplete(partition, loss, topology.epoch());
         }
     }
 
@@ -366,7 +374,7 @@ final class PartitionTransfer {
                     .toList();
         } else if (source == sources.size()) {
             step = Step.DONE;
-            markReceived(partition, loss, transferStore.incompletePartitions(), event);
+            markReceived(self, partition, loss, transferStore.incompletePartitions(), event);
             event.out().count(MetricEvent.RANGE_PULLED);
             event.out().partitionReceived(proposal, partition, keys, bytes);
         }

@@ -7,6 +7,10 @@
  * ({@link dev.gramme.model.ring.Topology#sources}), or from all remaining owners if that one is permanently gone. The
  * next page is requested when the last one is durable.
  *
+ * <p><b>Fewer owners.</b> If a set of owners {@linkplain dev.gramme.model.ring.Topology#shrinks shrinks}, some places
+ * have no successor. So every owner of the new set copies from all remaining old owners, also one that stays. It keeps
+ * serving and voting meanwhile.
+ *
  * <p><b>Why nothing is missed.</b> A transfer begins when every member is prepared. Every write that has begun since
  * then goes to the new owner directly. Every earlier write has been answered, and W of the old owners hold it. So the
  * direct writes and the pages of the source together contain all that the new owner must hold, in whatever order the

@@ -152,8 +152,7 @@ public final class RingChangesFollowRules extends LiveChecker {
         if (!topology.owns(drop.owner(), drop.partition())) {
             return topology.owners(drop.partition());
         }
-        NodeId successor = topology.successor(drop.partition(), drop.owner());
-        return successor == null ? List.of() : List.of(successor);
+        return topology.successors(drop.partition(), drop.owner());
     }
 
     private boolean knows(NodeId newOwner, Key key, VersionSet hinted) {

@@ -51,15 +51,7 @@ final class PlanWarnings {
             warnings.add(lost + " partitions lose all their copies, because all their owners are removed: bring one of "
                     + excluded + " back first");
         }
-        long outvoted = before.owners().stream()
-                .filter(owners -> !excluded.containsAll(owners))
-                .filter(owners -> 2 * owners.stream().filter(excluded::contains).count() >= owners.size())
-                .count();
-        if (outvoted > 0) {
-            warnings.add(
-                    outvoted + " partitions lose half of their owners or more: keys of strong buckets in them can't be"
-                            + " used until the change has ended, and may lose acknowledged writes");
-        }
+        strongKeys(before, excluded, warnings);
         int moves = RingDiff.between(before, after).gained().size();
         int places = ownersPerPartition * after.partitions();
         if (moves * 100L > (long) places * MANY_MOVES_PERCENT) {
@@ -67,6 +59,35 @@ final class PlanWarnings {
         }
         shares(before, after, places, warnings);
         return warnings;
+    }
+
+    private static void strongKeys(Ring before, SortedSet<NodeId> excluded, List<String> warnings) {
+        int halved = 0;
+        int outvoted = 0;
+        for (List<NodeId> owners : before.owners()) {
+            long removed = owners.stream().filter(excluded::contains).count();
+            halved += 2 * removed == owners.size() ? 1 : 0;
+            outvoted += 2 * removed > owners.size() && removed < owners.size() ? 1 : 0;
+        }
+        String unusable = " of their owners: keys of strong buckets in them can't be used until the change has ended";
+        if (halved > 0) {
+            warnings.add(halved + " partitions lose half" + unusable);
+        }
+        if (outvoted > 0) {
+            warnings.add(outvoted + " partitions lose most" + unusable + ", and may lose acknowledged writes");
+        }
+    }
+
+    /** @param older the nodes whose version does not merge copies when a set of owners shrinks */
+    static List<String> ofOlderMembers(Ring before, Ring after, List<NodeId> older) {
+        List<NodeId> affected = older.stream()
+                .filter(node -> IntStream.range(0, after.partitions())
+                        .anyMatch(p -> after.owns(node, p) && RingDiff.shrinks(before, after, p)))
+                .toList();
+        return affected.isEmpty()
+                ? List.of()
+                : List.of(affected + " run an older version, which does not merge the copies of a partition that is"
+                        + " left with fewer owners: upgrade them first, or acknowledged writes may be lost");
     }
 
     /** The further warnings of a cluster whose zones are far apart. */
@@ -86,12 +107,6 @@ final class PlanWarnings {
                 warnings.add("all of site " + zone
                         + " is removed, with the writes that have not left it. If only the link is cut, cancel"
                         + " this plan: that site still serves its clients, and can never merge again");
-            } else if (zonesOf(after).contains(zone)
-                    && IntStream.range(0, after.partitions())
-                            .anyMatch(p -> before.ownersIn(zone, p) - after.ownersIn(zone, p) > 1)) {
-                warnings.add(
-                        "site " + zone + " loses more than one owner of some partitions: until hints and repair have"
-                                + " caught up, quorum=local may miss writes there. Change fewer members at once");
             }
         }
         return warnings;

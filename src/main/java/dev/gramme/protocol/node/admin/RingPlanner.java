@@ -5,6 +5,7 @@ import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingDiff;
 import dev.gramme.model.ring.RingMember;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.message.MemberRecord;
 import dev.gramme.protocol.message.StagedChange;
 import java.util.ArrayList;
@@ -54,6 +55,11 @@ record RingPlanner(
         SortedSet<NodeId> excluded = draft.members().excluded();
         List<String> warnings = new ArrayList<>(draft.warnings());
         warnings.addAll(PlanWarnings.of(settled, after, excluded));
+        List<NodeId> older = records.values().stream()
+                .filter(record -> record.wireFormat() < Formats.SHRINKING)
+                .map(MemberRecord::id)
+                .toList();
+        warnings.addAll(PlanWarnings.ofOlderMembers(settled, after, older));
         if (hasSites) {
             warnings.addAll(PlanWarnings.ofSites(settled, after, excluded));
         }

@@ -197,19 +197,19 @@ public final class RingTransition {
         }
     }
 
-    /** Notes that a partition was received. That counts only if this node gains it in the present transition. */
+    /** Notes that a partition was received. That counts only if the present transition requires it. */
     public void received(Proposal.Id change, int partition) {
         Proposal mine = proposal;
         boolean isPresent = mine != null && mine.id().isSameChange(change);
-        if (isPresent && partition >= 0 && partition < settled.partitions() && topology.gains(self, partition)) {
+        if (isPresent && partition >= 0 && partition < settled.partitions() && topology.receives(self, partition)) {
             received.set(partition);
             topology = snapshot();
         }
     }
 
     /**
-     * The number of partitions that this node gains in the present transition. Cached, because it is asked for after
-     * each event.
+     * The number of partitions that this node must receive in the present transition. Cached, because it is asked for
+     * after each event.
      */
     public int gained() {
         Ring target = topology.target();
@@ -217,7 +217,7 @@ public final class RingTransition {
             countedFrom = settled;
             countedTo = target;
             gained = (int) IntStream.range(0, settled.partitions())
-                    .filter(p -> topology.gains(self, p))
+                    .filter(p -> topology.receives(self, p))
                     .count();
         }
         return gained;

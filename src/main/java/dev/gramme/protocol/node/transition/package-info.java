@@ -25,7 +25,8 @@
  * <p><b>No acknowledged write becomes unreadable.</b> Two members are never more than one phase apart, and the owners
  * that are read in one phase are written in the phases before and after it. A joining node takes the place of one
  * former owner and first copies everything that this owner held. So if any W owners had a write before, the W owners in
- * the same places have it afterwards, for any R and W.
+ * the same places have it afterwards, for any R and W. If places disappear, all new owners first copy from all
+ * remaining old ones.
  *
  * <p><b>Members never read from two rival proposals.</b> Two operators may commit different changes of the same ring,
  * perhaps on both sides of a network partition. The higher proposal wins, and members leave the lower one for it. Until

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.node.admin;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -50,11 +51,11 @@ class PlanWarningsTest {
     }
 
     @Test
-    void a_plan_warns_of_sites_that_have_few_owners_or_lose_many() {
+    void a_plan_warns_of_sites_that_have_few_owners() {
         assertEquals(List.of(), PlanWarnings.ofSites(sites(3, 3, 0), sites(4, 3, 0), new TreeSet<>()));
         String shrunk = PlanWarnings.ofSites(sites(3, 3, 0), sites(5, 1, 0), new TreeSet<>())
                 .toString();
-        assertTrue(shrunk.contains("site oslo has only 1") && shrunk.contains("site oslo loses more than one"));
+        assertTrue(shrunk.contains("site oslo has only 1"));
         assertFalse(shrunk.contains("rome"));
     }
 
@@ -70,5 +71,29 @@ class PlanWarningsTest {
     void a_plan_that_removes_most_members_warns_of_their_return() {
         assertFalse(warnings(2).contains("do not start them again"));
         assertTrue(warnings(3).contains("do not start them again"));
+    }
+
+    @Test
+    void only_the_removal_of_most_owners_may_lose_strong_writes() {
+        assertThat(PlanWarnings.of(
+                                sites(3, 3, 0), sites(3, 0, 0), sites(0, 3, 0).memberIds())
+                        .toString())
+                .contains("16 partitions lose half of their owners")
+                .doesNotContain("may lose acknowledged writes");
+        assertThat(PlanWarnings.of(
+                                sites(2, 4, 0), sites(2, 0, 0), sites(0, 4, 0).memberIds())
+                        .toString())
+                .contains("may lose acknowledged writes");
+    }
+
+    @Test
+    void a_plan_names_the_older_members_that_would_have_to_merge() {
+        List<NodeId> older = List.of(new NodeId("rome0"), new NodeId("oslo0"));
+        assertThat(PlanWarnings.ofOlderMembers(sites(3, 3, 0), sites(4, 3, 0), older))
+                .isEmpty();
+        assertThat(PlanWarnings.ofOlderMembers(sites(3, 3, 0), sites(3, 0, 0), older))
+                .singleElement()
+                .asString()
+                .startsWith("[rome0] run an older version");
     }
 }

@@ -259,7 +259,7 @@ public final class RingProcess {
         }
         BitSet received = view.received();
         for (int p = loop; p < RingSimulation.PARTITIONS; p += RingSimulation.LOOPS) {
-            boolean gains = target.owns(id, p) && !view.settled().owns(id, p);
+            boolean gains = view.receives(id, p);
             if (gains && !received.get(p) && pulling.add(proposal.id() + "/" + p)) {
                 pullSoon(p, proposal.id());
             }
