@@ -6,7 +6,7 @@ metadata:
   labels: {app.kubernetes.io/name: gramme}
 spec:
   maxUnavailable: 1
-  # A pod that waits to join is not ready and holds no data, so it may always be evicted.
-  unhealthyPodEvictionPolicy: AlwaysAllow
+  # An unready pod may hold the copies that another one is rebuilding from, so it too has to wait for that one.
+  unhealthyPodEvictionPolicy: IfHealthyBudget
   selector:
     matchLabels: {app.kubernetes.io/name: gramme}

@@ -3,6 +3,7 @@ package dev.gramme.runtime;
 import dev.gramme.api.cluster.Scrub;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
+import dev.gramme.protocol.antientropy.RebuildStatus;
 import dev.gramme.protocol.node.DataPlane;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.runtime.beans.AntiEntropy;
@@ -58,6 +59,11 @@ record LocalAntiEntropy(NodeId self, RingAdmin ring, DataLoops loops, NodeStorag
             }
         }
         return incomplete;
+    }
+
+    @Override
+    public RebuildStatus rebuild() {
+        return RebuildStatus.of(self, ring.view(), storage.incompletePartitions()::isAwaited);
     }
 
     @Override

@@ -79,6 +79,7 @@ final class RunningNode {
     private final DiskFullMessages diskFullMessages;
 
     private final NewKeyWatch newKeyWatch;
+    private final RebuildLog rebuildLog;
     private final OpenAccess openAccess;
 
     private volatile boolean draining;
@@ -181,6 +182,7 @@ final class RunningNode {
         seeds = new SeedResolver(
                 settings.initialMembership().seeds(), addresses -> control.execute(new Event.SeedsResolved(addresses)));
         antiEntropy = new LocalAntiEntropy(settings.self(), control, loops, storage, environment.reports());
+        rebuildLog = new RebuildLog(antiEntropy, vertx);
         newKeyWatch = new NewKeyWatch(newKeys, control, vertx);
         bulkDeletes = new BulkDeleteLoop(
                 settings.self(), settings.partitions(), loops, background.of(BackgroundWork.DELETES), vertx);
@@ -220,6 +222,7 @@ final class RunningNode {
         loops.start();
         control.start();
         seeds.start();
+        rebuildLog.start();
         newKeyWatch.start();
         bulkDeletes.start();
         plainTraffic.warning().ifPresent(LOG::warn);
@@ -329,6 +332,7 @@ final class RunningNode {
         if (!ofDisk.isEmpty()) {
             problems.add(ofDisk);
         }
+        antiEntropy.rebuild().obstacle().ifPresent(problems::add);
         problems.addAll(seeds.problems());
         problems.addAll(certificates.problems());
         if (environment.accessKeys() == null) {
@@ -373,6 +377,7 @@ final class RunningNode {
         loops.finishRequests(deadlineNanos);
         new ShutdownHandoff(this::deliverableHints, deadlineNanos).await();
         seeds.close();
+        rebuildLog.close();
         newKeyWatch.close();
         control.close();
         loops.close();

@@ -3,7 +3,6 @@ package dev.gramme.storage;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.core.BackgroundBudgets;
 import dev.gramme.protocol.core.BackgroundWork;
-import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.OutboxStore;
 import dev.gramme.protocol.hints.Hints;
@@ -13,6 +12,7 @@ import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.DataDirectoryException;
 import dev.gramme.storage.directory.Disk;
+import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.hint.StoredOutbox;
 import dev.gramme.storage.log.LogRecord;
 import dev.gramme.storage.scrub.Scrub;
@@ -128,7 +128,7 @@ public final class NodeStorage implements AutoCloseable {
         return engine.actorCounters;
     }
 
-    public IncompletePartitions incompletePartitions() {
+    public IncompletePartitionsFile incompletePartitions() {
         return engine.stores.incomplete();
     }
 

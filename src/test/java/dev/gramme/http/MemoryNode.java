@@ -37,6 +37,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.antientropy.RebuildStatus;
 import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.codec.ContextToken;
@@ -690,6 +691,11 @@ public class MemoryNode
     @Override
     public int partitionsIncomplete() {
         return incomplete;
+    }
+
+    @Override
+    public RebuildStatus rebuild() {
+        return RebuildStatus.of(id(), view(), partition -> isFirstRun() && incomplete > 0);
     }
 
     public void partitionsIncomplete(int partitions) {

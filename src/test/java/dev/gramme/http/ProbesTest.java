@@ -201,7 +201,7 @@ class ProbesTest {
     }
 
     @Test
-    void a_node_that_rebuilds_partitions_is_ready_but_fails_the_cluster_group() {
+    void a_node_that_rebuilds_damaged_files_is_ready_but_fails_the_cluster_group() {
         node.partitionsIncomplete(3);
         probe("ready").statusCode(200);
         probe("group/cluster").statusCode(503).body("checks[0].data.partitionsLacking", equalTo(3));

@@ -47,15 +47,16 @@ class RepairIT {
             TestNode wiped = cluster.node(3);
             wiped.kill9();
             wiped.wipe();
-            wiped.start();
+            assertUnreadyWithout(cluster.node(2), wiped);
             wiped.awaitReady();
+            assertThat(wiped.get("/q/health/ready").body()).containsPattern("\"partitionsLacking\": ?0");
             assertThat(wiped.post(REPAIR, "").statusCode()).isEqualTo(202);
             Awaitility.await("all requested comparisons are done")
                     .atMost(Duration.ofMinutes(1))
                     .pollInterval(Duration.ofMillis(100))
                     .until(() -> report(wiped).getInteger("left") == 0);
             JsonObject report = report(wiped);
-            assertThat(report.getInteger("keysRepairedHere")).isGreaterThan(0);
+
             Members.awaitComplete(cluster);
             List<String> missing = new ArrayList<>();
             for (int i = 0; i < KEYS; i++) {
@@ -71,6 +72,31 @@ class RepairIT {
                     .until(() -> comparesEqual(cluster.node(1)));
             assertCommandAsksEveryMember(cluster);
         }
+    }
+
+    /** Starts the wiped node twice while one of its sources is down, and then starts that source. */
+    private static void assertUnreadyWithout(TestNode source, TestNode wiped) throws InterruptedException {
+        source.kill9();
+        wiped.start();
+        assertWaitsForSource(wiped);
+        Awaitility.await("the other source has sent keys")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> report(wiped).getInteger("keysRepairedHere") > 0);
+        wiped.kill9();
+        wiped.start();
+        assertWaitsForSource(wiped);
+        source.start();
+    }
+
+    private static void assertWaitsForSource(TestNode wiped) {
+        HttpResponse<String> probe = Awaitility.await("the node names its missing source")
+                .atMost(Duration.ofMinutes(1))
+                .ignoreExceptions()
+                .until(
+                        () -> wiped.get("/q/health/ready"),
+                        answer -> answer.body().contains("without [n2]"));
+        assertThat(probe.statusCode()).isEqualTo(503);
+        assertThat(probe.body()).contains("0 of 32 partitions are complete");
     }
 
     private void assertCommandAsksEveryMember(TestCluster cluster) throws IOException, InterruptedException {

@@ -3,6 +3,7 @@ package dev.gramme.http.health;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.antientropy.RebuildStatus;
 import dev.gramme.protocol.message.NodeLoad;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.ClusterLoad;
@@ -20,7 +21,8 @@ import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Readiness;
 
 /**
- * Passes while this node takes requests: it is in the ring, was not told to stop, and no loop is stuck.
+ * Passes while this node takes requests: it is in the ring, {@linkplain RebuildStatus has its data}, was not told to
+ * stop, and no loop is stuck.
  *
  * <p>A node that has just started first waits until it can reach a sloppy quorum of the default R and W for every
  * partition, and until a new cluster serves strict requests and strong buckets, for 30 seconds at most. A node that has
@@ -75,6 +77,11 @@ public class ReadyCheck implements HealthCheck {
         BucketProperties defaults = BucketProperties.defaults("any", view.ring().replicas());
         QuorumAvailability quorums = QuorumAvailability.of(view, defaults.r(), defaults.w());
         boolean reachesQuorums = quorums.unreadable() == 0 && quorums.unwritable() == 0;
+        RebuildStatus rebuild = antiEntropy.rebuild();
+        if (!rebuild.isDone()) {
+            answer.withData("rebuild", rebuild.progress());
+        }
+        rebuild.obstacle().ifPresent(obstacle -> answer.withData("waitingFor", obstacle));
         return answer.withData("r", defaults.r())
                 .withData("w", defaults.w())
                 .withData("inRing", inRing)
@@ -83,7 +90,11 @@ public class ReadyCheck implements HealthCheck {
                 .withData("partitionsBelowW", quorums.unwritable())
                 .withData("suspects", QuorumAvailability.names(quorums.suspects()))
                 .withData("down", QuorumAvailability.names(quorums.down()))
-                .status(inRing && state.live() && !state.draining() && isServing(reachesQuorums, view, quorums))
+                .status(inRing
+                        && state.live()
+                        && !state.draining()
+                        && isServing(reachesQuorums, view, quorums)
+                        && rebuild.isDone())
                 .build();
     }
 
@@ -156,6 +167,6 @@ public class ReadyCheck implements HealthCheck {
         if (incomplete > 0 || complete == 0) {
             isClusterNew = true;
         }
-        return isClusterNew && (incomplete + silent > 0 || antiEntropy.partitionsIncomplete() > 0);
+        return isClusterNew && incomplete + silent > 0;
     }
 }

@@ -1,6 +1,7 @@
 package dev.gramme.runtime.beans;
 
 import dev.gramme.api.cluster.Scrub;
+import dev.gramme.protocol.antientropy.RebuildStatus;
 import dev.gramme.runtime.metrics.ExchangeStatistics;
 import dev.gramme.runtime.metrics.PurgeStatistics;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,9 @@ public interface AntiEntropy {
      * reads until it has compared them with every other owner.
      */
     int partitionsIncomplete();
+
+    /** How far this node is with the data that it lacked when it started. */
+    RebuildStatus rebuild();
 
     /** The results of the purge rounds that this node led. */
     PurgeStatistics purges();

@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -32,6 +33,9 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
      * still lists them.
      */
     private final ConcurrentMap<Integer, Long> rebuilt = new ConcurrentHashMap<>();
+    /** See {@link #isAwaited}. */
+    private final Set<Integer> awaited = ConcurrentHashMap.newKeySet();
+
     /** Partitions that the file lists for certain. */
     private final BitSet certainlyListed = new BitSet();
 
@@ -45,6 +49,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
         this.losses = new AtomicLongArray(partitions);
         certainlyListed.or(incomplete);
         incomplete.stream().forEach(partition -> losses.set(partition, ++lastLoss));
+        incomplete.stream().forEach(awaited::add);
     }
 
     private static BitSet all(int partitions) {
@@ -85,6 +90,11 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
         return losses.get(partition);
     }
 
+    /** Whether the partition has been incomplete ever since this run began, or since all were marked at once. */
+    public boolean isAwaited(int partition) {
+        return awaited.contains(partition) && isIncomplete(partition);
+    }
+
     /** From any thread, before it takes data away from readers. */
     @Override
     public synchronized void markIncomplete(int partition) {
@@ -95,7 +105,13 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
 
     /** Marks every partition incomplete, when it is unknown which ones have lost something. */
     public synchronized void markAllIncomplete() {
-        markIncomplete(all(losses.length()));
+        BitSet all = all(losses.length());
+        try {
+            markIncomplete(all);
+        } finally {
+            // Afterwards, so that a rebuild that ends at this moment does not take its partition out again.
+            all.stream().forEach(awaited::add);
+        }
     }
 
     @Override
@@ -138,6 +154,7 @@ public final class IncompletePartitionsFile implements IncompletePartitions {
     public void markComplete(int partition, long loss, long epoch) {
         if (epoch >= firstRebuildEpoch && losses.get(partition) == loss) {
             rebuilt.put(partition, loss);
+            awaited.remove(partition);
             losses.compareAndSet(partition, loss, NONE);
         }
     }

@@ -102,22 +102,27 @@ class ReadyCheckTest {
     }
 
     @Test
-    void a_new_cluster_waits_only_30_seconds_for_a_member_that_has_not_started() {
+    void empty_nodes_wait_for_a_member_that_may_have_the_data_and_say_what_to_do() {
         node.beginFirstRun();
         node.partitionsIncomplete(12);
         reportIncomplete(12, "n2", "n3");
         node.liveness("n4", Liveness.DOWN);
+        node.uptimeNanos(100 * ReadyCheck.MAX_WAIT_NANOS);
         assertThat(isReady()).isFalse();
-        node.uptimeNanos(ReadyCheck.MAX_WAIT_NANOS);
-        assertThat(isReady()).isTrue();
+        assertThat(check.call().getData().orElseThrow().get("waitingFor"))
+                .asString()
+                .contains("without [n4]", "gramme cluster remove --force n4");
     }
 
     @Test
-    void a_node_that_rebuilds_its_disk_is_ready_at_once_even_if_a_member_is_down() {
+    void a_node_that_has_lost_its_disk_is_ready_only_when_it_is_rebuilt() {
         node.beginFirstRun();
         node.partitionsIncomplete(12);
-        reportIncomplete(0, "n2", "n3");
-        node.liveness("n4", Liveness.DOWN);
+        reportIncomplete(0, "n2", "n3", "n4");
+        node.uptimeNanos(100 * ReadyCheck.MAX_WAIT_NANOS);
+        assertThat(isReady()).isFalse();
+        assertThat(check.call().getData().orElseThrow()).containsKey("rebuild").doesNotContainKey("waitingFor");
+        node.partitionsIncomplete(0);
         assertThat(isReady()).isTrue();
     }
 

@@ -115,9 +115,9 @@ class KubernetesFilesTest {
     }
 
     @Test
-    void pods_that_wait_to_join_may_be_evicted() throws IOException {
+    void no_second_pod_is_evicted_while_one_rebuilds_even_if_it_is_unready() throws IOException {
         assertEquals(
-                "AlwaysAllow",
+                "IfHealthyBudget",
                 Deployment.manifest("poddisruptionbudget.yaml")
                         .at("spec", "unhealthyPodEvictionPolicy")
                         .text());

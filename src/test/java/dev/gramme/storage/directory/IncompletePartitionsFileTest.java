@@ -355,4 +355,18 @@ class IncompletePartitionsFileTest {
         }
         assertTrue(Files.exists(directory().resolve("quarantine").resolve("0001.mv")));
     }
+
+    @Test
+    void readiness_awaits_what_was_lacking_at_the_start_but_no_later_damage(@TempDir Path root) throws IOException {
+        IncompletePartitionsFile file = IncompletePartitionsFile.createWithAll(root, 2);
+        file.markComplete(0, file.lossOf(0), 1);
+        file.markIncomplete(0);
+        file.markIncomplete(1);
+        assertFalse(file.isAwaited(0));
+        assertTrue(file.isAwaited(1));
+        assertTrue(IncompletePartitionsFile.read(root, 2).isAwaited(1));
+
+        file.markAllIncomplete(2);
+        assertTrue(file.isAwaited(0));
+    }
 }
