@@ -48,6 +48,25 @@ final class MemberScenarios {
             Scenario.changing(
                     "nodes join and leave during a rolling upgrade", Fault.ROLLING_UPGRADE, Fault.JOIN, Fault.LEAVE));
 
+    /** Procedures of operators that take copies away, and sites that have a single one. */
+    static final List<Scenario> FEWER_COPIES = List.of(
+            Scenario.of("three nodes are drained in turn", Fault.DRAIN_IN_TURN)
+                    .withNodes(3, 3)
+                    .withFaultSeconds(16),
+            Scenario.of("nodes are drained in turn", Fault.DRAIN_IN_TURN, Fault.DUPLICATE, Fault.REORDER)
+                    .withFaultSeconds(16),
+            twoSites("a lost site is removed", Fault.LOSE_SITE)
+                    .withNodes(6, 7)
+                    .with(Workload.STRONG)
+                    .withFaultSeconds(30),
+            Scenario.of("five owners become three", Fault.LOSE_SITE)
+                    .withReplicas(5)
+                    .withNodes(5, 5)
+                    .with(Workload.STRONG)
+                    .withFaultSeconds(22),
+            Scenario.of("one owner in each site", Fault.FAR_ZONES, Fault.CUT_SITE)
+                    .withNodes(5, 7));
+
     /** Clusters that span several data centres. */
     static final List<Scenario> SITES = List.of(
             twoSites("two sites"),

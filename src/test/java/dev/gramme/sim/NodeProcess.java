@@ -12,6 +12,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.antientropy.RebuildStatus;
 import dev.gramme.protocol.changes.ChangeStreams;
 import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.IncompletePartitions;
@@ -81,6 +82,7 @@ public final class NodeProcess {
     private final ControlPlane control;
     private final List<DataPlane> planes = new ArrayList<>();
     private final ClientRequests requests;
+    private final RecordingIncompletePartitions losses;
     private final String address;
     private final boolean hasSeeds;
     private final EffectRunner effectRunner;
@@ -117,8 +119,8 @@ public final class NodeProcess {
         BackgroundAdmission withClients = runId % 2 == 0 ? new BusySpells(controller, runId) : controller;
         BackgroundAdmission background =
                 tampering.background(node.id(), cluster.admittedWork().watch(node.id(), withClients));
-        IncompletePartitions incompletePartitions =
-                tampering.incompletePartitions(node.id(), new RecordingIncompletePartitions(node));
+        this.losses = new RecordingIncompletePartitions(node);
+        IncompletePartitions incompletePartitions = tampering.incompletePartitions(node.id(), losses);
         this.effectRunner = new EffectRunner(this, node, requests, incompletePartitions, view);
         for (int loop = 0; loop < cluster.loops(); loop++) {
             planes.add(new DataPlane(
@@ -204,6 +206,14 @@ public final class NodeProcess {
     /** Returns the view that the control plane published last. */
     public ClusterView view() {
         return effectRunner.view();
+    }
+
+    /** Returns what a readiness probe says once the waits with a time limit are over. */
+    public boolean isReady() {
+        return view().takesRequests(node.id())
+                && (cluster.tampering().isReadyWithoutData()
+                        || RebuildStatus.of(node.id(), view(), losses::isAwaited)
+                                .isDone());
     }
 
     public Topology topology() {

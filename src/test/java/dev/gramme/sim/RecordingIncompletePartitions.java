@@ -1,6 +1,8 @@
 package dev.gramme.sim;
 
 import dev.gramme.protocol.core.IncompletePartitions;
+import java.util.BitSet;
+import java.util.stream.IntStream;
 
 /**
  * Passes all calls on to the node's disk. When a partition becomes complete, a read could miss a write from then on, so
@@ -8,10 +10,19 @@ import dev.gramme.protocol.core.IncompletePartitions;
  */
 final class RecordingIncompletePartitions implements IncompletePartitions {
     private final SimNode node;
+    private final BitSet awaited = new BitSet();
     private long rebuildableEpoch;
 
     RecordingIncompletePartitions(SimNode node) {
         this.node = node;
+        IntStream.range(0, node.cluster().partitions())
+                .filter(this::isIncomplete)
+                .forEach(awaited::set);
+    }
+
+    /** Whether the partition has been incomplete ever since this run began, or since all were marked at once. */
+    boolean isAwaited(int partition) {
+        return awaited.get(partition);
     }
 
     private IncompletePartitions onDisk() {
@@ -32,6 +43,7 @@ final class RecordingIncompletePartitions implements IncompletePartitions {
     @Override
     public void markAllIncomplete(long epoch) {
         rebuildableEpoch = epoch;
+        awaited.set(0, node.cluster().partitions());
         onDisk().markAllIncomplete(epoch);
     }
 
@@ -43,6 +55,9 @@ final class RecordingIncompletePartitions implements IncompletePartitions {
                 node.becameComplete(partition);
             }
             onDisk().markComplete(partition, loss, epoch);
+            if (!isIncomplete(partition)) {
+                awaited.clear(partition);
+            }
             node.cluster().readability().becameComplete(node.id(), partition);
         }
     }

@@ -170,7 +170,8 @@ public record Scenario(
 
     /**
      * Returns the scenario of a seed. Odd seeds run the named scenarios in turn, and even seeds run {@link #SWARM},
-     * except for one in twenty of them, which runs one of {@link MemberScenarios#SITES}.
+     * except for one in ten of them, which runs one of {@link MemberScenarios#SITES} or {@link
+     * MemberScenarios#FEWER_COPIES}.
      * Half of all seeds add background deletes, documents, strong keys, transactions, records and an index. The others
      * show a cluster without that traffic and without the upkeep of indexes, and take a third of the time.
      */
@@ -178,6 +179,9 @@ public record Scenario(
         Scenario scenario = seed % 2 == 0 ? SWARM : NAMED.get((int) Long.remainderUnsigned(seed / 2, NAMED.size()));
         if (seed % 40 == 10) {
             scenario = MemberScenarios.SITES.get((int) Long.remainderUnsigned(seed / 40, MemberScenarios.SITES.size()));
+        } else if (seed % 40 == 30) {
+            scenario = MemberScenarios.FEWER_COPIES.get(
+                    (int) Long.remainderUnsigned(seed / 40, MemberScenarios.FEWER_COPIES.size()));
         }
         return new Randomness(seed).fork("clients").chance(0.5) ? scenario.withMoreClients(WITH_INDEXES) : scenario;
     }
@@ -194,6 +198,11 @@ public record Scenario(
     /** Returns the number of sites: two with three owners each if N is 6, else one for each owner. */
     public int sites() {
         return !faults.contains(Fault.FAR_ZONES) ? 1 : replicas == 6 ? 2 : replicas;
+    }
+
+    /** Returns how many members an operator leaves in the ring at least. */
+    public int fewestMembers() {
+        return faults.contains(Fault.LOSE_SITE) ? 1 : replicas;
     }
 
     public boolean hasDocuments() {
@@ -263,7 +272,13 @@ public record Scenario(
                 return named(name.substring(0, name.length() - which.length())).withMoreClients(which);
             }
         }
-        return Stream.of(NAMED, FeatureScenarios.ALL, MemberScenarios.SCENARIOS, MemberScenarios.SITES, List.of(SWARM))
+        return Stream.of(
+                        NAMED,
+                        FeatureScenarios.ALL,
+                        MemberScenarios.SCENARIOS,
+                        MemberScenarios.FEWER_COPIES,
+                        MemberScenarios.SITES,
+                        List.of(SWARM))
                 .flatMap(List::stream)
                 .filter(s -> s.name.equals(name))
                 .findFirst()
@@ -336,6 +351,8 @@ public record Scenario(
                 Fault.CUT_SITE,
                 Fault.CRASH_SITE,
                 Fault.LAGGING_SITES,
+                Fault.LOSE_SITE,
+                Fault.DRAIN_IN_TURN,
                 Fault.ROLLING_UPGRADE))) {
             if (random.chance(0.3) && !(ringStays && fault.compareTo(Fault.NEW_ADDRESS) >= 0)) {
                 chosen.add(fault);

@@ -109,6 +109,10 @@ public interface Tampering {
         return 0;
     }
 
+    default boolean isReadyWithoutData() {
+        return false;
+    }
+
     default boolean ignoresChecksums() {
         return false;
     }

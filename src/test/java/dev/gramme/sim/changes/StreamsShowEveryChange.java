@@ -141,7 +141,7 @@ public final class StreamsShowEveryChange {
 
     private List<String> differences() {
         Map<Key, GetOutcome> bucket = new HashMap<>();
-        int majority = cluster.scenario().replicas() / 2 + 1;
+        int majority = cluster.rings().settled().owners(0).size() / 2 + 1;
         for (Key key : writes.keySet()) {
             GetCommand get = new GetCommand(key, new RequestOptions(majority, 0, true, 5_000, null));
             cluster.serving().getFirst().get(get, outcome -> bucket.put(key, outcome));

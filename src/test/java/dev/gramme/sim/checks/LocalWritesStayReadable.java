@@ -15,7 +15,8 @@ import java.util.List;
 
 /**
  * Checks that no local quorum can miss a local write of its site. Whenever such a write is acknowledged, and whenever a
- * node starts to read by another ring, the site's owners without the write must be too few for a read.
+ * node starts to read by another ring, the site's owners without the write must be too few for a read. In a healthy site
+ * of several nodes, the write must also be on two disks.
  */
 public final class LocalWritesStayReadable extends LiveChecker {
     private record LocalWrite(NodeId asked, Key key, Dot dot) {}
@@ -32,6 +33,7 @@ public final class LocalWritesStayReadable extends LiveChecker {
         if (command.options().quorum() == Quorum.LOCAL && outcome instanceof PutOutcome.Written written) {
             LocalWrite write = new LocalWrite(by.node(), command.key(), written.dot());
             writes.add(write);
+            checkSecondCopy(write);
             // Nobody answers a node that reads by an older ring than the settled one.
             Ring settled = cluster.rings().settled();
             check(
@@ -39,6 +41,25 @@ public final class LocalWritesStayReadable extends LiveChecker {
                     by.view().ring().version() < settled.version()
                             ? settled
                             : by.view().ring());
+        }
+    }
+
+    private void checkSecondCopy(LocalWrite write) {
+        List<NodeId> site =
+                cluster.sites().near(write.asked, cluster.rings().settled().memberIds());
+        boolean isSiteHealthy = cluster.nodesUndisturbedSinceNanos() == 0
+                && cluster.availability().isNetworkReliable();
+        long disks = cluster.nodes().stream()
+                .filter(node -> node.disk()
+                        .durable()
+                        .mergedState(write.key)
+                        .context()
+                        .join(cluster.history().purgedStates().context(write.key))
+                        .covers(write.dot))
+                .count();
+        if (isSiteHealthy && site.size() > 1 && disks < 2) {
+            addFinding(
+                    write.dot + " of " + write.key + " was acknowledged with one copy, although " + site + " are up");
         }
     }
 

@@ -54,7 +54,10 @@ public final class SettledRings extends LiveChecker {
 
     private void check(Ring ring) {
         cluster.trace().note(cluster.timeline().nowNanos(), "*** ring " + ring.version() + " is " + ring.members());
-        int replicas = cluster.scenario().replicas();
+        int replicas = Math.clamp(
+                ring.members().size(),
+                cluster.scenario().fewestMembers(),
+                cluster.scenario().replicas());
         if (ring.members().size()
                 < Math.min(replicas, cluster.pool().founding().members().size())) {
             addFinding("ring " + ring.version() + " has only the members " + ring.memberIds());

@@ -72,7 +72,8 @@ public final class FinalReads {
     /** Reads each document at all nodes. */
     private void readDocuments() {
         RecordedRequests requests = new RecordedRequests(cluster, Read.FINAL_READER);
-        RequestOptions options = new RequestOptions(cluster.scenario().replicas(), 0, true, TIMEOUT_MILLIS, null);
+        RequestOptions options =
+                new RequestOptions(cluster.rings().settled().owners(0).size(), 0, true, TIMEOUT_MILLIS, null);
         for (Key key : cluster.history().documents().keys()) {
             cluster.serving().forEach(process -> requests.get(process, key, options, ignored -> {}));
             cluster.timeline().runUntil(cluster.timeline().nowNanos() + PAUSE_NANOS);
@@ -89,7 +90,7 @@ public final class FinalReads {
         if (process == null) {
             return;
         }
-        int r = cluster.scenario().replicas();
+        int r = cluster.rings().settled().owners(0).size();
         RequestOptions options = new RequestOptions(r, 0, true, TIMEOUT_MILLIS, null);
         long invoked = cluster.timeline().nowNanos();
         long aheadAtStart = asked.clock().aheadMillis();

@@ -91,7 +91,7 @@ public final class Operator {
         ask(task.contacts(), new ClusterCommand.Plan(), answer -> {
             RingPlan plan = answer.plan();
             if (plan == null
-                    || plan.after().members().size() < cluster.scenario().replicas()) {
+                    || plan.after().members().size() < cluster.scenario().fewestMembers()) {
                 retry.run();
             } else {
                 long reviewNanos = random.between(0, MAX_REVIEW_MILLIS) * Timeline.MILLI;

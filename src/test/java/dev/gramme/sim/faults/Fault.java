@@ -133,7 +133,14 @@ public enum Fault {
      * Versions on their way to other sites, and to the first node of each site, get lost. So local writes lie on a bare
      * majority until an exchange brings them.
      */
-    LAGGING_SITES;
+    LAGGING_SITES,
+    /**
+     * Two members miss some seconds of writes. Then the other site is destroyed, or two other members if there is only
+     * one site. An operator removes them by force, and the stale members return. Named scenarios only.
+     */
+    LOSE_SITE,
+    /** An operator who sees only readiness gives each node an empty disk in turn. Named scenarios only. */
+    DRAIN_IN_TURN;
 
     private final String stream;
 

@@ -80,6 +80,10 @@ public final class FaultInjector {
                 cutSites(dice);
             } else if (fault == Fault.LAGGING_SITES) {
                 sites.lag();
+            } else if (fault == Fault.LOSE_SITE) {
+                new LostSite(cluster).begin(dice);
+            } else if (fault == Fault.DRAIN_IN_TURN) {
+                new Drain(cluster, () -> healed).begin(dice);
             } else if (fault == Fault.RETURN_AFTER_REMOVAL) {
                 new ReturningMembers(cluster, () -> healed).begin(dice);
             } else if (fault != Fault.CLEAN_RESTART || !faults.contains(Fault.CUT_SITE)) {
@@ -189,6 +193,8 @@ public final class FaultInjector {
                     FAR_ZONES,
                     CUT_SITE,
                     LAGGING_SITES,
+                    LOSE_SITE,
+                    DRAIN_IN_TURN,
                     RETURN_AFTER_REMOVAL -> {}
             case CRASH_SITE -> sites.mostOfSite(node, dice).forEach(each -> crashFor(each, 2 * nanos));
             case SPLIT -> split(new NetworkSplit(pickNodes(dice, cluster.nodes().size() / 2), false), nanos);

@@ -133,11 +133,11 @@ public final class History {
         mayHaveLostVotes = true;
     }
 
-    /** Returns whether a node has forgotten votes without knowing it, or a key has lost half of its owners. */
+    /** Returns whether a node has forgotten votes without knowing it, or a key has lost most of its owners. */
     public boolean mayHaveLostVotes() {
         return mayHaveLostVotes
                 || (replicas == 1 && anyDiskLost())
-                || 2 * nodesWith(Loss.REMOVED, 0, Long.MAX_VALUE) >= replicas;
+                || 2 * nodesWith(Loss.REMOVED, 0, Long.MAX_VALUE) > replicas;
     }
 
     public void add(ListedPage page) {

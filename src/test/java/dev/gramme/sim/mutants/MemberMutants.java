@@ -65,4 +65,12 @@ final class MemberMutants {
                     : event;
         }
     }
+
+    /** A node is ready as soon as it knows the ring. */
+    static final class ReadyWithoutData implements Tampering {
+        @Override
+        public boolean isReadyWithoutData() {
+            return true;
+        }
+    }
 }

@@ -319,6 +319,13 @@ enum Mutant {
             "nodes join lagging sites", LocalWritesStayReadable.class, SiteMutants.PairsOwnersAcrossSites::new),
     ASKS_ONLY_OLD_OWNERS_OF_SITE(
             "nodes join lagging sites", LocalWritesStayReadable.class, RingChangeMutants.IgnoresWritesAsNewOwner::new),
+    REMOVES_SITE_WITHOUT_MERGING(
+            "a lost site is removed", StrongKeysAreLinearizable.class, SiteMutants.ShrinksWithoutMerging::new),
+    SHRINKS_WITHOUT_MERGING(
+            "five owners become three", StrongKeysAreLinearizable.class, SiteMutants.ShrinksWithoutMerging::new),
+    KEEPS_NO_SECOND_COPY("one owner in each site", LocalWritesStayReadable.class, SiteMutants.KeepsNoSecondCopy::new),
+    READY_WITHOUT_DATA(
+            "three nodes are drained in turn", AcknowledgedWritesSurvive.class, MemberMutants.ReadyWithoutData::new),
     TAKES_SITES_FOR_ONE("two sites", SitesWaitForNoOther.class, () -> new SiteMutants.SeesSites(sites -> Sites.ONE)),
     NEEDS_OTHER_SITES_TO_START(
             "nodes restart while the link is cut",

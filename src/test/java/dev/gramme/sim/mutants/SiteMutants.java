@@ -7,6 +7,8 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Sites;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
@@ -113,17 +115,28 @@ final class SiteMutants {
     }
 
     /** A new owner takes data only from the owner in the same position, even if that one is in another site. */
-    static final class PairsOwnersAcrossSites extends WithViews {
+    static final class PairsOwnersAcrossSites extends IgnoresSomeSources {
+        @Override
+        boolean ignores(NodeId self, NodeId source, int partition, Topology topology) {
+            return !topology.sources(partition, self).contains(source);
+        }
+    }
+
+    /** Treats the pages of some sources of a transfer as empty. */
+    private abstract static class IgnoresSomeSources extends WithViews {
         private final Set<String> ignored = new HashSet<>();
+
+        abstract boolean ignores(NodeId self, NodeId source, int partition, Topology topology);
 
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             for (Effect effect : effects) {
                 if (effect instanceof Effect.Send(NodeId to, Message.PullPartition pull)
-                        && !Objects.requireNonNull(views.get(self))
-                                .topology()
-                                .sources(pull.partition(), self)
-                                .contains(to)) {
+                        && ignores(
+                                self,
+                                to,
+                                pull.partition(),
+                                Objects.requireNonNull(views.get(self)).topology())) {
                     ignored.add(self + " " + pull.id());
                 }
             }
@@ -139,6 +152,29 @@ final class SiteMutants {
                             new Message.StatesPage(
                                     page.id(), page.status(), List.of(), true, page.fence(), page.purgedFence()))
                     : super.event(self, event);
+        }
+    }
+
+    /** An owner that stays takes nothing from the others when their set shrinks. */
+    static final class ShrinksWithoutMerging extends IgnoresSomeSources {
+        @Override
+        boolean ignores(NodeId self, NodeId source, int partition, Topology topology) {
+            return !topology.gains(self, partition);
+        }
+    }
+
+    /** A node that is asked for the second copy of a local put confirms it, and stores nothing. */
+    static final class KeepsNoSecondCopy implements Tampering {
+        @Override
+        public Event event(NodeId self, Event event) {
+            return event instanceof Event.Received(NodeId from, Message.ReplicaPut put)
+                            && put.hintFor() != null
+                            && put.ring() != 0
+                    ? new Event.Received(
+                            from,
+                            new Message.ReplicaPut(
+                                    put.id(), put.key(), VersionSet.EMPTY, put.hintFor(), put.fence(), put.ring()))
+                    : event;
         }
     }
 }
