@@ -1,6 +1,8 @@
 package dev.gramme.storage.log;
 
+import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.LogSalt;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -18,6 +20,10 @@ import java.util.zip.CRC32C;
  * the segment's salt again (8). The payload is a list of mutations. A frame is written at once, so after a crash it is
  * there as a whole, or not at all.
  *
+ * <p>After each fsync, an <em>fsync mark</em> follows the last frame: a frame header with length 0 and number 0. It
+ * vouches for the last frames until the next frame overwrites it. The mark itself is not fsynced, so it may be missing,
+ * and versions before 0.5 wrote none.
+ *
  * <p>The salt tells frames from values, which lie in the log as clients sent them. Behind a torn write, recovery
  * searches for the next whole frame; without the salt it could replay a value that was made to look like one. SQLite's
  * write-ahead log has salts for the same reason. The salt also tells frames from those of an older segment, which a
@@ -34,6 +40,7 @@ public final class LogFormat {
 
     public static final int HEADER_BYTES = 40;
     public static final int FRAME_HEADER_BYTES = 32;
+    static final int MARK_BYTES = FRAME_HEADER_BYTES;
     private static final int UNSALTED_FRAME_HEADER_BYTES = 24;
     public static final String SUFFIX = ".log";
 
@@ -99,6 +106,17 @@ public final class LogFormat {
         out.putInt(start + 4, crc(out, start + 8, out.position() - start - 8));
     }
 
+    /** Writes an fsync mark at {@code position}, if the disk allows it. Frame {@code forced} must be durable. */
+    static void writeMark(Disk.LogFile file, long position, long salt, long forced) {
+        ByteBuffer mark = ByteBuffer.allocate(MARK_BYTES).position(MARK_BYTES);
+        sealFrame(mark, 0, salt, 0, forced);
+        try {
+            file.write(mark.flip(), position);
+        } catch (IOException failure) {
+            // The frames are durable without it. If the disk is full or broken, the next frame reports that.
+        }
+    }
+
     /** How to recognize the frames of the segment with this header. */
     public static Frames frames(Header header, LogSalt salt) {
         return header.version() < FIRST_WITH_SALT
@@ -130,14 +148,27 @@ public final class LogFormat {
          */
         boolean isBegun(ByteBuffer in, int offset, long number) {
             return in.limit() - offset >= headerBytes
-                    && (in.getLong(offset + 8) == number
-                            || (headerBytes == FRAME_HEADER_BYTES && in.getLong(offset + 24) == salt));
+                    && !isMark(in, offset)
+                    && (in.getLong(offset + 8) == number || (hasSalt() && in.getLong(offset + 24) == salt));
+        }
+
+        boolean hasSalt() {
+            return headerBytes == FRAME_HEADER_BYTES;
+        }
+
+        /** Whether an fsync mark starts at {@code offset}. */
+        boolean isMark(ByteBuffer in, int offset) {
+            return hasSalt()
+                    && in.limit() - offset >= MARK_BYTES
+                    && in.getLong(offset + 24) == salt
+                    && in.getInt(offset) == 0
+                    && in.getInt(offset + 4) == crc(in, offset + 8, MARK_BYTES - 8);
         }
 
         /** Whether a whole frame starts at {@code offset} whose number lies between {@code least} and {@code most}. */
         public boolean isFrame(ByteBuffer in, int offset, long least, long most) {
             int rest = in.limit() - offset;
-            if (rest <= headerBytes || (headerBytes == FRAME_HEADER_BYTES && in.getLong(offset + 24) != salt)) {
+            if (rest <= headerBytes || (hasSalt() && in.getLong(offset + 24) != salt)) {
                 return false;
             }
             int length = in.getInt(offset);

@@ -18,13 +18,13 @@ import java.util.stream.Stream;
 /**
  * Replays the log after a start, and tells an unfinished write from damage.
  *
- * <p>A broken frame with no whole frame behind it is the last write before a crash: it is cut off. If whole frames
- * follow, each says how far the log was fsynced when it was written.
+ * <p>Each frame, and the {@linkplain LogFormat fsync mark} behind the last one, says how far the log was fsynced when it
+ * was written. Frames that share an fsync can't vouch for each other, so everything behind a broken frame counts.
  *
  * <ul>
  * <li>The broken frame had been fsynced: the log is damaged. This is reported, and the rest is replayed. That is safe,
  *     because each mutation carries a whole state, so a later one is correct without the earlier ones.
- * <li>It had not: nothing from there on was acknowledged as durable, and all of it is cut off.
+ * <li>Nothing says so: it is an unfinished write, and is cut off with all that follows.
  * </ul>
  */
 public final class LogRecovery {
@@ -58,6 +58,16 @@ public final class LogRecovery {
     public interface Replay {
         /** Returns whether the mutation was needed. */
         boolean replay(long segment, Mutation mutation);
+    }
+
+    /**
+     * What follows a broken part of a segment.
+     *
+     * @param frameOffset where the next whole frame begins; -1 if there is none
+     * @param forcedFrame the log is known to have been fsynced at least up to this frame; 0 if nothing is known
+     */
+    private record Remainder(int frameOffset, long forcedFrame) {
+        static final Remainder NOTHING = new Remainder(-1, 0);
     }
 
     private final Disk disk;
@@ -132,7 +142,7 @@ public final class LogRecovery {
     private boolean isBlank(Path file) throws IOException {
         ByteBuffer in = ByteBuffer.wrap(Files.readAllBytes(file));
         frames = LogFormat.framesWithoutHeader(in, salt, LogFormat.numberOf(file));
-        return headerBytes(in) == 0 && nextWholeFrame(in, LogFormat.HEADER_BYTES) < 0;
+        return headerBytes(in) == 0 && search(in, LogFormat.HEADER_BYTES).equals(Remainder.NOTHING);
     }
 
     /** Counts the bytes of the header that are there. */
@@ -162,7 +172,7 @@ public final class LogRecovery {
         frames = header.valid() ? LogFormat.frames(header, salt) : LogFormat.framesWithoutHeader(in, salt, number);
         if (header.valid()) {
             expectFrame(header.firstFrame(), file);
-        } else if (last && !wasForced(in)) {
+        } else if (last && search(in, LogFormat.HEADER_BYTES).forcedFrame() == 0) {
             cutBytes += headerBytes(in);
             deleteUnused(file);
             return false;
@@ -172,20 +182,11 @@ public final class LogRecovery {
         segment = number;
         forcedEnd = 0;
         int end = readFrames(file, in, last);
-        if (last || end < in.limit()) {
+        if (last || end + LogFormat.MARK_BYTES < in.limit()) {
             settle(file, in, end);
         }
         segments.add(new Segment(number, file, end));
         return true;
-    }
-
-    /** Whether anything in the segment says that its beginning had been fsynced. */
-    private boolean wasForced(ByteBuffer in) {
-        int offset = nextWholeFrame(in, LogFormat.HEADER_BYTES);
-        while (offset >= 0 && in.getLong(offset + 16) == 0) {
-            offset = nextWholeFrame(in, offset + frames.headerBytes() + in.getInt(offset));
-        }
-        return offset >= 0;
     }
 
     private void expectFrame(long firstFrame, Path file) {
@@ -203,9 +204,10 @@ public final class LogRecovery {
                 offset = replayFrame(file, in, offset);
                 continue;
             }
-            int next = nextWholeFrame(in, offset + 1);
-            boolean wasForced = next >= 0 && in.getLong(next + 16) >= nextFrame;
-            if (!wasForced) {
+            long broken = Math.max(1, nextFrame);
+            Remainder remainder = search(in, offset + 1);
+            int next = remainder.frameOffset();
+            if (remainder.forcedFrame() < broken) {
                 if (!last && next >= 0) {
                     reportDamage(file, "log segment " + file + " is damaged at byte " + offset);
                 }
@@ -214,11 +216,15 @@ public final class LogRecovery {
                 }
                 return offset;
             }
+            nextFrame = next < 0 ? remainder.forcedFrame() + 1 : in.getLong(next + 8);
             reportDamage(
                     file,
-                    "log segment " + file + " is damaged from byte " + offset + " to " + (next - 1) + ": frames "
-                            + nextFrame + " to " + (in.getLong(next + 8) - 1) + " are lost");
-            nextFrame = in.getLong(next + 8);
+                    "log segment " + file + " is damaged from byte " + offset + " to "
+                            + (next < 0 ? "its end" : next - 1) + ": frames " + broken + " to " + (nextFrame - 1)
+                            + " are lost");
+            if (next < 0) {
+                return offset;
+            }
             offset = next;
         }
         return offset;
@@ -245,17 +251,26 @@ public final class LogRecovery {
         return offset + frames.headerBytes() + length;
     }
 
-    /** Where the next whole frame begins, from {@code from} on; -1 if there is none. */
-    private int nextWholeFrame(ByteBuffer in, int from) {
-        if (withoutTrailingZeros(in, from) == 0) {
-            return -1;
-        }
-        for (int offset = from; offset < in.limit() - frames.headerBytes(); offset++) {
-            if (frames.isFrame(in, offset, Math.max(1, nextFrame), Math.max(1, nextFrame) + MAX_FRAMES)) {
-                return offset;
+    /** Reads from {@code from} on, until it has found a whole frame and proof that the expected frame was fsynced. */
+    private Remainder search(ByteBuffer in, int from) {
+        long expected = Math.max(1, nextFrame);
+        long end = from + withoutTrailingZeros(in, from);
+        int frameOffset = -1;
+        long forced = 0;
+        int offset = from;
+        while (offset < end && (frameOffset < 0 || forced < expected)) {
+            boolean isFrame = frames.isFrame(in, offset, expected, expected + MAX_FRAMES);
+            if (isFrame && frameOffset < 0) {
+                frameOffset = offset;
+            }
+            if (isFrame || frames.isMark(in, offset)) {
+                forced = Math.max(forced, in.getLong(offset + 16));
+                offset += frames.headerBytes() + in.getInt(offset);
+            } else {
+                offset++;
             }
         }
-        return -1;
+        return new Remainder(frameOffset, forced);
     }
 
     /** Counts the bytes from {@code from} on, without the zeros at the end, which are room for later frames. */
@@ -287,6 +302,9 @@ public final class LogRecovery {
             open.truncate(end);
             open.write(in.slice(forcedEnd, end - forcedEnd), forcedEnd);
             open.force();
+            if (frames.hasSalt()) {
+                LogFormat.writeMark(open, end, frames.salt(), nextFrame - 1);
+            }
         }
     }
 }

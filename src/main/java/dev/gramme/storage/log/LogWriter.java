@@ -250,6 +250,7 @@ public final class LogWriter {
         }
         forcedFrame = frame - 1;
         forces++;
+        LogFormat.writeMark(open, position, segmentSalt, forcedFrame);
         return true;
     }
 
@@ -279,6 +280,9 @@ public final class LogWriter {
         if (open != null && (position > 0 || isPrepared)) {
             open.truncate(position);
             allocated = position;
+            if (position > 0 && forcedFrame >= firstFrame) {
+                LogFormat.writeMark(open, position, segmentSalt, forcedFrame);
+            }
             return;
         }
         if (open != null) {
@@ -327,7 +331,7 @@ public final class LogWriter {
             // Many short segments may have to stay while a partition's file can't be used. A reused file that has much
             // room left keeps it for a later segment.
             if (allocated - position <= AHEAD_BYTES) {
-                open.truncate(position);
+                open.truncate(position + LogFormat.MARK_BYTES);
             }
             open.close();
         } catch (IOException failure) {

@@ -5,6 +5,7 @@ import static dev.gramme.storage.Fixture.files;
 import static dev.gramme.storage.Fixture.set;
 import static dev.gramme.storage.Fixture.settings;
 import static dev.gramme.storage.Fixture.state;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,6 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -168,26 +171,96 @@ class LogTest {
         assertEquals(2, result.segments().size());
     }
 
-    @Test
-    void a_flipped_bit_loses_at_most_its_own_write_and_is_reported() throws IOException {
-        List<Long> ends = write(writer(1 << 20), 30, true);
-        byte[] intact = Arrays.copyOf(Files.readAllBytes(onlySegment()), (int) (long) ends.get(29));
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 4})
+    void a_flipped_bit_in_any_fsynced_byte_is_reported_and_loses_at_most_its_own_frame(int framesPerFsync)
+            throws IOException {
+        LogWriter writer = writer(4096);
+        for (int written = 0; written < 4; written += framesPerFsync) {
+            write(writer, framesPerFsync, false);
+            writer.force();
+        }
         Path segment = onlySegment();
-        Random random = new Random(8);
-        for (int round = 0; round < ROUNDS; round++) {
-            byte[] bytes = intact.clone();
-            int at = random.nextInt(bytes.length);
-            bytes[at] ^= (byte) (1 << random.nextInt(8));
-            Files.write(segment, bytes);
+        for (long at = 0; at < writer.bytes(); at++) {
+            flip(segment, at);
             List<Mutation> found = new ArrayList<>();
             LogRecovery.Result result = recover(found);
-            assertTrue(mutations(30).containsAll(found), "a wrong value after a flip in byte " + at);
-            assertTrue(found.size() >= 29, "byte " + at + " lost " + (30 - found.size()));
-            boolean inLast = at >= ends.get(28);
-            assertTrue(
-                    inLast ? result.cutBytes() > 0 : !result.damage().isEmpty(),
-                    "nothing was reported about byte " + at);
+            assertThat(found).isSubsetOf(mutations(framesPerFsync));
+            assertEquals(List.of(segment), result.damagedSegments(), "byte " + at);
+            assertEquals(at < LogFormat.HEADER_BYTES ? 4 : 3, result.mutations(), "byte " + at);
+            assertEquals(5, result.nextFrame(), "byte " + at);
+            flip(segment, at);
         }
+    }
+
+    @Test
+    void any_later_frame_proves_that_a_broken_one_was_fsynced() throws IOException {
+        LogWriter writer = writer(4096);
+        List<Long> ends = write(writer, 4, false);
+        writer.force();
+        write(writer, 1, false);
+        flip(onlySegment(), ends.get(1) - 1);
+
+        List<Mutation> found = new ArrayList<>();
+        assertThat(recover(found).damage()).singleElement().asString().contains("frames 2 to 2 are lost");
+        assertEquals(List.of(mutation(0), mutation(2), mutation(3), mutation(0)), found);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "2, 0", "0, 1", "2, 1"})
+    void damage_among_the_last_frames_of_a_finished_segment_loses_one_frame(int damaged, int laterFrames)
+            throws IOException {
+        LogWriter writer = writer(4096);
+        List<Long> ends = write(writer, 3, false);
+        Path segment = onlySegment();
+        writer.prepareSegment();
+        writer.roll();
+        write(writer, laterFrames, false);
+        flip(segment, ends.get(damaged) - 1);
+
+        LogRecovery.Result result = recover(new ArrayList<>());
+
+        assertThat(result.damage()).hasSize(1);
+        assertEquals(List.of(segment), result.damagedSegments());
+        assertEquals(2 + laterFrames, result.mutations());
+    }
+
+    @Test
+    void damage_to_the_last_frame_between_two_recoveries_is_reported() throws IOException {
+        long end = write(writer(4096), 3, false).getLast();
+        assertThat(recover(new ArrayList<>()).damage()).isEmpty();
+        flip(onlySegment(), end - 1);
+
+        assertThat(recover(new ArrayList<>()).damage())
+                .singleElement()
+                .asString()
+                .contains("frames 3 to 3 are lost");
+    }
+
+    @Test
+    void a_segment_whose_header_and_frames_were_zeroed_is_not_taken_for_an_unused_one() throws IOException {
+        long end = write(writer(4096), 2, true).getLast();
+        Path segment = onlySegment();
+        Files.write(segment, new byte[(int) end], StandardOpenOption.WRITE);
+
+        assertEquals(List.of(segment), recover(new ArrayList<>()).damagedSegments());
+    }
+
+    @Test
+    void a_torn_fsync_mark_is_no_damage() throws IOException {
+        long end = write(writer(4096), 2, true).getLast();
+        for (int at = 0; at < LogFormat.MARK_BYTES; at++) {
+            flip(onlySegment(), end + at);
+            List<Mutation> found = new ArrayList<>();
+            assertThat(recover(found).damage()).isEmpty();
+            assertEquals(mutations(2), found);
+        }
+    }
+
+    private static void flip(Path segment, long at) throws IOException {
+        byte[] bytes = Files.readAllBytes(segment);
+        bytes[(int) at] ^= (byte) (1 << at % Byte.SIZE);
+        Files.write(segment, bytes, StandardOpenOption.WRITE);
     }
 
     @Test
@@ -368,7 +441,7 @@ class LogTest {
 
         recover(new ArrayList<>());
 
-        assertEquals(List.of(List.of(forcedEnd, end)), recoveryDisk.writes);
+        assertEquals(List.of(List.of(forcedEnd, end), List.of(end, end + LogFormat.MARK_BYTES)), recoveryDisk.writes);
         assertEquals(1, recoveryDisk.forced);
     }
 
@@ -383,7 +456,7 @@ class LogTest {
 
         recover(new ArrayList<>());
 
-        assertEquals(List.of(List.of(0L, end)), recoveryDisk.writes);
+        assertEquals(List.of(List.of(0L, end), List.of(end, end + LogFormat.MARK_BYTES)), recoveryDisk.writes);
     }
 
     @Test
@@ -483,6 +556,6 @@ class LogTest {
         for (Path segment : files(log, ".log")) {
             onDisk += Files.size(segment);
         }
-        assertEquals(writer.bytes(), onDisk);
+        assertEquals(writer.bytes() + 3 * LogFormat.MARK_BYTES, onDisk);
     }
 }
