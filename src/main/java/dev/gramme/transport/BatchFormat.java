@@ -61,23 +61,26 @@ final class BatchFormat {
 
     /** Returns encoded messages from this node to {@code to}, as base64. */
     byte[] write(NodeId to, List<Bytes> messages) {
-        return write(to.name(), messages, false);
+        return write(to.name(), messages, MessageSeal.HMAC);
     }
 
-    /** Whether to send GMAC tags to a peer that understands messages up to this format. */
-    static boolean allowsGmac(int peerFormat) {
-        return PREFERS_GMAC && peerFormat >= Formats.GMAC;
+    /** Returns the kind of seal for large batches to a peer that understands messages up to this format. */
+    static int largeBatchSeal(int peerFormat) {
+        if (!PREFERS_GMAC || peerFormat < Formats.GMAC) {
+            return MessageSeal.HMAC;
+        }
+        return peerFormat < Formats.GMAC_SUBKEYS ? MessageSeal.GMAC : MessageSeal.SUBKEY_GMAC;
     }
 
     /** @param to the name of a node, or {@link #ANY_NODE} */
-    byte[] write(String to, List<Bytes> messages, boolean allowsGmac) {
+    byte[] write(String to, List<Bytes> messages, int largeBatchSeal) {
         ByteWriter out = scratch.clear();
         out.u8(MessageSeal.HMAC).text(self.name()).text(to).count(messages.size());
         for (Bytes message : messages) {
             out.bytes(message);
         }
-        if (allowsGmac && out.size() >= MIN_GMAC_BYTES) {
-            out.array()[0] = MessageSeal.GMAC;
+        if (out.size() >= MIN_GMAC_BYTES) {
+            out.array()[0] = (byte) largeBatchSeal;
         }
         byte[] tag = messageSeal.of(out.array(), out.size());
         out.raw(tag, 0, tag.length);
@@ -115,9 +118,9 @@ final class BatchFormat {
         if (length < 1) {
             throw new MalformedException("a batch of " + body.limit() + " bytes is too short to be one");
         }
-        if (bytes[0] != MessageSeal.HMAC && bytes[0] != MessageSeal.GMAC) {
+        if (bytes[0] < MessageSeal.HMAC || bytes[0] > MessageSeal.SUBKEY_GMAC) {
             throw new MalformedException(
-                    "a batch of format " + (bytes[0] & 0xFF) + "; this version supports formats 1 and 2");
+                    "a batch of format " + (bytes[0] & 0xFF) + "; this version supports formats 1 to 3");
         }
         if (!messageSeal.isValid(bytes, length) && otherSeals.stream().noneMatch(seal -> seal.isValid(bytes, length))) {
             throw new MalformedException(

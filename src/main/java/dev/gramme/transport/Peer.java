@@ -60,7 +60,7 @@ final class Peer implements Link.Owner, Dialer.Target {
     private final Handler<Void> flush = ignored -> flush();
     private final AtomicBoolean flushScheduled = new AtomicBoolean();
     private volatile boolean open;
-    private volatile boolean allowsGmac;
+    private volatile int largeBatchSeal = MessageSeal.HMAC;
 
     /** Set from a message of the peer that finds no connection until the next attempt to connect has ended. */
     private volatile boolean holdsReplies;
@@ -110,7 +110,7 @@ final class Peer implements Link.Owner, Dialer.Target {
             return;
         }
         int newest = newestFormat == null ? MessageCodec.RELEASED_FORMAT : newestFormat;
-        allowsGmac = BatchFormat.allowsGmac(newest);
+        largeBatchSeal = BatchFormat.largeBatchSeal(newest);
         Message understood = FormatDowngrade.of(message, newest);
         if (MessageCodec.formatOf(understood) > newest) {
             if (newestFormat != null) {
@@ -274,7 +274,7 @@ final class Peer implements Link.Owner, Dialer.Target {
         }
         while (link.isWritable() && !queue.isEmpty()) {
             List<Bytes> batch = queue.takeBatch(batchBytes);
-            link.write(BridgeFrames.send(environment.format().write(id.name(), batch, allowsGmac)));
+            link.write(BridgeFrames.send(environment.format().write(id.name(), batch, largeBatchSeal)));
             environment.counts().sentFrames.increment();
             environment.counts().sentMessages.add(batch.size());
             batch.forEach(message -> environment.counts().sentBytes.add(message.size()));

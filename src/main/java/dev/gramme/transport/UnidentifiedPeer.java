@@ -132,7 +132,7 @@ final class UnidentifiedPeer implements Link.Owner {
     private void flush() {
         while (link != null && link.isWritable() && !queue.isEmpty()) {
             List<Bytes> batch = queue.takeBatch(batchBytes);
-            link.write(BridgeFrames.send(environment.format().write(BatchFormat.ANY_NODE, batch, false)));
+            link.write(BridgeFrames.send(environment.format().write(BatchFormat.ANY_NODE, batch, MessageSeal.HMAC)));
         }
     }
 

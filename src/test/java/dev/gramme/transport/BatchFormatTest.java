@@ -3,7 +3,6 @@ package dev.gramme.transport;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.ring.NodeId;
@@ -28,29 +27,31 @@ class BatchFormatTest {
 
     @Test
     void gmac_seals_only_large_batches_and_only_if_the_caller_allows_it() {
-        assertEquals(MessageSeal.GMAC, sealed(LARGE, true)[0]);
-        assertEquals(MessageSeal.HMAC, sealed(LARGE, false)[0]);
-        assertEquals(MessageSeal.HMAC, sealed(Node.carrying(1, new byte[10]), true)[0]);
+        assertEquals(MessageSeal.SUBKEY_GMAC, sealed(LARGE, MessageSeal.SUBKEY_GMAC)[0]);
+        assertEquals(MessageSeal.HMAC, sealed(LARGE, MessageSeal.HMAC)[0]);
+        assertEquals(MessageSeal.HMAC, sealed(Node.carrying(1, new byte[10]), MessageSeal.SUBKEY_GMAC)[0]);
     }
 
     @Test
-    void gmac_is_allowed_only_from_format_14() {
-        assertFalse(BatchFormat.allowsGmac(13));
-        assertTrue(BatchFormat.allowsGmac(14), "needs -Dnative.aes=true, which pom.xml sets");
-    }
-
-    @Test
-    void equal_batches_get_different_nonces() {
-        assertFalse(Arrays.equals(sealed(LARGE, true), sealed(LARGE, true)));
+    void each_peer_gets_the_newest_seal_that_it_understands() {
+        assertEquals(MessageSeal.HMAC, BatchFormat.largeBatchSeal(13));
+        assertEquals(MessageSeal.GMAC, BatchFormat.largeBatchSeal(14), "needs -Dnative.aes=true, which pom.xml sets");
+        assertEquals(MessageSeal.SUBKEY_GMAC, BatchFormat.largeBatchSeal(15));
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void a_changed_or_truncated_batch_is_refused_and_the_intact_one_still_accepted(boolean gmac) {
-        byte[] batch = sealed(LARGE, gmac);
+    @ValueSource(ints = {MessageSeal.GMAC, MessageSeal.SUBKEY_GMAC})
+    void equal_batches_get_different_nonces(int kind) {
+        assertFalse(Arrays.equals(sealed(LARGE, kind), sealed(LARGE, kind)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {MessageSeal.HMAC, MessageSeal.GMAC, MessageSeal.SUBKEY_GMAC})
+    void a_changed_or_truncated_batch_is_refused_and_the_intact_one_still_accepted(int kind) {
+        byte[] batch = sealed(LARGE, kind);
         for (int at = 0; at < batch.length; at++) {
             byte[] changed = batch.clone();
-            changed[at] ^= 3; // In the first byte, this selects the other kind of seal.
+            changed[at] ^= kind == MessageSeal.HMAC ? 3 : 1; // In the first byte, this selects another kind of seal.
             ByteBuffer truncated = ByteBuffer.wrap(batch, 0, at);
             assertThrows(MalformedException.class, () -> receiver.read(ByteBuffer.wrap(changed)));
             assertThrows(MalformedException.class, () -> receiver.read(truncated));
@@ -59,9 +60,9 @@ class BatchFormatTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void a_batch_is_accepted_with_any_of_the_cluster_keys_and_no_other(boolean gmac) {
-        ByteBuffer batch = ByteBuffer.wrap(sealed(LARGE, gmac));
+    @ValueSource(ints = {MessageSeal.HMAC, MessageSeal.GMAC, MessageSeal.SUBKEY_GMAC})
+    void a_batch_is_accepted_with_any_of_the_cluster_keys_and_no_other(int kind) {
+        ByteBuffer batch = ByteBuffer.wrap(sealed(LARGE, kind));
         BatchFormat rotating = new BatchFormat(RECEIVER, OTHER_KEY, Node.CLUSTER_KEY);
         assertEquals(List.of(LARGE), rotating.read(batch).messages());
         assertThrows(MalformedException.class, () -> new BatchFormat(RECEIVER, OTHER_KEY).read(batch));
@@ -69,13 +70,13 @@ class BatchFormatTest {
 
     @Test
     void messages_do_not_change_when_the_connection_reuses_its_buffer() {
-        byte[] batch = sealed(LARGE, true);
+        byte[] batch = sealed(LARGE, MessageSeal.SUBKEY_GMAC);
         List<Message> messages = receiver.read(ByteBuffer.wrap(batch)).messages();
         Arrays.fill(batch, (byte) 7);
         assertEquals(List.of(LARGE), messages);
     }
 
-    private byte[] sealed(Message message, boolean gmac) {
-        return Base64.getDecoder().decode(sender.write(RECEIVER.name(), List.of(MessageCodec.encode(message)), gmac));
+    private byte[] sealed(Message message, int kind) {
+        return Base64.getDecoder().decode(sender.write(RECEIVER.name(), List.of(MessageCodec.encode(message)), kind));
     }
 }

@@ -91,7 +91,7 @@ class JoiningByAddressTest {
                 sent += garbage.size();
                 client.write(BridgeFrames.send(
                                 i % 2 == 0
-                                        ? format.write(BatchFormat.ANY_NODE, garbage, false)
+                                        ? format.write(BatchFormat.ANY_NODE, garbage, MessageSeal.HMAC)
                                         : format.write(founder.id, garbage))
                         .getBytes());
             }

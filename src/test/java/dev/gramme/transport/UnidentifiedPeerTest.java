@@ -104,7 +104,7 @@ class UnidentifiedPeerTest {
             client.write(BridgeFrames.send(format.write(
                             BatchFormat.ANY_NODE,
                             List.of(MessageCodec.encode(aboutKeys), MessageCodec.encode(SOME)),
-                            false))
+                            MessageSeal.HMAC))
                     .getBytes());
             Node.soon().until(() -> n2.received.equals(List.of(SOME)));
             assertEquals(1, n2.transport.counts().malformedMessages.intValue());
