@@ -8,6 +8,7 @@ import dev.gramme.cli.OwnExecutable;
 import dev.gramme.cli.ProgressLine;
 import dev.gramme.cli.RestClient;
 import dev.gramme.cli.bench.BenchCommand;
+import dev.gramme.cli.demo.DemoName;
 import dev.gramme.cli.demo.DemoNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -94,10 +95,15 @@ final class Measurements implements AutoCloseable {
             taken.add(bridge);
             nodes.add(new DemoNode(prefix + i, http, bridge, directory.resolve(prefix + i)));
         }
+        String clusterName = DemoName.random();
         String members = nodes.stream().map(DemoNode::member).collect(Collectors.joining(","));
         List<MeasuredNode> started = new ArrayList<>();
         for (DemoNode node : nodes) {
-            node.prepare(OwnExecutable.nodeCommand(), members, replicas, "--collect-after", "1s");
+            node.prepare(
+                    OwnExecutable.nodeCommand(),
+                    clusterName,
+                    replicas,
+                    List.of("--members", members, "--collect-after", "1s"));
             node.start();
             MeasuredNode measured = new MeasuredNode(node);
             started.add(measured);

@@ -74,17 +74,25 @@ public final class DemoCommand extends Subcommand {
         Path root = data == null
                 ? Files.createTempDirectory("gramme-demo-")
                 : Files.createDirectories(data).toRealPath();
-        List<DemoNode> nodes = plan(root);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(nodes, root), "gramme-demo-stop"));
+        List<DemoNode> all = plan(root);
+        List<DemoNode> nodes = all.subList(0, nodeCount);
+        DemoNode extra = all.getLast();
+        checkSameNodes(nodes, root);
+        prepare(nodes, extra, DemoName.of(root, all));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(all, root), "gramme-demo-stop"));
         System.out.println("Starting " + nodeCount + " nodes in " + root);
         for (DemoNode node : nodes) {
             node.start();
+        }
+        if (extra.hasData()) {
+            // It may never have joined, so the demo does not wait until it is ready.
+            extra.start();
         }
         DemoScreen screen = new DemoScreen(nodes, HttpClient.newHttpClient());
         if (!awaitReady(nodes, screen)) {
             return ExitStatus.FAILED;
         }
-        screen.introduce(root);
+        screen.introduce(root, extra);
         screen.showUntilInterrupted();
         return ExitStatus.OK;
     }
@@ -111,25 +119,38 @@ public final class DemoCommand extends Subcommand {
                 "--http-port and --bridge-port must be from 1 to " + MAX_FIRST_PORT);
     }
 
-    private List<DemoNode> plan(Path root) throws IOException {
+    /** Returns the founding members, followed by an extra node that the user can add to the cluster. */
+    private List<DemoNode> plan(Path root) {
         List<Integer> taken = new ArrayList<>();
         List<DemoNode> nodes = new ArrayList<>();
-        for (int i = 1; i <= nodeCount; i++) {
-            int http = DemoNode.freePort(httpPort + i - 1, taken);
+        for (int i = 0; i <= nodeCount; i++) {
+            int http = DemoNode.freePort(httpPort + i, taken);
             taken.add(http);
-            int bridge = DemoNode.freePort(bridgePort + i - 1, taken);
+            int bridge = DemoNode.freePort(bridgePort + i, taken);
             taken.add(bridge);
-            nodes.add(new DemoNode("n" + i, http, bridge, root.resolve("n" + i))
-                    .in(zones.isEmpty() ? "" : zones.get((i - 1) * zones.size() / nodeCount)));
-        }
-        checkSameNodes(nodes, root);
-        String members = nodes.stream().map(DemoNode::member).collect(Collectors.joining(","));
-        int replicas = zones.isEmpty() ? Math.min(REPLICAS, nodeCount) : REPLICAS * zones.size();
-        String flags = zones.isEmpty() ? "--dynamodb" : "--dynamodb --zone-round-trip 120ms";
-        for (DemoNode node : nodes) {
-            node.prepare(OwnExecutable.smallNodeCommand(), members, replicas, flags.split(" "));
+            String id = "n" + (i + 1);
+            String zone = zones.isEmpty() ? "" : zones.get(i % nodeCount * zones.size() / nodeCount);
+            nodes.add(new DemoNode(id, http, bridge, root.resolve(i < nodeCount ? id : "extra")).in(zone));
         }
         return nodes;
+    }
+
+    private void prepare(List<DemoNode> founders, DemoNode extra, String cluster) throws IOException {
+        String members = founders.stream().map(DemoNode::member).collect(Collectors.joining(","));
+        String seeds = founders.stream().map(DemoNode::bridge).collect(Collectors.joining(","));
+        int replicas = zones.isEmpty() ? Math.min(REPLICAS, nodeCount) : REPLICAS * zones.size();
+        for (DemoNode node : founders) {
+            node.prepare(OwnExecutable.smallNodeCommand(), cluster, replicas, flags("--members", members));
+        }
+        extra.prepare(OwnExecutable.smallNodeCommand(), cluster, replicas, flags("--seeds", seeds));
+    }
+
+    private List<String> flags(String peersFlag, String peers) {
+        List<String> flags = new ArrayList<>(List.of(peersFlag, peers, "--dynamodb"));
+        if (!zones.isEmpty()) {
+            flags.addAll(List.of("--zone-round-trip", "120ms"));
+        }
+        return flags;
     }
 
     /**

@@ -59,8 +59,12 @@ public final class DemoNode {
         return "http://127.0.0.1:" + httpPort;
     }
 
+    String bridge() {
+        return "127.0.0.1:" + bridgePort;
+    }
+
     public String member() {
-        return id + "=127.0.0.1:" + bridgePort + (zone.isEmpty() ? "" : "/" + zone);
+        return id + "=" + bridge() + (zone.isEmpty() ? "" : "/" + zone);
     }
 
     Path script() {
@@ -108,10 +112,10 @@ public final class DemoNode {
      *
      * @param program the words that start a node
      * @param replicas N
-     * @param more arguments of {@code gramme server}
+     * @param more arguments of {@code gramme server}, with {@code --members} or {@code --seeds}
      * @throws IOException also if the node of an earlier demo still runs in this directory
      */
-    public void prepare(List<String> program, String members, int replicas, String... more) throws IOException {
+    public void prepare(List<String> program, String cluster, int replicas, List<String> more) throws IOException {
         if (process().isPresent()) {
             throw new IOException("node " + id + " of an earlier demo in " + directory
                     + " is still running. Stop that demo, or use another --data");
@@ -120,10 +124,13 @@ public final class DemoNode {
         Files.deleteIfExists(pidFile());
         List<String> words = new ArrayList<>(program);
         // The directory comes early, because process() searches the command line for it and some systems truncate that.
-        words.addAll(List.of("server", "--data", data().toString(), "--node-id", id, "--cluster", "demo"));
-        words.addAll(List.of("--http", "127.0.0.1:" + httpPort, "--bridge", "127.0.0.1:" + bridgePort));
-        words.addAll(List.of("--replicas", Integer.toString(replicas), "--members", members));
-        words.addAll(List.of(more));
+        words.addAll(List.of("server", "--data", data().toString(), "--node-id", id, "--cluster", cluster));
+        words.addAll(List.of("--http", "127.0.0.1:" + httpPort, "--bridge", bridge()));
+        words.addAll(List.of("--replicas", Integer.toString(replicas)));
+        if (!zone.isEmpty()) {
+            words.addAll(List.of("--zone", zone));
+        }
+        words.addAll(more);
         StringBuilder line = new StringBuilder();
         words.forEach(word -> line.append(' ').append(quoted(word)));
         Files.writeString(

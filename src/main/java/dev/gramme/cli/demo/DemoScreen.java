@@ -32,7 +32,7 @@ final class DemoScreen {
         return states;
     }
 
-    void introduce(Path root) {
+    void introduce(Path root, DemoNode extra) {
         String url = nodes.get(0).url();
         String second = nodes.get(nodes.size() > 1 ? 1 : 0).url();
         DemoNode victim = nodes.get(nodes.size() - 1);
@@ -52,6 +52,9 @@ final class DemoScreen {
                     .collect(Collectors.joining(" "));
             System.out.println("  kill -9 " + site + "   # kills all of " + victim.zone() + "; this still succeeds:");
             System.out.println("  curl -i -X PUT -d hi '" + url + "/v1/kv/greetings/site?quorum=local'");
+        }
+        if (!extra.hasData()) {
+            System.out.println("  " + extra.script() + " &   # starts " + extra.id() + ", which waits to join");
         }
         System.out.println("  " + url + "/console in a browser");
         System.out.println("Data, logs and start scripts: " + root + ". Ctrl-C stops every node.");

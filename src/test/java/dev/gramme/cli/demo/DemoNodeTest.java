@@ -77,4 +77,25 @@ class DemoNodeTest {
         assertThat(Terminal.run("demo", "--nodes", "0").status()).isEqualTo(ExitStatus.USAGE);
         assertThat(Terminal.run("demo", "--http-port", "70000").status()).isEqualTo(ExitStatus.USAGE);
     }
+
+    @Test
+    void each_new_demo_starts_its_nodes_under_another_name_and_a_resumed_one_keeps_it() throws IOException {
+        DemoNode node = new DemoNode("n1", 1, 2, directory.resolve("n1"));
+        String earlier = DemoName.of(directory, List.of(node));
+        String name = DemoName.of(directory, List.of(node));
+        node.prepare(List.of("gramme"), name, 1, List.of());
+        Files.createDirectories(node.data());
+
+        assertThat(name).isNotEqualTo(earlier);
+        assertThat(node.script()).content().contains("'--cluster' '" + name + "'");
+        assertThat(DemoName.of(directory, List.of(node))).isEqualTo(name);
+    }
+
+    @Test
+    void a_demo_of_an_older_version_is_resumed_under_its_name() throws IOException {
+        DemoNode node = new DemoNode("n1", 1, 2, directory.resolve("n1"));
+        Files.createDirectories(node.data());
+
+        assertThat(DemoName.of(directory, List.of(node))).isEqualTo("demo");
+    }
 }
