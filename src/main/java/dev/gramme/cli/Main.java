@@ -1,5 +1,6 @@
 package dev.gramme.cli;
 
+import dev.gramme.runtime.settings.LocalPath;
 import dev.gramme.runtime.settings.Settings;
 import dev.gramme.tls.BadCertificateException;
 import io.quarkus.runtime.annotations.QuarkusMain;
@@ -102,8 +103,8 @@ public final class Main {
 
     private static Path path(String name) {
         try {
-            return Path.of(name);
-        } catch (InvalidPathException e) {
+            return Path.of(LocalPath.require(name));
+        } catch (IllegalArgumentException e) {
             throw new TypeConversionException(describe(e));
         }
     }

@@ -2,6 +2,7 @@ package dev.gramme.cli;
 
 import dev.gramme.model.access.SecretText;
 import dev.gramme.runtime.security.SecretFiles;
+import dev.gramme.runtime.settings.LocalPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -21,6 +22,11 @@ final class OwnSecret {
      * @throws UnusableSettingException if it can't be read, or if {@code named} is a secret itself
      */
     static String ofFlag(String named) {
+        try {
+            LocalPath.require(named);
+        } catch (IllegalArgumentException e) {
+            throw new UnusableSettingException("--key " + e.getMessage());
+        }
         Path file = file(named);
         if (file != null && Files.exists(file)) {
             return read(file);

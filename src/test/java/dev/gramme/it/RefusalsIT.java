@@ -2,6 +2,8 @@ package dev.gramme.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.it.harness.Place;
+import dev.gramme.it.harness.Program;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import java.nio.file.Files;
@@ -58,6 +60,32 @@ class RefusalsIT {
             first.start().awaitReady();
             assertThat(refusal("n1", singleNode(bridge, "b"))).contains(Integer.toString(ports.get(1)));
         }
+    }
+
+    /** Tests may run as root, so a file stands for the directory that another user's older node has left behind. */
+    @Test
+    void a_node_shares_no_temporary_directory_with_other_users_and_deletes_its_own() throws Exception {
+        Path temporary = Files.createDirectory(directory.resolve("tmp"));
+        Path foreign = Files.createFile(temporary.resolve("vertx-cache"));
+        String property = "-Djava.io.tmpdir=" + temporary;
+        try (TestNode node = new TestNode(
+                "n1",
+                Place.onLoopback(),
+                directory.resolve("d"),
+                directory.resolve("log"),
+                List.of("--replicas", "1", "--partitions", "8", "--drain-timeout", "400"))) {
+            if (Program.isNative()) {
+                node.with(property);
+            } else {
+                node.upgradeTo(
+                        new Program.Build(Program.own().jar(), Program.own().javaFlags() + " " + property));
+            }
+            node.start().awaitReady();
+            assertThat(node.get("/q/swagger-ui/").body()).contains("swagger-ui-bundle");
+            assertThat(temporary).isDirectoryContaining("glob:**/gramme-pages-*");
+            node.stop();
+        }
+        assertThat(temporary.toFile().listFiles()).containsExactly(foreign.toFile());
     }
 
     /** Returns the flags of a cluster with one node and one copy of each key. */

@@ -54,7 +54,7 @@ public final class ExportCommand extends ClientCommand {
             description =
                     "File to write, compressed if it ends with .gz (default: standard output). It appears when the"
                             + " export is complete.")
-    private String file = "";
+    private Path file = Path.of("");
 
     @Option(names = "--table", description = "Export the table of this name, even if a bucket has the same name.")
     private boolean isTable;
@@ -92,7 +92,7 @@ public final class ExportCommand extends ClientCommand {
             saved = StoredBackup.open(backups, backup);
             saved.warnOfGaps();
         }
-        try (ExportFile out = ExportFile.open(file)) {
+        try (ExportFile out = ExportFile.open(file.toString())) {
             if (!isTable && bucket.length() <= MAX_BUCKET_CHARACTERS) {
                 ExportedProperties properties = properties();
                 ExportLines lines = new ExportLines(bucket, properties, null, out);
@@ -176,7 +176,7 @@ public final class ExportCommand extends ClientCommand {
         if (out.isFile()) {
             progress.end(lines.bar(1));
             output.print(
-                    new ExportResult(bucket, file, lines.keys(), lines.values()),
+                    new ExportResult(bucket, file.toString(), lines.keys(), lines.values()),
                     lines.describe() + " of " + kind + " " + bucket + " in " + file + "\n");
         } else if (lines.values() == 0) {
             System.err.println(kind + " " + bucket + " has no values" + (prefix == null ? "" : " with this prefix"));

@@ -61,7 +61,7 @@ public final class ImportCommand extends ClientCommand {
     private static final int MAX_FIRST_KEYS = 10;
 
     @Parameters(index = "0", paramLabel = "FILE", description = "File to import, or '-' for standard input.")
-    private String file = "";
+    private Path file = Path.of("");
 
     @Mixin
     private RequestFlags flags = new RequestFlags();
@@ -135,7 +135,7 @@ public final class ImportCommand extends ClientCommand {
         bucket = found.bucket();
         table = found.table();
         restClient.addresses();
-        Input input = Input.of(file);
+        Input input = Input.of(file.toString());
         Path path = input.isStream() ? null : input.path();
         SortKeyChecks checks = new SortKeyChecks(restClient, bucket, formatFlags.sortAs);
         Long total = path == null ? null : count(input, checks);

@@ -35,9 +35,7 @@ public final class ClusterKeyReader {
      * @throws StartRefusedException if there is no key that can be used; the message says how to make one
      */
     public static List<Bytes> read(NodeConfig config) {
-        List<String> names = config.get(Settings.CLUSTER_KEY_FILE)
-                .map(given -> List.of(given.split("\\s*,\\s*")))
-                .orElseGet(() -> usual(config));
+        List<String> names = config.get(Settings.CLUSTER_KEY_FILE).orElseGet(() -> usual(config));
         boolean requiresTls =
                 config.get(Settings.TLS).isPresent() && config.get(Settings.PLAIN_BRIDGE) == PlainBridge.REFUSE;
         if (requiresTls && names.getFirst().equals(DERIVED)) {

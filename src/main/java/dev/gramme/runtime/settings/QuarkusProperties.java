@@ -8,9 +8,12 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
+import java.util.regex.Pattern;
 
 /** The system properties by which Quarkus runs a node: all settings, and what follows from them for Quarkus. */
 public final class QuarkusProperties {
@@ -19,6 +22,11 @@ public final class QuarkusProperties {
 
     /** How long a stopping node still takes requests, so that load balancers and clients notice. */
     private static final Duration MAX_SHUTDOWN_DELAY = Duration.ofSeconds(2);
+
+    /** The properties and variables that name log files, such as the audit log. */
+    private static final Pattern LOG_FILE = Pattern.compile("(?i)quarkus[._]log[._].*[._]path$");
+
+    private static final String CACHE_DIRECTORY = "quarkus.vertx.cache-directory";
 
     private static final int LEAST_HEADER_BYTES = 32 << 10;
     private static final int LEAST_LINE_BYTES = 16 << 10;
@@ -34,6 +42,7 @@ public final class QuarkusProperties {
                 properties.put(name, value);
             }
         });
+        List.of(properties, System.getProperties(), System.getenv()).forEach(QuarkusProperties::checkLogFiles);
         addQuarkusProperties();
         for (Setting<?> setting : Settings.all()) {
             properties.put(setting.property(), config.describe(setting).text());
@@ -43,6 +52,18 @@ public final class QuarkusProperties {
         properties.put("vertx.disableURIValidation", "true");
         // A client of TLS 1.2 could make a node sign again and again on one connection.
         properties.put("jdk.tls.rejectClientInitiatedRenegotiation", "true");
+    }
+
+    private static void checkLogFiles(Map<?, ?> source) {
+        source.forEach((name, value) -> {
+            if (LOG_FILE.matcher(name.toString()).find()) {
+                try {
+                    LocalPath.require(value.toString());
+                } catch (IllegalArgumentException e) {
+                    throw new IllegalArgumentException(name + " " + e.getMessage(), e);
+                }
+            }
+        });
     }
 
     private void addQuarkusProperties() {
@@ -103,13 +124,19 @@ public final class QuarkusProperties {
     }
 
     /**
-     * Turns off the pages at {@code /q/swagger-ui} if temporary files can't be written, as in a read-only container.
-     * Vert.x copies the pages there and refuses to start if it can't.
+     * Names a private directory for the pages at {@code /q/swagger-ui}, which Vert.x creates, and deletes at the end.
+     * Turns the pages off if temporary files can't be written, as in a read-only container, because Vert.x would refuse
+     * to start.
      *
      * @return whether the pages are served
      */
     public boolean servePagesFrom(Path temporaryFiles) {
         if (Files.isDirectory(temporaryFiles) && Files.isWritable(temporaryFiles)) {
+            if (!isSet(CACHE_DIRECTORY)) {
+                // By default all users share one parent directory, and its creator's umask may lock the others out.
+                Path own = temporaryFiles.resolve("gramme-pages-" + UUID.randomUUID());
+                properties.putIfAbsent(CACHE_DIRECTORY, own.toString());
+            }
             return true;
         }
         properties.put("quarkus.vertx.caching", "false");

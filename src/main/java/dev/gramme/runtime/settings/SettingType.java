@@ -8,6 +8,7 @@ import java.net.URI;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
@@ -37,6 +38,20 @@ public record SettingType<T>(String label, String form, String unit, Function<St
 
     static SettingType<String> text(String label) {
         return of(label, "text", Function.identity());
+    }
+
+    static SettingType<String> path(String label) {
+        return of(label, LocalPath.FORM, LocalPath::require);
+    }
+
+    /** Paths that are separated by commas. */
+    static SettingType<List<String>> paths(String label) {
+        return of(
+                label,
+                LocalPath.FORM,
+                text -> Arrays.stream(text.split("\\s*,\\s*"))
+                        .map(LocalPath::require)
+                        .toList());
     }
 
     static SettingType<HostAndPort> address() {

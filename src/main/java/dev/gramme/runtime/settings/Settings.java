@@ -6,6 +6,8 @@ import static dev.gramme.runtime.settings.SettingType.choice;
 import static dev.gramme.runtime.settings.SettingType.mebibytes;
 import static dev.gramme.runtime.settings.SettingType.millis;
 import static dev.gramme.runtime.settings.SettingType.number;
+import static dev.gramme.runtime.settings.SettingType.path;
+import static dev.gramme.runtime.settings.SettingType.paths;
 import static dev.gramme.runtime.settings.SettingType.seconds;
 import static dev.gramme.runtime.settings.SettingType.text;
 
@@ -56,7 +58,7 @@ public final class Settings {
             "Address at which others reach the REST API. By default that of --http, or if that is a wildcard address,"
                     + " the host of --advertise.");
 
-    public static final Setting<String> DATA = declare("data", text("DIR"), "data", "Data directory.");
+    public static final Setting<String> DATA = declare("data", path("DIR"), "data", "Data directory.");
 
     public static final Setting<String> CLUSTER = declare(
             "cluster",
@@ -121,29 +123,29 @@ public final class Settings {
             "10ms",
             "Maximum time until a write is fsynced, with --durability interval.");
 
-    public static final Setting<Optional<String>> CLUSTER_KEY_FILE = optional(
+    public static final Setting<Optional<List<String>>> CLUSTER_KEY_FILE = optional(
             "cluster-key-file",
-            text("FILE"),
+            paths("FILE"),
             "File with the cluster key, a secret of at least 16 bytes that all nodes share. By default cluster.key in"
                     + " the --tls directory. Without --tls, the key is derived from the cluster's name and is not"
                     + " secret. To rotate the key, list several files: the first is used, and all are accepted.");
 
     public static final Setting<Optional<String>> TLS = optional(
             "tls",
-            text("DIR"),
+            path("DIR"),
             "Directory with tls.crt, tls.key and ca.crt; 'gramme tls init' creates them. Clients must then use https,"
                     + " and only nodes with one of the cluster's certificates are accepted. Renewed files are reloaded"
                     + " automatically.");
 
     public static final Setting<Optional<String>> HTTP_TLS = optional(
             "http-tls",
-            text("DIR"),
+            path("DIR"),
             "Directory with a separate certificate (tls.crt and tls.key) for client connections. By default that of"
                     + " --tls.");
 
     public static final Setting<Optional<String>> CLIENT_CA = optional(
             "client-ca",
-            text("FILE"),
+            path("FILE"),
             "PEM file with the CAs that sign client certificates. A client may then present a certificate instead of a"
                     + " secret, and gets the permissions of the access key that was created for it. The file is"
                     + " reloaded when it changes.");
@@ -162,7 +164,7 @@ public final class Settings {
 
     public static final Setting<Optional<String>> FIRST_KEY_FILE = optional(
             "first-key-file",
-            text("FILE"),
+            path("FILE"),
             "File with the secret of an access key with all permissions, so that the cluster requires authentication"
                     + " from its first start. Must be the same on every node. Once the key has been removed, the file"
                     + " has no effect.");

@@ -1,6 +1,7 @@
 package dev.gramme.runtime.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.runtime.settings.NodeConfig.Given;
 import java.nio.file.Path;
@@ -83,5 +84,13 @@ class QuarkusPropertiesTest {
         assertThat(properties.asMap()).doesNotContainKey("quarkus.vertx.caching");
         assertThat(properties.servePagesFrom(Path.of("/proc/none"))).isFalse();
         assertThat(properties.asMap()).containsEntry("quarkus.vertx.caching", "false");
+    }
+
+    @Test
+    void a_log_file_refuses_a_url() {
+        NodeConfig defaults = new NodeConfig(setting -> Given.of("", ""));
+        String name = "quarkus.log.handler.file.audit.path";
+        assertThatThrownBy(() -> new QuarkusProperties(defaults, new TreeMap<>(Map.of(name, "s3://logs/audit"))))
+                .hasMessageContaining(name + " must be a local path");
     }
 }
