@@ -1,16 +1,17 @@
 #!/usr/bin/env bash
-# Makes the fixtures in the directory 976330dd beside this script with the program of that commit:
+# Makes the fixtures in the directory 70e39fcb beside this script with the program of that commit:
 #
-#   git worktree add --detach ../released 976330dd && ../released/gramme --version     # builds it
+#   git worktree add --detach ../released 70e39fcb && ../released/gramme --version     # builds it
 #   src/test/resources/released/make.sh ../released
 #
 # This takes three minutes, and needs the ports 22501 to 22514 of loopback, git, curl 7.75 or later, zip and unzip.
-# The fixtures of 8d6e875 are from the script in commit 85476ebd, and those of 4312e567 from the one in 976330dd.
+# The fixtures of 8d6e875 are from the script in commit 85476ebd, those of 4312e567 from the one in 976330dd, and those
+# of 976330dd from the one in 70e39fcb.
 set -eu
 unset CDPATH
 
 released=$(cd "$1" && pwd)
-here=$(cd "$(dirname "$0")" && pwd)/976330dd
+here=$(cd "$(dirname "$0")" && pwd)/70e39fcb
 mkdir -p "$here"
 work=$(mktemp -d)
 export JAVA_HOME=$("$released/gramme" jdk)
@@ -33,7 +34,8 @@ start() {
   shift
   # shellcheck disable=SC2086
   "$released/gramme" server --node-id "n$n" --cluster released --partitions 8 --replicas 3 --loops 1 --data "$work/n$n" \
-    --dynamodb --http "127.0.0.1:2250$n" --bridge "127.0.0.1:2251$n" ${peers[$n]} "$@" >>"$work/n$n.out" 2>&1 &
+    --dynamodb --zone-round-trip 20ms --http "127.0.0.1:2250$n" --bridge "127.0.0.1:2251$n" ${peers[$n]} "$@" \
+    >>"$work/n$n.out" 2>&1 &
   pid[$n]=$!
 }
 ready() { until command curl -sf -o /dev/null "$(url "$1")/q/health/ready"; do sleep 0.2; done; }
@@ -56,9 +58,9 @@ dynamodb() {
   command curl -sf -o /dev/null --aws-sigv4 aws:amz:local:dynamodb --user "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" \
     -H 'Content-Type: application/x-amz-json-1.0' -H "X-Amz-Target: DynamoDB_20120810.$2" -d "$3" "$(url "$1")/"
 }
-# table NAME IS-ALWAYS-WRITABLE
+# table NAME IS-ALWAYS-WRITABLE [MORE-FIELDS]
 table() {
-  dynamodb 1 CreateTable '{"TableName":"'"$1"'","BillingMode":"PAY_PER_REQUEST",
+  dynamodb 1 CreateTable '{"TableName":"'"$1"'","BillingMode":"PAY_PER_REQUEST",'"${3-}"'
     "Tags":[{"Key":"gramme:always-writable","Value":"'"$2"'"}],
     "AttributeDefinitions":[{"AttributeName":"id","AttributeType":"S"},{"AttributeName":"nr","AttributeType":"N"},
       {"AttributeName":"city","AttributeType":"S"}],
@@ -105,6 +107,8 @@ write() {
     write_strong_keys "$name-$i" "$a" "$b"
     write_records "$name-$i" "$a" "$b"
     write_items "$name-$i" "$a" "$b"
+    write_streamed_keys "$name-$i" "$a" "$b"
+    put "$b" "nearby/$name-$i" "with a local quorum" >/dev/null
   done
 }
 
@@ -149,19 +153,46 @@ write_items() {
   done
 }
 
-# keep NAME DIRECTORY CLASS ARGUMENTS...: packs the directory, and lists a copy of it, because opening changes it
-keep() {
-  local name=$1 directory=$2
-  shift 2
-  rm -f "$here/$name.zip"
-  (cd "$directory" && zip -q -r -9 -X "$here/$name.zip" . -x lock '*.spare')
-  cp -r "$directory" "$work/listed"
-  "$JAVA_HOME/bin/java" -cp "$classes" "$1" "$work/listed" "${@:2}" >"$here/$name.txt"
+# A transaction in a bucket with a history, and a list in a bucket with a stream of keys and an index over arrays.
+write_streamed_keys() {
+  local a=$2 b=$3
+  put "$a" "ledger/$1-ann" '{"sum":100}' >/dev/null
+  curl -sf -o /dev/null -H "Idempotency-Key: transfer of $1" "$(url "$b")/v1/transactions" -d '[
+    {"op":"patch","bucket":"ledger","key":"'$1'-ann","json":{"increment":{"/sum":-5}}},
+    {"op":"put","bucket":"ledger","key":"'$1'-bob","json":{"sum":5}}]'
+  patch "$a" "posts/$1" '{"append":{"/tags":["tea","jam"]}}'
+  patch "$b" "posts/$1" '{"append":{"/tags":["tea"]}}'
+}
+
+# start_transactions CLIENTS: each client keeps its own keys locked most of the time, through the third node
+start_transactions() {
+  local operations client i
+  for client in $(seq "$1"); do
+    operations=
+    for i in $(seq 10); do operations+=',{"op":"put","bucket":"bank","key":"'$client-$i'","json":{"sum":1}}'; done
+    while true; do curl -s -o /dev/null -d "[${operations#,}]" "$(url 3)/v1/transactions" || true; done &
+    pid[client$client]=$!
+  done
+  until curl -sf -o /dev/null "$(url 1)/v1/kv/bank/$1-1"; do sleep 0.1; done
+}
+stop_transactions() { for client in $(seq "$1"); do crash "client$client"; done; }
+
+# list DIRECTORY CLASS ARGUMENTS...: lists a copy of the directory, because opening changes it
+list() {
+  cp -r "$1" "$work/listed"
+  "$JAVA_HOME/bin/java" -cp "$classes" "$2" "$work/listed" "${@:3}"
   rm -r "$work/listed"
 }
 
+# keep NAME DIRECTORY CLASS ARGUMENTS...: packs the directory, and lists it
+keep() {
+  rm -f "$here/$1.zip"
+  (cd "$2" && zip -q -r -9 -X "$here/$1.zip" . -x lock '*.spare')
+  list "${@:2}" >"$here/$1.txt"
+}
+
 # The listing classes as they were when these fixtures were added: later ones may need classes that the released program
-# does not have. They are changed to use the released program's packages, and its name for the outbox.
+# does not have.
 mkdir "$work/classes" "$work/sources"
 root=$(git -C "$here" rev-parse --show-toplevel)
 added=$(git -C "$here" log --diff-filter=A --format=%h -1 -- killed.zip)
@@ -169,14 +200,6 @@ for file in project/released/{Listing,Release}.java cli/backup/BackupListing.jav
   path=src/test/java/dev/gramme/$file
   copy=$work/sources/${file##*/}
   if [ -n "$added" ]; then git -C "$root" show "$added:$path"; else cat "$root/$path"; fi >"$copy"
-  sed -i 's/[.]outboxStore()/.debts()/' "$copy"
-  for import in $(sed -n 's/^import \(dev[.]gramme[.].*\);/\1/p' "$copy"); do
-    class=${import##*.}
-    package=$(find "$released/src/main/java" -name "$class.java" -exec sed -n 's/^package \(.*\);/\1/p' {} +)
-    if [ -n "$package" ] && [ ! -f "$released/src/main/java/${import//.//}.java" ]; then
-      sed -i "s/^import $import;/import $package.$class;/" "$copy"
-    fi
-  done
 done
 classes="$work/classes:$released/target/quarkus-app/app/gramme.jar:$released/target/quarkus-app/lib/main/*"
 "$JAVA_HOME/bin/javac" -proc:none -d "$work/classes" -cp "$classes" "$work"/sources/*.java
@@ -192,7 +215,7 @@ help() {
 }
 help >"$here/help.txt"
 
-# A closed ring of four nodes, of which the fourth has joined later, and purged tombstones.
+# A secured ring of four nodes in three sites, of which the fourth has joined later, and purged tombstones.
 for n in 1 2 3; do start $n --collect-after 2; done
 for n in 1 2 3; do ready $n; done
 gramme key init --data "$work/n1" --out "$GRAMME_KEY"
@@ -210,7 +233,11 @@ bucket 3 newest '{"resolve":"latest"}'
 bucket 1 profiles '{"conflictPolicy":"merge"}'
 bucket 2 accounts '{"consistency":"strong"}'
 bucket 3 orders '{"records":true,"indexes":{"city":["/city","/total"]}}'
-table stock false
+bucket 1 bank '{"consistency":"strong"}'
+bucket 2 ledger '{"consistency":"strong","changes":"history","shards":4}'
+bucket 3 posts '{"conflictPolicy":"merge","changes":"keys","indexes":{"tag":["/tags/~*"]}}'
+bucket 1 nearby '{"quorum":"local"}'
+table stock false '"StreamSpecification":{"StreamEnabled":true,"StreamViewType":"NEW_AND_OLD_IMAGES"},'
 table visits true
 start 4 --collect-after 2
 until gramme cluster commit --yes --watch --url "$(url 1)"; do sleep 0.5; done
@@ -233,28 +260,35 @@ sleep 2 # until the second of "for a second" is over
 for n in 1 2 3 4; do until [ "$(metric $n gramme_index_debts)" = 0 ]; do sleep 0.2; done; done
 gramme backup --to "$work/backup" --url "$(url 1)"
 for i in $(seq 16); do put 1 "plain/between-backups-$i" "a change" >/dev/null; done
+start_transactions 4
 gramme backup --to "$work/backup" --url "$(url 1)"
+stop_transactions 4
 ls "$work/backup"/*/*.changes
 curl -s "$(url 1)/q/openapi" >"$here/openapi.yaml"
 curl -s "$(url 1)/q/metrics" | grep '^gramme_' | grep -v '_bucket{.*le="[0-9]' | sort >"$here/metrics.txt"
 keep backup "$work/backup" dev.gramme.cli.backup.BackupListing
+grep -q ' | locked ' "$here/backup.txt"
 
 # After another clean shutdown, and when the files are compacted, all that follows is in the log only, with hints for the
 # fourth node, and at last for the third. Without these two, a background delete has to wait, and so do the updates of
-# index entries that both of them own.
+# index entries that both of them own. So do the changes of such shards, and the locks of transactions with such records.
 stop 1
 start 1 --collect-after 0
 ready 1
 until [ "$(files_bytes 1)" -lt $((full / 2)) ]; do sleep 0.5; done
 crash 4
 write late 1 2
+start_transactions 16
 crash 3
+stop_transactions 16
 for i in 1 2 3 4 5 6 7 8; do put 1 "orders/pending-$i/2026-02-01" '{"city":"City '$i'","total":1}' >/dev/null; done
 curl -sf -o /dev/null -X DELETE "$(url 1)/v1/kv/plain?prefix=late"
 until curl -sf "$(url 1)/v1/deletes/plain" | grep waitingFor; do sleep 0.5; done
+for i in $(seq 16); do put 1 "ledger/unpublished-$i" '{"sum":1}' >/dev/null; done
 crash 1
 keep killed "$work/n1" dev.gramme.project.released.Listing n1
 grep -q '^pending update' "$here/killed.txt"
+grep -q ' | locked ' "$here/killed.txt"
 start 1 --collect-after 0
 ready 1
 stop 1

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.net.URL;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -181,9 +182,12 @@ class PackagedIT {
                 .contains("gramme_request_seconds_bucket{operation=\"put\"")
                 .contains("gramme_disk_writable 1.0");
         for (Release release : Release.values()) {
+            Set<String> released = PublishedNames.ofMetrics(release.text("metrics.txt"));
+            // This node has no sites. ReleasedMetricsTest covers their metrics.
+            released.removeIf(name -> name.startsWith("gramme_zone_"));
             assertThat(PublishedNames.ofMetrics(metrics))
                     .as("with all metrics of the %s release", release)
-                    .containsAll(PublishedNames.ofMetrics(release.text("metrics.txt")));
+                    .containsAll(released);
         }
         assertThat(metrics.lines()
                         .filter(line -> line.startsWith("gramme_log_forces_total "))

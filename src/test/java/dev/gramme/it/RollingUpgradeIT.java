@@ -1,5 +1,6 @@
 package dev.gramme.it;
 
+import static dev.gramme.it.harness.Values.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -15,8 +16,10 @@ import dev.gramme.it.harness.Program;
 import dev.gramme.it.harness.ReadBack;
 import dev.gramme.it.harness.ReleasedProgram;
 import dev.gramme.it.harness.Retries;
+import dev.gramme.it.harness.SavedPositions;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
+import dev.gramme.it.harness.Transfers;
 import dev.gramme.it.harness.Values;
 import dev.gramme.project.released.Release;
 import java.net.http.HttpRequest;
@@ -53,30 +56,44 @@ class RollingUpgradeIT {
     void a_cluster_is_upgraded_node_by_node_under_load_without_losing_a_write(Release release) throws Exception {
         Program.Build released = ReleasedProgram.unpack(release, directory.resolve("released"));
         boolean hasEveryKind = release.compareTo(Release.THIRD) >= 0;
+        boolean hasFeaturesOf04 = release.compareTo(Release.FOURTH) >= 0;
         String[] flags = ("--partitions 8 --drain-timeout 2000" + (hasEveryKind ? " --dynamodb" : "")).split(" ");
-        try (TestCluster cluster = TestCluster.start(released, directory, id -> Place.onLoopback(), 3, flags);
+        try (TestCluster cluster = TestCluster.start(released, directory, id -> place(id, hasFeaturesOf04), 3, flags);
                 Load load = Load.start(cluster, "", 6, 60, "released")) {
             Members.awaitAllUp(cluster);
-            assertOk(setPolicy(cluster.node(1), LATEST, "last-write-wins"));
+            ok(setPolicy(cluster.node(1), LATEST, "last-write-wins"));
             Optional<EveryKindOfData> data =
                     hasEveryKind ? Optional.of(new EveryKindOfData(cluster.node(1))) : Optional.empty();
             data.ifPresent(all -> changeAndReadEverywhere(cluster, all));
+            Optional<Transfers> transfers =
+                    hasFeaturesOf04 ? Optional.of(new Transfers(cluster.node(1))) : Optional.empty();
+            Optional<SavedPositions> streams =
+                    hasFeaturesOf04 ? Optional.of(new SavedPositions(cluster.node(1))) : Optional.empty();
+            transfers.ifPresent(all -> all.runAndCheck(cluster.nodes()));
             load.awaitRequests(REQUESTS_PER_STEP);
             for (TestNode node : List.copyOf(cluster.nodes())) {
                 LoadPeriod upgrade = load.period("upgrade of " + node.id());
-                upgrade(cluster, node);
+                if (transfers.isPresent() && node.id().equals("n3")) {
+                    cluster.forget(node);
+                    transfers.get().killCoordinator(node);
+                    startUpgraded(cluster, node);
+                } else {
+                    upgrade(cluster, node);
+                }
                 if (node.id().equals("n1")) {
                     goBack(cluster, node, released);
                     upgrade(cluster, node);
                     if (!hasEveryKind) {
                         assertDocumentsAreRefused(node);
-                    } else {
+                    } else if (!hasFeaturesOf04) {
                         assertTransactionsAndStreamsAreRefused(node);
                     }
                 }
                 int requestsSoFar = (int) upgrade.operations();
                 assertNodesWorkTogether(cluster, release, "after-" + node.id());
                 data.ifPresent(all -> changeAndReadEverywhere(cluster, all));
+                transfers.ifPresent(all -> all.runAndCheck(cluster.nodes()));
+                streams.ifPresent(all -> all.writeAndResume(cluster.nodes()));
                 load.awaitRequests(requestsSoFar + REQUESTS_PER_STEP);
             }
             List<AcknowledgedKey> acknowledged = load.stop();
@@ -90,8 +107,17 @@ class RollingUpgradeIT {
         }
     }
 
+    private static Place place(String id, boolean hasSites) {
+        Place place = Place.onLoopback();
+        return hasSites ? place.inSite(id.equals("n3") ? "oslo" : "rome") : place;
+    }
+
     private static void upgrade(TestCluster cluster, TestNode node) throws InterruptedException {
         Draining.of(cluster, node);
+        startUpgraded(cluster, node);
+    }
+
+    private static void startUpgraded(TestCluster cluster, TestNode node) {
         node.upgradeTo(Program.own()).start().awaitReady();
         cluster.remember(node);
         Members.awaitAllUp(cluster);
@@ -152,7 +178,7 @@ class RollingUpgradeIT {
 
     private static void assertReleasedProgramStaysOutOnceDocumentsAreMerged(TestCluster cluster, Program.Build released)
             throws InterruptedException {
-        assertOk(setPolicy(cluster.node(1), "profiles", "merge"));
+        ok(setPolicy(cluster.node(1), "profiles", "merge"));
         TestNode last = cluster.node(3);
         last.kill9();
         last.wipe();
@@ -167,19 +193,19 @@ class RollingUpgradeIT {
         List<String> written = new ArrayList<>();
         for (TestNode writer : cluster.nodes()) {
             values.add("of " + writer.id());
-            written.add(context(assertOk(writer.put(path, "of " + writer.id(), "Gramme-Ttl", "600"))));
+            written.add(context(ok(writer.put(path, "of " + writer.id(), "Gramme-Ttl", "600"))));
         }
         assertThat(Values.of(asked.get(path))).containsExactlyInAnyOrderElementsOf(values);
         for (String context : written) {
-            assertOk(asked.put(path, "later", "Gramme-Context", context));
+            ok(asked.put(path, "later", "Gramme-Context", context));
         }
         assertThat(Values.of(asked.get(path))).contains("later");
-        assertOk(asked.put(path, "merged", "Gramme-Context", context(asked.get(path))));
+        ok(asked.put(path, "merged", "Gramme-Context", context(asked.get(path))));
         for (TestNode reader : cluster.nodes()) {
             assertThat(Values.of(reader.get(path))).as("at %s", reader.id()).containsExactly("merged");
         }
         String seen = context(asked.get(path));
-        assertOk(asked.send(path, request -> request.DELETE().header("Gramme-Context", seen)));
+        ok(asked.send(path, request -> request.DELETE().header("Gramme-Context", seen)));
         for (TestNode reader : cluster.nodes()) {
             assertThat(Values.of(reader.get(path))).as("at %s", reader.id()).isEmpty();
         }
@@ -191,9 +217,9 @@ class RollingUpgradeIT {
      */
     private static Runnable deleteManyKeys(TestCluster cluster, TestNode asked, String bucket) {
         for (int i = 0; i < 5; i++) {
-            assertOk(asked.put(bucket + "/" + i, "one of many"));
+            ok(asked.put(bucket + "/" + i, "one of many"));
         }
-        HttpResponse<String> begun = assertOk(asked.send(bucket + "?all=true", HttpRequest.Builder::DELETE));
+        HttpResponse<String> begun = ok(asked.send(bucket + "?all=true", HttpRequest.Builder::DELETE));
         String progress = begun.headers().firstValue("Location").orElseThrow();
         return () -> cluster.nodes().forEach(reader -> {
             await().pollDelay(Duration.ZERO)
@@ -207,18 +233,13 @@ class RollingUpgradeIT {
 
     private static void assertOneWriteWins(TestCluster cluster, String path) {
         for (TestNode writer : cluster.nodes()) {
-            assertOk(writer.put(path, "of " + writer.id(), "Idempotency-Key", writer.id()));
+            ok(writer.put(path, "of " + writer.id(), "Idempotency-Key", writer.id()));
         }
         Set<String> seen = new TreeSet<>();
         for (TestNode reader : cluster.nodes()) {
             seen.addAll(Values.of(reader.get(path)));
         }
         assertThat(seen).hasSize(1);
-    }
-
-    private static HttpResponse<String> assertOk(HttpResponse<String> answer) {
-        assertThat(answer.statusCode()).as("%s: %s", answer, answer.body()).isBetween(200, 204);
-        return answer;
     }
 
     private static String context(HttpResponse<String> answer) {

@@ -80,7 +80,7 @@ class OpenApiTest {
         Set<String> renamed = switch (release) {
             case FIRST -> Set.of("put /v1/buckets/{bucket} takes JSON that is #/components/schemas/Bucket");
             case SECOND -> Set.of("patch /v1/kv/{bucket}/{key} is called renew");
-            case THIRD -> Set.of();
+            case THIRD, FOURTH -> Set.of();
         };
         assertEquals(renamed, released);
     }

@@ -2,6 +2,7 @@ package dev.gramme.it.harness;
 
 import static dev.gramme.it.harness.DynamoDb.n;
 import static dev.gramme.it.harness.DynamoDb.s;
+import static dev.gramme.it.harness.Values.ok;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -152,11 +153,6 @@ public final class EveryKindOfData {
 
     private static DynamoDbClient client(TestNode node) {
         return DynamoDb.at(node, "any", "any");
-    }
-
-    private static HttpResponse<String> ok(HttpResponse<String> answer) {
-        assertThat(answer.statusCode()).as("%s: %s", answer, answer.body()).isBetween(200, 204);
-        return answer;
     }
 
     private static String header(HttpResponse<String> answer, String name) {

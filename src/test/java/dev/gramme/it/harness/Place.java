@@ -26,6 +26,11 @@ public record Place(List<String> prefix, String http, String bridge, String url,
         return new Place(prefix, "127.0.0.1:" + TestCluster.freePorts(1).getFirst(), bridge, url, plain);
     }
 
+    /** Returns this place for a node in one of several sites, without a delay between them. */
+    public Place inSite(String site) {
+        return new Place(prefix, http, bridge, url, List.of("--zone", site, "--zone-round-trip", "10ms"));
+    }
+
     /** Chooses a place for each node. */
     public interface Chooser {
         Place placeOf(String id);

@@ -1,5 +1,7 @@
 package dev.gramme.it.harness;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -43,5 +45,11 @@ public final class Values {
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException(body, e);
         }
+    }
+
+    /** Returns the response, and fails unless it is a success. */
+    public static HttpResponse<String> ok(HttpResponse<String> answer) {
+        assertThat(answer.statusCode()).as("%s: %s", answer, answer.body()).isBetween(200, 204);
+        return answer;
     }
 }

@@ -4,6 +4,7 @@ import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.Grant;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.document.DocumentState;
@@ -17,6 +18,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.ReplacedWrite;
 import dev.gramme.model.version.Version;
@@ -133,7 +135,11 @@ public final class Listing {
         for (BucketProperties each : buckets) {
             lines.add("bucket " + each.bucket() + " " + each.policy() + " r=" + each.r() + " w=" + each.w() + " ttl="
                     + each.ttlSeconds() + " time=" + each.time() + (each.resolvesToLatest() ? " resolve=latest" : "")
-                    + (each.hasRecords() ? " records" : ""));
+                    + (each.hasRecords() ? " records" : "") + (each.isLocal() ? " quorum=local" : ""));
+            ChangeStream stream = each.stream();
+            if (stream != null) {
+                lines.add("stream " + stream.id() + " " + stream.kind() + " shards=" + stream.shards());
+            }
             for (Index index : each.indexes().all()) {
                 lines.add("index " + index.name() + " " + index.fields() + " time=" + index.createdTime() + " built="
                         + index.isBuilt());
@@ -167,8 +173,8 @@ public final class Listing {
     }
 
     /**
-     * A key and its state: the context, each sibling, each write that is known to be replaced, the ballots of a strong
-     * key, and a document as readers see it.
+     * A key and its state: the context, each sibling, each write that is known to be replaced, the ballots, lock and
+     * unsent changes of a strong key, and a document as readers see it.
      */
     public static String record(Key key, VersionSet state) {
         StringBuilder line = new StringBuilder(key.bucket())
@@ -191,6 +197,14 @@ public final class Listing {
         if (register != null) {
             line.append(" | accepted=" + ballot(register.accepted()) + " promised=" + ballot(register.promised()))
                     .append(" requests=" + text(register.requests()));
+            KeyLock lock = register.lock();
+            if (lock != null) {
+                line.append(" | locked " + dot(lock.dot()) + " by " + text(lock.transaction()))
+                        .append(" attempt=" + dot(lock.attempt()));
+            }
+            if (!register.changes().isEmpty()) {
+                line.append(" | changes=" + text(register.changes()));
+            }
         }
         if (state.values().stream().anyMatch(value -> value.content().isOfDocument())) {
             Bytes json = DocumentState.resolve(state, ConflictPolicy.MERGE)

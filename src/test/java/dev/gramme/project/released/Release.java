@@ -15,7 +15,8 @@ import java.util.zip.ZipInputStream;
 public enum Release {
     FIRST("8d6e875"),
     SECOND("4312e567"),
-    THIRD("976330dd");
+    THIRD("976330dd"),
+    FOURTH("70e39fcb");
 
     /** The settings with which each released program wrote its fixtures. */
     public static final String CLUSTER = "released";

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.Map;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,8 @@ class ReleasedMetricsTest {
                 "1",
                 "partitions",
                 "8",
+                "zone-round-trip",
+                "10ms",
                 "data",
                 directory.toString(),
                 "bridge",
@@ -41,6 +44,7 @@ class ReleasedMetricsTest {
         Vertx vertx = Vertx.vertx();
         try (InProcessNode node = new InProcessNode(config, freeAddress(), vertx, meters)) {
             node.awaitReady();
+            Awaitility.await().until(() -> meters.scrape().contains("gramme_zone_lag_seconds"));
             for (Release release : Release.values()) {
                 assertThat(PublishedNames.ofMetrics(meters.scrape()))
                         .as("with all metrics of the %s release", release)

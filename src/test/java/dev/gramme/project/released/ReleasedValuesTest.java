@@ -31,18 +31,20 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * The documents, strong keys, records, indexes and tables of the third release still mean what {@code make.sh} wrote.
- */
+/** The documents, strong keys, records, indexes and tables of a release still mean what {@code make.sh} wrote. */
+@ParameterizedClass
+@EnumSource(value = Release.class, from = "THIRD")
 class ReleasedValuesTest {
-    /** The hidden bucket that tells which partitions of an index are built. */
-    private static final String PASS_MARKS = "#";
+    /** The hidden buckets with index entries. Others hold streams, transactions and the like. */
+    private static final String INDEX_BUCKET = "#.+#.+";
 
     private static final SortedMap<String, BucketProperties> BUCKETS = new TreeMap<>();
     private static final Map<Fixture, Map<Key, VersionSet>> STATES = new TreeMap<>();
@@ -55,19 +57,24 @@ class ReleasedValuesTest {
         BACKUP
     }
 
-    @BeforeAll
-    static void read(@TempDir Path directory) throws IOException {
-        try (NodeStorage storage = Listing.open(Release.THIRD.unpack("closed", directory.resolve("closed")), "n1")) {
+    @Parameter
+    private Release release;
+
+    @BeforeParameterizedClassInvocation
+    static void read(Release release, @TempDir Path directory) throws IOException {
+        BUCKETS.clear();
+        PENDING_ENTRIES.clear();
+        try (NodeStorage storage = Listing.open(release.unpack("closed", directory.resolve("closed")), "n1")) {
             STATES.put(Fixture.CLOSED, states(storage));
             Listing.buckets(storage).forEach(bucket -> BUCKETS.put(bucket.bucket(), bucket));
         }
-        try (NodeStorage storage = Listing.open(Release.THIRD.unpack("killed", directory.resolve("killed")), "n1")) {
+        try (NodeStorage storage = Listing.open(release.unpack("killed", directory.resolve("killed")), "n1")) {
             STATES.put(Fixture.KILLED, states(storage));
             for (int partition = 0; partition < Release.PARTITIONS; partition++) {
                 PENDING_ENTRIES.addAll(storage.outboxStore().list(partition, null, Integer.MAX_VALUE));
             }
         }
-        STATES.put(Fixture.BACKUP, BackupListing.states(Release.THIRD.unpack("backup", directory.resolve("backup"))));
+        STATES.put(Fixture.BACKUP, BackupListing.states(release.unpack("backup", directory.resolve("backup"))));
     }
 
     private static Map<Key, VersionSet> states(NodeStorage storage) {
@@ -160,12 +167,12 @@ class ReleasedValuesTest {
         all.forEach((key, state) -> {
             if (!Entries.isHidden(key.bucket())) {
                 derived.addAll(entriesOf(key, state));
-            } else if (!key.bucket().equals(PASS_MARKS) && !state.values().isEmpty()) {
+            } else if (key.bucket().matches(INDEX_BUCKET) && !state.values().isEmpty()) {
                 stored.add(key);
             }
         });
         assertThat(derived).isEqualTo(stored);
-        assertThat(derived.stream().map(Key::bucket).distinct()).hasSize(3);
+        assertThat(derived.stream().map(Key::bucket).distinct()).hasSize(release == Release.THIRD ? 3 : 4);
     }
 
     @Test
@@ -174,6 +181,7 @@ class ReleasedValuesTest {
         select(Fixture.KILLED, "orders", key -> key.name().text().startsWith("pending-"))
                 .forEach((key, state) -> derived.addAll(entriesOf(key, state)));
         assertThat(PENDING_ENTRIES)
+                .filteredOn(entry -> entry.bucket().matches(INDEX_BUCKET))
                 .filteredOn(entry ->
                         Entries.valueOf(entry, Release.PARTITIONS).name().text().startsWith("pending-"))
                 .isNotEmpty()
