@@ -12,6 +12,7 @@ import dev.gramme.cli.ProgressLine;
 import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Units;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.bucket.TableDefinition;
@@ -25,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -184,6 +186,10 @@ final class RestoreTarget implements RestorePlan.Target {
                             .map(index -> Index.of(index.getKey(), index.getValue()))
                             .toList()));
             bucket = each.records() ? bucket.withRecords() : bucket;
+            if (each.changes() != null && !each.changes().equals("none")) {
+                bucket = bucket.withStream(new ChangeStream(
+                        each.changes().equals("history"), Objects.requireNonNullElse(each.shards(), 1), 0));
+            }
             String table = each.table();
             byName.put(each.bucket(), table == null ? bucket : bucket.with(new TableDefinition(table, false)));
         }

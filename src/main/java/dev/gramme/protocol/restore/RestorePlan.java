@@ -1,6 +1,7 @@
 package dev.gramme.protocol.restore;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.bucket.TableDefinition;
@@ -82,9 +83,37 @@ public final class RestorePlan {
                 }
             } else {
                 compare(backup.needs(bucket, target.replicas()));
+                noteStream(bucket);
             }
         }
         unknown.forEach(name -> differences.add("the backup has no bucket or table " + name + " to skip"));
+    }
+
+    private void noteStream(String name) {
+        BucketProperties backedUp = backup.declared().get(name);
+        BucketProperties present = target.buckets().get(name);
+        if (backedUp != null
+                && backedUp.stream() instanceof ChangeStream stream
+                && (present == null || present.stream() == null)) {
+            notes.add("the change stream of bucket " + name
+                    + " is off, and its events are not restored. After the restore,"
+                    + " run 'gramme bucket set " + name + " --changes " + stream.kind()
+                    + (stream.shards() > 1 ? " --shards " + stream.shards() : "")
+                    + "', and let its readers copy the bucket again");
+        }
+    }
+
+    private void noteStream(Table wanted, @Nullable StoredTable present) {
+        if (wanted.streamView().isEmpty()) {
+            return;
+        }
+        if (present == null) {
+            notes.add("table " + wanted.name()
+                    + " gets a new stream, without the old one's records: give its readers the new ARN");
+        } else if (present.table.streamView().isEmpty()) {
+            notes.add("the stream of table " + wanted.name()
+                    + " is off; in the backup it is on. Enable it with UpdateTable");
+        }
     }
 
     /** By their names. Of several with the same name, clients see the one in the last bucket. */
@@ -117,6 +146,7 @@ public final class RestorePlan {
             notes.add("table " + name + " is left out, because it was deleted after the backup. To get its items back, "
                     + (present == null ? "create the table and " : "") + "add --return-deleted");
         } else if (present == null) {
+            noteStream(wanted.table, null);
             int majority = Ring.majorityOf(target.replicas());
             changes.add(new BucketProperties(bucket, wanted.bucket.policy(), majority, majority, 0)
                     .withRecords()
@@ -126,6 +156,7 @@ public final class RestorePlan {
             differences.add("table " + name + " is " + shape(wanted) + " in the backup, and " + shape(present)
                     + " in the cluster. Delete it in the cluster, or add --skip " + name);
         } else {
+            noteStream(wanted.table, present);
             if (!isInPlace) {
                 detours.put(bucket, present.bucket.bucket());
             }

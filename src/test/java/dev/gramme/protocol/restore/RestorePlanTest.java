@@ -8,6 +8,7 @@ import static dev.gramme.protocol.restore.KnownBuckets.table;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.bucket.TableDefinition;
@@ -80,6 +81,18 @@ class RestorePlanTest {
 
         assertThat(plan().changes()).containsExactlyElementsOf(manifest);
         assertThat(plan().differences()).isEmpty();
+        assertThat(plan().notes()).isEmpty();
+    }
+
+    @Test
+    void a_stream_that_stays_off_is_reported() {
+        backUp(bucket("accounts", STRONG).withStream(new ChangeStream(true, 2, 0)));
+        assertThat(plan().notes())
+                .singleElement()
+                .asString()
+                .contains("is off", "accounts --changes history --shards 2");
+
+        cluster.addAll(manifest);
         assertThat(plan().notes()).isEmpty();
     }
 
