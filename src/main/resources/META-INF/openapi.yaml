@@ -589,7 +589,9 @@ paths:
             application/problem+json:
               schema: {$ref: "#/components/schemas/Problem"}
         "410":
-          description: The position is too old, or its stream has ended.
+          description: The position is too old or lost, or it is behind the last event of a stream that has ended.
+          headers:
+            Gramme-Stream-Ended: {description: Present if the reader has got all events of an ended stream's shard., schema: {type: boolean}}
           content:
             application/problem+json:
               schema: {$ref: "#/components/schemas/Problem"}

@@ -16,6 +16,9 @@ public record ChangeList(
 
         @Schema(description = "The position for the next request.") @JsonProperty(required = true)
         String next) {
+    /** Comes with the 410 for a position at the end of an ended stream. */
+    public static final String ENDED_HEADER = "Gramme-Stream-Ended";
+
     /** A key that has changed, as a listing with values shows it. */
     @Schema(name = "Change")
     @RegisterForReflection

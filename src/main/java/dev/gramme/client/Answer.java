@@ -25,6 +25,7 @@ record Answer(String node, int status, JsonNode fields) {
         } else {
             fields.set("problem", parse(response.body()));
             response.headers().firstValue("Retry-After").ifPresent(seconds -> fields.put("retryAfter", seconds));
+            response.headers().firstValue("Gramme-Stream-Ended").ifPresent(any -> fields.put("streamEnded", true));
         }
         return new Answer(node, response.statusCode(), fields);
     }

@@ -1,6 +1,7 @@
 package dev.gramme.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -18,7 +19,8 @@ import java.util.stream.StreamSupport;
 /**
  * The stream of changes of a bucket, with all its shards. Its Java streams are lazy and endless: they block until the
  * next event, and end only if the thread is interrupted. If no node can serve them for the client's timeout, they throw
- * a {@link RequestFailedException}, and the caller can go on from the last position. Immutable and thread-safe.
+ * a {@link RequestFailedException}, and the caller can go on from the last position. They throw one too after the last
+ * event of a stream that has been disabled. Immutable and thread-safe.
  */
 public final class Feed<T> {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -88,6 +90,7 @@ public final class Feed<T> {
     /** Asks the shards in turn. */
     private final class Events extends Spliterators.AbstractSpliterator<Event<T>> {
         private final String[] positions;
+        private final BitSet ended = new BitSet();
         private Iterator<JsonNode> changes = Collections.emptyIterator();
         private int shard;
 
@@ -104,7 +107,9 @@ public final class Feed<T> {
                 if (empty > 0 && empty % positions.length == 0 && waitSeconds == 0) {
                     Requests.pause(PAUSE_NANOS);
                 }
-                shard = (shard + 1) % positions.length;
+                do {
+                    shard = (shard + 1) % positions.length;
+                } while (ended.get(shard));
                 try {
                     changes = read("after=" + Bucket.encode(positions[shard]) + "&wait=" + Math.min(waitSeconds, 30))
                             .required("changes")
@@ -113,7 +118,10 @@ public final class Feed<T> {
                     if (Thread.currentThread().isInterrupted()) {
                         return false;
                     }
-                    throw e;
+                    if (!e.isEndOfStream() || ended.cardinality() == positions.length - 1) {
+                        throw e;
+                    }
+                    ended.set(shard);
                 }
             }
             action.accept(event(changes.next()));

@@ -4,7 +4,15 @@ package dev.gramme.client;
 public final class RequestFailedException extends GrammeException {
     private static final long serialVersionUID = 1L;
 
-    RequestFailedException(String message, String type) {
+    private final boolean isEndOfStream;
+
+    RequestFailedException(String message, String type, boolean isEndOfStream) {
         super(message, type);
+        this.isEndOfStream = isEndOfStream;
+    }
+
+    /** Whether a change stream has ended, and the shard that was read has no further events. */
+    boolean isEndOfStream() {
+        return isEndOfStream;
     }
 }

@@ -172,7 +172,9 @@ final class Requests {
             String message = last.node() + path + ": " + last.describe();
             throw switch (outcome) {
                 case CONDITION_FAILED -> new ConditionFailedException(message, last.problem("type"));
-                case FAILED -> new RequestFailedException(message, last.problem("type"));
+                case FAILED ->
+                    new RequestFailedException(
+                            message, last.problem("type"), last.fields().has("streamEnded"));
                 case DONE, UNKNOWN ->
                     new OutcomeUnknownException("the write may still take effect: " + message, last.problem("type"));
             };

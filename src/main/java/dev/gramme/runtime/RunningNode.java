@@ -169,7 +169,7 @@ final class RunningNode {
                         .map(member -> member.id())
                         .toList(),
                 (to, message) -> environment.bridge().transport().send(to, message));
-        changes = new ChangesLoop(loops, environment, vertx);
+        changes = new ChangesLoop(settings.self(), loops, control, environment, vertx);
         peerBridge =
                 PeerBridge.open(settings, certificates, vertx, new MessageRouter(loops, control, loadReports, changes));
         openAccess = new OpenAccess(http, settings.storage().directory().toString(), environment::accessKeys);
@@ -225,6 +225,7 @@ final class RunningNode {
         rebuildLog.start();
         newKeyWatch.start();
         bulkDeletes.start();
+        changes.start();
         plainTraffic.warning().ifPresent(LOG::warn);
         storage.onStatusChange(this::storageChanged);
         storage.scrub().setBudget(background.of(BackgroundWork.SCRUB));

@@ -92,7 +92,7 @@ public final class RestServer implements AutoCloseable {
                 new KeyListings(coordinator, buckets, new IndexBuilds(coordinator, buckets), node.contexts(), limits);
         KvResource kv = new KvResource(runner, buckets, reads, writes, documents, listings, null, ids, limits);
         BatchResource batch = new BatchResource(runner, reads, writes, coordinator, ids, limits, buckets, audit);
-        StrongBuckets strong = new StrongBuckets(buckets, coordinator, node.accessKeys());
+        StrongBuckets strong = new StrongBuckets(buckets, coordinator, node.accessKeys(), node.changes());
         BucketResource bucket = new BucketResource(buckets, node.accessKeys(), strong, null, runner, limits);
 
         Filters filters = new Filters();

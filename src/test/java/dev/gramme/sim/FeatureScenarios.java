@@ -195,6 +195,17 @@ final class FeatureScenarios {
                     .with(Workload.HISTORY),
             of("a history with a wiped disk and a restore", Fault.WIPE_ONCE, Fault.RESTORE_BACKUP, Fault.SPLIT)
                     .with(Workload.HISTORY),
+            of("a history that loses its head", Fault.LOSE_STREAM_HEAD, Fault.DELAY, Fault.DUPLICATE)
+                    .with(Workload.HISTORY),
+            of("a history that ends", Fault.END_STREAM, Fault.CRASH, Fault.ISOLATE_ONE, Fault.DROP)
+                    .with(Workload.HISTORY),
+            changing(
+                            "a history that ends while nodes join and leave",
+                            Fault.END_STREAM,
+                            Fault.JOIN,
+                            Fault.LEAVE,
+                            Fault.WIPE_ONCE)
+                    .with(Workload.HISTORY),
             of("indexes", Fault.DUPLICATE, Fault.REORDER).with(Workload.INDEXED),
             of("indexes while all nodes crash", Fault.CRASH_ALL, Fault.CRASH, Fault.DELAY)
                     .with(Workload.INDEXED),

@@ -155,6 +155,7 @@ public final class NodeProcess {
         }
         selfChanged();
         resolveSeeds();
+        streams.begin();
         for (int loop = CONTROL; loop < planes.size(); loop++) {
             tickWhenDue(loop);
         }
@@ -184,6 +185,13 @@ public final class NodeProcess {
 
     public NodeId node() {
         return node.id();
+    }
+
+    public long changesLagMillis() {
+        return planes.stream()
+                .mapToLong(plane -> plane.changesLagMillis(node.now().wallMillis()))
+                .max()
+                .orElse(0);
     }
 
     public ChangeStreams streams() {
@@ -313,7 +321,11 @@ public final class NodeProcess {
                 cluster.acknowledgements().requested(from, node.id(), put);
             }
         }
-        if (message instanceof ShardMessage about) {
+        if (message instanceof ShardMessage.Flush) {
+            for (int loop = 0; loop < planes.size(); loop++) {
+                post(loop, new Event.Received(from, message));
+            }
+        } else if (message instanceof ShardMessage about) {
             cluster.timeline().after(QUEUEING_NANOS, () -> node.run(this, () -> streams.received(from, about)));
         } else if (message instanceof IndexRequest request) {
             request.byLoop(partition -> DataPlane.loopOf(partition, planes.size()))

@@ -346,6 +346,8 @@ public record Scenario(
                 Fault.RESTORE_DISK_IMAGE,
                 Fault.RETURN_AFTER_REMOVAL,
                 Fault.LONG_PAUSE,
+                Fault.LOSE_STREAM_HEAD,
+                Fault.END_STREAM,
                 Fault.PAUSES_IN_TURN,
                 Fault.FAR_ZONES,
                 Fault.CUT_SITE,

@@ -2,7 +2,7 @@ package dev.gramme.cli.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.api.Bucket;
-import dev.gramme.api.Json;
+import dev.gramme.api.ChangeList;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KeyArguments;
 import dev.gramme.cli.ProblemText;
@@ -39,13 +39,16 @@ import picocli.CommandLine.Parameters;
         },
         exitCodeList = {
             "0:--count changes were printed, or the output was closed",
-            "4:the bucket has no stream, the position is too old, or no node answered at the start"
+            "4:the bucket has no stream, the stream has ended or no longer has the position, or no node answered at"
+                    + " the start"
         })
 public final class WatchCommand implements Callable<Integer> {
     private static final int WAIT_SECONDS = 5;
     private static final Duration PATIENCE = Duration.ofSeconds(WAIT_SECONDS + 10);
 
-    private record Page(int shard, JsonNode json) {}
+    /** @param end what the node has said if the shard has ended; null otherwise */
+    private record Page(
+            int shard, List<WatchedEvent> events, @Nullable String end) {}
 
     @Mixin
     private RestClient restClient = new RestClient();
@@ -80,9 +83,16 @@ public final class WatchCommand implements Callable<Integer> {
             for (int shard = 0; shard < positions.size(); shard++) {
                 pages.submit(reader(shard, positions.get(shard)));
             }
+            int openShards = positions.size();
             while (count > 0) {
                 Page page = pages.take().get();
-                String last = print(page.json, positions.get(page.shard));
+                if (page.end != null) {
+                    if (--openShards == 0) {
+                        throw new RestClient.RequestFailedException(page.end, false);
+                    }
+                    continue;
+                }
+                String last = print(page.events, positions.get(page.shard));
                 if (System.out.checkError()) {
                     // The reader, such as head, has seen enough.
                     break;
@@ -126,7 +136,7 @@ public final class WatchCommand implements Callable<Integer> {
                 + KeyArguments.encode(position);
     }
 
-    /** Repeats a request as the Java client does, but without a deadline. Numbers keep all their digits. */
+    /** Repeats a request as the Java client does, but without a deadline. */
     private Callable<Page> reader(int shard, String position) {
         return () -> {
             Attempts attempts = new Attempts(false, 0, 0);
@@ -137,9 +147,12 @@ public final class WatchCommand implements Callable<Integer> {
                     var response = restClient.send(path(position) + "&wait=" + WAIT_SECONDS, PATIENCE, get -> get);
                     status = response.statusCode();
                     if (status == 200) {
-                        return new Page(shard, Json.read(response.body(), 0, response.body().length, JsonNode.class));
+                        return new Page(shard, WatchedEvent.allIn(response.body()), null);
                     }
                     trouble = ProblemText.describe(response);
+                    if (response.headers().firstValue(ChangeList.ENDED_HEADER).isPresent()) {
+                        return new Page(shard, List.of(), trouble);
+                    }
                 } catch (RestClient.RequestFailedException e) {
                     trouble = String.valueOf(e.getMessage());
                 }
@@ -155,13 +168,13 @@ public final class WatchCommand implements Callable<Integer> {
     }
 
     /** Returns the position behind the last event that was printed. */
-    private String print(JsonNode page, String before) {
+    private String print(List<WatchedEvent> events, String before) {
         String last = before;
-        for (JsonNode change : page.path("changes")) {
+        for (WatchedEvent event : events) {
             if (count-- > 0) {
-                System.out.writeBytes(Json.write(change));
+                System.out.writeBytes(event.line().array());
                 System.out.write('\n');
-                last = change.path("position").asText();
+                last = event.position();
             }
         }
         return last;

@@ -9,11 +9,13 @@ import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
+import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.table.WireItems;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.changes.ChangeStreams;
 import dev.gramme.protocol.changes.ChangesOutcome;
 import dev.gramme.protocol.changes.Position;
+import dev.gramme.protocol.changes.SequenceNumbers;
 import dev.gramme.protocol.core.ValueChange;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.runtime.beans.Changes;
@@ -22,13 +24,11 @@ import jakarta.inject.Singleton;
 import java.math.BigDecimal;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The operations of DynamoDB Streams. A table's stream is the history of its bucket, and its shards never split. */
@@ -41,9 +41,6 @@ record StreamOperations(Tables tables, Changes changes) implements Operations {
 
     private static final Pattern ARN = Pattern.compile("arn:[^:]+:dynamodb:([^:]*):[^:]*:table/([^/]+)/stream/([^/]+)");
 
-    /** A one, the page, the place in it, and the shard. */
-    private static final Pattern SEQUENCE_NUMBER = Pattern.compile("1([0-9]{15})([0-9]{4})([0-9])");
-
     @Override
     public Map<String, Function<Call, Uni<ObjectNode>>> byName() {
         return Map.of(
@@ -53,32 +50,29 @@ record StreamOperations(Tables tables, Changes changes) implements Operations {
                 "GetRecords", this::records);
     }
 
-    private record TableStream(String arn, String region, StoredTable stored, ChangeStream stream) {
-        Shard shard(int number) {
-            return new Shard(stored.bucket().bucket(), stream.id(), number);
+    /** Clients take a missing stream for its end, so a node that finds none first catches up with the others. */
+    private Uni<TableStream> require(Call call, String arn) {
+        Matcher parts = partsOf(arn);
+        String name = parts.group(2);
+        String label = parts.group(3);
+        call.require(Right.READ, name, null);
+        if (tables.stream(name, label) instanceof TableStream known) {
+            return Uni.createFrom().item(known);
         }
-
-        /** Amazon's Kinesis adapter reads the time from an id. */
-        List<String> shardIds() {
-            return IntStream.range(0, stream.shards())
-                    .mapToObj(number -> String.format(Locale.ROOT, "shardId-%020d-%08x", stream.beganMillis(), number))
-                    .toList();
-        }
+        return tables.catchUp()
+                .map(done -> tables.stream(name, label))
+                .onItem()
+                .ifNull()
+                .failWith(() -> new Refusal(
+                        Refusal.Kind.NOT_FOUND, "Requested resource not found: Stream: " + arn + " not found"));
     }
 
-    private TableStream require(Call call, String arn) {
+    private static Matcher partsOf(String arn) {
         Matcher parts = ARN.matcher(arn);
         if (!parts.matches()) {
             throw Refusal.invalid("Invalid StreamArn");
         }
-        call.require(Right.READ, parts.group(2), null);
-        StoredTable stored = tables.find(parts.group(2));
-        if (stored != null
-                && stored.bucket().stream() instanceof ChangeStream stream
-                && StreamSettings.label(stream).equals(parts.group(3))) {
-            return new TableStream(arn, parts.group(1), stored, stream);
-        }
-        throw new Refusal(Refusal.Kind.NOT_FOUND, "Requested resource not found: Stream: " + arn + " not found");
+        return parts;
     }
 
     private Uni<ObjectNode> list(Call call) {
@@ -86,25 +80,38 @@ record StreamOperations(Tables tables, Changes changes) implements Operations {
         Matcher after = ARN.matcher(input.get("ExclusiveStartStreamArn").text());
         long limit = input.get("Limit").number(1, MAX_LISTED, MAX_LISTED);
         input.check();
-        List<StoredTable> all = input.has("TableName")
-                ? List.of(tables.require(call, call.tableName()))
-                : List.copyOf(tables.containing(Table.STREAM).values());
+        List<TableStream> all =
+                input.has("TableName") ? streamsOf(call, call.tableName()) : tables.streams(TableBuckets.PREFIX);
         ObjectNode answer = Replies.object();
         ArrayNode streams = answer.putArray("Streams");
-        for (StoredTable stored : all) {
-            String name = stored.table().name();
-            boolean isWanted = call.maySee(name) && (!after.matches() || name.compareTo(after.group(2)) > 0);
-            if (isWanted && stored.bucket().stream() instanceof ChangeStream stream) {
+        for (TableStream stream : all) {
+            if (call.maySee(stream.table().name()) && (!after.matches() || isAfter(stream, after))) {
                 if (streams.size() == limit) {
                     answer.set(
                             "LastEvaluatedStreamArn",
                             streams.get(streams.size() - 1).get("StreamArn"));
                     break;
                 }
-                streams.add(summary(stored.table(), stream));
+                streams.add(summary(stream.table(), stream.stream()));
             }
         }
         return Uni.createFrom().item(answer);
+    }
+
+    private List<TableStream> streamsOf(Call call, String name) {
+        call.requireToSee(name);
+        List<TableStream> streams = tables.streams(TableBuckets.prefix(name)).stream()
+                .filter(stream -> stream.table().name().equals(name))
+                .toList();
+        if (streams.isEmpty()) {
+            tables.require(call, name);
+        }
+        return streams;
+    }
+
+    private static boolean isAfter(TableStream stream, Matcher arn) {
+        int order = stream.table().name().compareTo(arn.group(2));
+        return order > 0 || (order == 0 && stream.label().compareTo(arn.group(3)) > 0);
     }
 
     private static ObjectNode summary(Table table, ChangeStream stream) {
@@ -120,35 +127,60 @@ record StreamOperations(Tables tables, Changes changes) implements Operations {
         String after = input.get("ExclusiveStartShardId").text();
         long limit = input.get("Limit").number(1, MAX_LISTED, MAX_LISTED);
         input.check();
-        TableStream found = require(call, arn);
-        Table table = found.stored.table();
-        ObjectNode description = summary(table, found.stream)
-                .put("StreamStatus", "ENABLED")
-                .put(StreamSettings.VIEW, table.streamView())
-                .put("CreationRequestDateTime", BigDecimal.valueOf(found.stream.beganMillis(), 3))
-                .set("KeySchema", table.definition().path(Table.DESCRIPTION).path("KeySchema"));
-        ArrayNode shards = description.putArray("Shards");
-        List<String> ids = found.shardIds();
-        // The only filter asks for the children of a shard.
-        for (int number = 0; number < ids.size() && !input.has("ShardFilter"); number++) {
-            if (shards.size() == limit) {
-                description.put("LastEvaluatedShardId", ids.get(number - 1));
-                break;
-            }
-            if (ids.get(number).compareTo(after) > 0) {
-                shards.addObject()
-                        .put("ShardId", ids.get(number))
-                        .putObject("SequenceNumberRange")
-                        .put("StartingSequenceNumber", sequenceNumber(new Position(found.shard(number), 1, 0)));
-            }
-        }
-        ObjectNode answer = Replies.object().set("StreamDescription", description);
-        return Uni.createFrom().item(answer);
+        return require(call, arn)
+                .chain(found -> ends(found).map(ends -> {
+                    ObjectNode description = description(found, ends);
+                    ArrayNode shards = description.putArray("Shards");
+                    List<String> ids = found.shardIds();
+                    // The only filter asks for the children of a shard.
+                    for (int number = 0; number < ids.size() && !input.has("ShardFilter"); number++) {
+                        if (shards.size() == limit) {
+                            description.put("LastEvaluatedShardId", ids.get(number - 1));
+                            break;
+                        }
+                        if (ids.get(number).compareTo(after) > 0) {
+                            shards.addObject()
+                                    .put("ShardId", ids.get(number))
+                                    .set("SequenceNumberRange", range(found.shard(number), ends));
+                        }
+                    }
+                    return Replies.object().set("StreamDescription", description);
+                }));
     }
 
-    private static String sequenceNumber(Position at) {
-        return String.format(
-                Locale.ROOT, "1%015d%04d%d", at.page(), at.index(), at.shard().number());
+    /** Finds the positions behind the shards that are closed. */
+    private Uni<List<Position>> ends(TableStream found) {
+        if (!found.hasEnded()) {
+            return Uni.createFrom().item(List.of());
+        }
+        return changes.ends(found.bucket(), found.stream())
+                .map(all -> all.stream()
+                        .map(StreamOperations::found)
+                        .filter(ChangesOutcome.Found::isEnd)
+                        .map(ChangesOutcome.Found::next)
+                        .toList());
+    }
+
+    private static ObjectNode description(TableStream found, List<Position> ends) {
+        Table table = found.table();
+        String ifEnded = ends.size() == found.stream().shards() ? "DISABLED" : "DISABLING";
+        return summary(table, found.stream())
+                .put("StreamStatus", found.hasEnded() ? ifEnded : "ENABLED")
+                .put(StreamSettings.VIEW, table.streamView())
+                .put(
+                        "CreationRequestDateTime",
+                        BigDecimal.valueOf(found.stream().beganMillis(), 3))
+                .set("KeySchema", table.definition().path(Table.DESCRIPTION).path("KeySchema"));
+    }
+
+    private static ObjectNode range(Shard shard, List<Position> ends) {
+        ObjectNode range = Replies.object().put("StartingSequenceNumber", SequenceNumbers.of(Position.first(shard)));
+        for (Position end : ends) {
+            if (end.shard().equals(shard)) {
+                range.put("EndingSequenceNumber", SequenceNumbers.ofLastPage(end));
+            }
+        }
+        return range;
     }
 
     private Uni<ObjectNode> iterator(Call call) {
@@ -163,29 +195,32 @@ record StreamOperations(Tables tables, Changes changes) implements Operations {
             throw Refusal.invalid(
                     "SequenceNumber must be given with AT_SEQUENCE_NUMBER and AFTER_SEQUENCE_NUMBER, and only then");
         }
-        TableStream stream = require(call, arn);
+        String number = input.get("SequenceNumber").text();
+        return require(call, arn)
+                .chain(stream -> position(stream, id, type, number))
+                .map(at -> Replies.object().put("ShardIterator", arn + '|' + at.text()));
+    }
+
+    private Uni<Position> position(TableStream stream, String id, String type, String number) {
         if (!stream.shardIds().contains(id)) {
             throw new Refusal(Refusal.Kind.NOT_FOUND, "Requested resource not found: Shard does not exist");
         }
         Shard shard = stream.shard(stream.shardIds().indexOf(id));
-        Uni<Position> position = switch (type) {
+        return switch (type) {
             case "LATEST" -> changes.end(shard).map(outcome -> found(outcome).next());
             case "TRIM_HORIZON" ->
                 changes.start(shard).map(outcome -> found(outcome).next());
-            default -> checked(position(shard, input.get("SequenceNumber").text(), type.startsWith("AFTER")));
+            case "AT_SEQUENCE_NUMBER" -> checked(SequenceNumbers.parse(shard, number));
+            default -> after(SequenceNumbers.parse(shard, number));
         };
-        return position.map(at -> Replies.object().put("ShardIterator", arn + '|' + at.text()));
     }
 
-    private static Position position(Shard shard, String sequenceNumber, boolean isAfter) {
-        Matcher parts = SEQUENCE_NUMBER.matcher(sequenceNumber);
-        if (!parts.matches()
-                || Long.parseLong(parts.group(1)) == 0
-                || Integer.parseInt(parts.group(3)) != shard.number()) {
-            throw Refusal.invalid("Invalid SequenceNumber for the shard");
-        }
-        return new Position(
-                shard, Long.parseLong(parts.group(1)), Integer.parseInt(parts.group(2)) + (isAfter ? 1 : 0));
+    /** The StartingSequenceNumber is that of the first record only if its page has no stamp. Otherwise it is lower. */
+    private Uni<Position> after(Position at) {
+        Uni<Position> next = checked(new Position(at.shard(), at.page(), at.index() + 1, at.stamp()));
+        return at.equals(Position.first(at.shard()))
+                ? next.onFailure(Refusal.class).recoverWithUni(() -> checked(at))
+                : next;
     }
 
     /** Fails if the stream no longer has the position. */
@@ -213,31 +248,35 @@ record StreamOperations(Tables tables, Changes changes) implements Operations {
                 .split("\\|", 2);
         int limit = (int) call.input().get("Limit").number(1, ChangeStreams.MAX_LIMIT, ChangeStreams.MAX_LIMIT);
         call.input().check();
-        TableStream stream = parts.length == 2 ? require(call, parts[0]) : null;
-        Position from =
-                stream == null ? null : Position.parse(stream.stored.bucket().bucket(), parts[1]);
-        if (stream == null || from == null) {
+        if (parts.length != 2) {
             throw Refusal.invalid("Invalid ShardIterator");
         }
-        return changes.read(new ChangeStreams.Query(from, limit, WAIT_MILLIS, false))
-                .map(StreamOperations::found)
-                .map(found -> {
-                    ObjectNode answer = Replies.object()
-                            .put(
-                                    "NextShardIterator",
-                                    stream.arn + '|' + found.next().text());
-                    found.events().stream()
-                            .map(event -> record(stream, event))
-                            .filter(Objects::nonNull)
-                            .forEach(answer.putArray("Records")::add);
-                    return answer;
-                });
+        return require(call, parts[0]).chain(stream -> {
+            Position from = Position.parse(stream.bucket(), parts[1]);
+            if (from == null || from.shard().stream() != stream.stream().id()) {
+                throw Refusal.invalid("Invalid ShardIterator");
+            }
+            return changes.read(new ChangeStreams.Query(from, limit, WAIT_MILLIS, false))
+                    .map(outcome -> page(parts[0], stream.table(), found(outcome)));
+        });
+    }
+
+    private static ObjectNode page(String arn, Table table, ChangesOutcome.Found found) {
+        ObjectNode answer = Replies.object();
+        if (!found.isEnd()) {
+            answer.put("NextShardIterator", arn + '|' + found.next().text());
+        }
+        String region = partsOf(arn).group(1);
+        found.events().stream()
+                .map(event -> record(table, region, event))
+                .filter(Objects::nonNull)
+                .forEach(answer.putArray("Records")::add);
+        return answer;
     }
 
     /** Returns null for a write that has changed nothing. */
-    private static @Nullable JsonNode record(TableStream stream, ChangesOutcome.Event event) {
+    private static @Nullable JsonNode record(Table table, String region, ChangesOutcome.Event event) {
         ValueChange change = Objects.requireNonNull(event.change());
-        Table table = stream.stored.table();
         Item before = table.itemIn(change.before().content().value());
         Item after = table.itemIn(change.after().content().value());
         if (Objects.equals(before, after)) {
@@ -249,7 +288,7 @@ record StreamOperations(Tables tables, Changes changes) implements Operations {
                 .put("eventName", before == null ? "INSERT" : after == null ? "REMOVE" : "MODIFY")
                 .put("eventVersion", "1.1")
                 .put("eventSource", "aws:dynamodb")
-                .put("awsRegion", stream.region);
+                .put("awsRegion", region);
         if (change.isExpiry()) {
             record.putObject("userIdentity")
                     .put("PrincipalId", "dynamodb.amazonaws.com")
@@ -258,7 +297,7 @@ record StreamOperations(Tables tables, Changes changes) implements Operations {
         String view = table.streamView();
         ObjectNode shown = record.putObject("dynamodb")
                 .put("ApproximateCreationDateTime", change.wallMillis() / 1_000)
-                .put("SequenceNumber", sequenceNumber(event.at()))
+                .put("SequenceNumber", SequenceNumbers.of(event.at()))
                 .put(StreamSettings.VIEW, view);
         Item key = Objects.requireNonNullElse(after, before).only(table.key().names());
         int bytes = show(shown, "Keys", key)

@@ -61,7 +61,7 @@ final class StreamSettings {
     }
 
     static ObjectNode show(StoredTable stored, ObjectNode description) {
-        return stored.bucket().stream() instanceof ChangeStream stream
+        return stored.bucket().latestStream() instanceof ChangeStream stream
                 ? description
                         .put("LatestStreamLabel", label(stream))
                         .put("LatestStreamArn", arn(stored.table(), stream))

@@ -4,10 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.http.listing.IndexBuilds;
 import dev.gramme.model.access.Right;
+import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
+import dev.gramme.runtime.beans.Changes;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
 import java.math.BigDecimal;
@@ -34,11 +36,13 @@ class TableOperations implements Operations {
     private final SequencedMap<String, ObjectNode> deletes = new LinkedHashMap<>();
 
     private final Tables tables;
+    private final Changes changes;
     private final TableSizes sizes;
     private final IndexBuilds builds;
 
-    TableOperations(Tables tables, TableSizes sizes, IndexBuilds builds) {
+    TableOperations(Tables tables, Changes changes, TableSizes sizes, IndexBuilds builds) {
         this.tables = tables;
+        this.changes = changes;
         this.sizes = sizes;
         this.builds = builds;
     }
@@ -191,15 +195,31 @@ class TableOperations implements Operations {
         String name = nameOf(call);
         TableUpdate update = new TableUpdate(call.input());
         call.require(Right.ADMIN, name, null);
-        Uni<?> allMembers = StreamSettings.viewIn(call.input()).isEmpty()
-                ? Uni.createFrom().voidItem()
-                : Uni.createFrom().deferred(tables::requireAllMembers);
-        return allMembers
-                .chain(() -> tables.update(call, name, Tables.notFound(name), update::applyTo))
-                .call(() -> allMembers)
-                .chain(() ->
+        Uni<?> updated = StreamSettings.viewIn(call.input()).isEmpty()
+                ? tables.update(call, name, Tables.notFound(name), update::applyTo)
+                : tables.requireAllMembers()
+                        .chain(() -> beginStream(call, name, update))
+                        .call(tables::requireAllMembers);
+        return updated.chain(() ->
                         withBuilds(call, tables.requireByName(name), update.changesCapacity() ? "UPDATING" : "ACTIVE"))
                 .map(shown -> Replies.object().set(CHANGED, shown));
+    }
+
+    private Uni<?> beginStream(Call call, String name, TableUpdate update) {
+        BucketProperties checked = tables.requireByName(name).bucket();
+        return changes.isReadyForNextStream(checked)
+                .chain(isReady -> tables.update(call, name, Tables.notFound(name), (definition, table) -> {
+                    update.applyTo(definition, table);
+                    // Another request may have disabled a stream since the check.
+                    if (!isReady
+                            || !checked.endedStreams()
+                                    .containsAll(
+                                            tables.requireByName(name).bucket().endedStreams())) {
+                        throw new Refusal(
+                                Refusal.Kind.UNAVAILABLE,
+                                "The table's previous stream is still publishing its last records: try again in a few seconds");
+                    }
+                }));
     }
 
     private Uni<ObjectNode> delete(Call call) {

@@ -6,6 +6,8 @@ import dev.gramme.http.TableChanges;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.bucket.EndedStream;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.StoredItems;
@@ -16,6 +18,9 @@ import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.Buckets;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -24,6 +29,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -102,6 +108,54 @@ class Tables {
                 .filter(Objects::nonNull)
                 .forEach(table -> all.put(table.table().name(), table));
         return all;
+    }
+
+    /** Returns the streams of the buckets with a prefix, also ended ones, by the names of their tables and by age. */
+    List<TableStream> streams(String prefix) {
+        return streams(prefix, any -> true);
+    }
+
+    @Nullable
+    TableStream stream(String name, String label) {
+        return streams(
+                        TableBuckets.prefix(name),
+                        stream -> StreamSettings.label(stream).equals(label))
+                .stream()
+                .filter(stream -> stream.table().name().equals(name))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private List<TableStream> streams(String prefix, Predicate<ChangeStream> isWanted) {
+        List<TableStream> streams = new ArrayList<>();
+        for (BucketProperties bucket : buckets.catalogue().list(Catalogue.Kind.STREAMED, prefix, Integer.MAX_VALUE)) {
+            for (EndedStream ended : bucket.endedStreams()) {
+                if (isWanted.test(ended.stream())
+                        && Table.parse(bucket.bucket(), ended.table()) instanceof Table table) {
+                    streams.add(new TableStream(bucket.bucket(), table, ended.stream(), true));
+                }
+            }
+            if (bucket.stream() instanceof ChangeStream stream
+                    && isWanted.test(stream)
+                    && in(bucket) instanceof StoredTable stored) {
+                streams.add(new TableStream(bucket.bucket(), stored.table(), stream, false));
+            }
+        }
+        streams.sort(Comparator.comparing((TableStream each) -> each.table().name())
+                .thenComparingLong(each -> each.stream().id()));
+        return streams;
+    }
+
+    /** Waits until this node knows the tables that a majority of the members know. */
+    Uni<?> catchUp() {
+        return keys.compare(false).invoke(compared -> {
+            if (!compared.isMajority()) {
+                throw new Refusal(
+                        Refusal.Kind.UNAVAILABLE,
+                        "This node's tables may be outdated: try again, or use another node. No response from: "
+                                + compared.others());
+            }
+        });
     }
 
     /** Frees the parsed definitions of tables that have been changed or deleted. */

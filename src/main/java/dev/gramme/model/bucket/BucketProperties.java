@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param table null unless the bucket belongs to DynamoDB's API
  * @param isLocal whether requests that choose no quorum get a local one
  * @param stream null unless the bucket has a stream of changes
+ * @param endedStreams its earlier streams that can still be read, the oldest first
  * @param time the hybrid logical time of the last change; 0 for the defaults
  * @param times when each {@link Property} was set, in their order; empty if all were set at {@code time}
  */
@@ -39,6 +40,7 @@ public record BucketProperties(
         @Nullable TableDefinition table,
         boolean isLocal,
         @Nullable ChangeStream stream,
+        List<EndedStream> endedStreams,
         long time,
         List<Long> times) {
     /** Stands for an R or W that follows the cluster's default. */
@@ -64,7 +66,21 @@ public record BucketProperties(
     /** A bucket without records and indexes, whose properties were all set at the same time. */
     public BucketProperties(
             String bucket, ConflictPolicy policy, int r, int w, int ttlSeconds, boolean latest, long time) {
-        this(bucket, policy, r, w, ttlSeconds, latest, false, Indexes.NONE, null, false, null, time, List.of());
+        this(
+                bucket,
+                policy,
+                r,
+                w,
+                ttlSeconds,
+                latest,
+                false,
+                Indexes.NONE,
+                null,
+                false,
+                null,
+                List.of(),
+                time,
+                List.of());
     }
 
     /** A bucket whose values never expire, and whose reads return all siblings. */
@@ -149,6 +165,7 @@ public record BucketProperties(
                 table,
                 isLocal,
                 stream,
+                endedStreams,
                 time,
                 times);
     }
@@ -156,6 +173,32 @@ public record BucketProperties(
     /** Whether this stream is known to have ended. It is not if these properties are from before the stream. */
     public boolean hasEnded(long streamId) {
         return (stream == null || stream.id() != streamId) && timeOf(Property.CHANGES) > streamId;
+    }
+
+    /** Returns the present stream, or else the one that has ended last. No other has changes to publish. */
+    public @Nullable ChangeStream latestStream() {
+        return stream != null || endedStreams.isEmpty() ? stream : endedStreams.getLast().stream();
+    }
+
+    /** Returns the stream with this id if it can be read, whether or not it has ended. */
+    public @Nullable ChangeStream streamWith(long id) {
+        if (stream != null && stream.id() == id) {
+            return stream;
+        }
+        return endedStreams.stream()
+                .map(EndedStream::stream)
+                .filter(each -> each.id() == id)
+                .findFirst()
+                .orElse(null);
+    }
+
+    public BucketProperties with(EndedStream ended) {
+        return combined(property -> this, hasRecords, List.of(ended), time);
+    }
+
+    /** Returns the bucket without an ended stream that has expired. No property is set, so no change is overridden. */
+    public BucketProperties without(EndedStream expired) {
+        return combined(property -> this, hasRecords, List.of(), Math.max(time, expired.expiryTime()));
     }
 
     /** Whether this was the bucket of a table, which nobody uses any more. */
@@ -184,6 +227,7 @@ public record BucketProperties(
                 table,
                 isLocal,
                 stream,
+                endedStreams,
                 changed,
                 List.of());
     }
@@ -220,13 +264,16 @@ public record BucketProperties(
                     + index.name().length()
                     + index.fields().stream().mapToInt(String::length).sum();
         }
+        for (EndedStream ended : endedStreams) {
+            bytes += 20 + ended.table().length();
+        }
         return table == null ? bytes : bytes + table.text().length();
     }
 
     /** Returns a change that sets only the named properties: all others are defaults that were never set. */
     public BucketProperties only(Set<Property> named, int replicas) {
         BucketProperties unset = defaults(bucket, replicas);
-        return combined(property -> named.contains(property) ? this : unset, hasRecords, time);
+        return combined(property -> named.contains(property) ? this : unset, hasRecords, List.of(), time);
     }
 
     /**
@@ -248,6 +295,7 @@ public record BucketProperties(
         return combined(
                         property -> property == Property.INDEXES ? winner : later(other, property),
                         hasRecords || other.hasRecords,
+                        other.endedStreams,
                         merged.equals(kept) ? latest : latest + 1)
                 .with(merged);
     }
@@ -292,7 +340,11 @@ public record BucketProperties(
     }
 
     /** Takes each property with its time from the version that {@code source} names. */
-    private BucketProperties combined(Function<Property, BucketProperties> source, boolean withRecords, long changed) {
+    private BucketProperties combined(
+            Function<Property, BucketProperties> source,
+            boolean withRecords,
+            List<EndedStream> alsoEnded,
+            long changed) {
         BucketProperties ofIndexes = source.apply(Property.INDEXES);
         return new BucketProperties(
                 bucket,
@@ -306,6 +358,7 @@ public record BucketProperties(
                 ofIndexes.table,
                 source.apply(Property.QUORUM).isLocal,
                 source.apply(Property.CHANGES).stream,
+                EndedStream.merge(endedStreams, alsoEnded, changed),
                 changed,
                 Stream.of(Property.values())
                         .map(property -> source.apply(property).timeOf(property))

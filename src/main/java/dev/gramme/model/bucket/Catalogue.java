@@ -40,7 +40,9 @@ public final class Catalogue extends AbstractMap<String, BucketProperties>
         STRONG,
         INDEXED,
         ONCE_INDEXED,
+        /** Those with a stream that can be read, whether or not it has ended. */
         STREAMED,
+        WITH_ENDED_STREAMS,
         /** Those of deleted tables whose items are still to be deleted. */
         TO_EMPTY;
 
@@ -52,7 +54,8 @@ public final class Catalogue extends AbstractMap<String, BucketProperties>
             return ANY.bit()
                     | (bucket.isRetired() ? 0 : USED.bit())
                     | (bucket.policy() == ConflictPolicy.STRONG || bucket.table() != null ? STRONG.bit() : 0)
-                    | (bucket.stream() == null ? 0 : STREAMED.bit() | STRONG.bit())
+                    | (bucket.endedStreams().isEmpty() ? 0 : WITH_ENDED_STREAMS.bit())
+                    | (bucket.latestStream() == null ? 0 : STREAMED.bit() | STRONG.bit())
                     | (bucket.indexes().isEmpty() ? 0 : INDEXED.bit())
                     | (bucket.indexes().wereAny() ? ONCE_INDEXED.bit() : 0)
                     | (TableDefinition.DELETED_WITH_ITEMS.equals(bucket.table()) ? TO_EMPTY.bit() : 0);

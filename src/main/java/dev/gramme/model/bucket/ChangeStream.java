@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 public record ChangeStream(boolean isHistory, int shards, long id) {
     public static final int MAX_SHARDS = 64;
 
+    /** How long events can be read. */
+    public static final int KEPT_SECONDS = 86_400;
+
     /** The hidden strong bucket with the pages of all streams. */
     public static final String PAGES = "#changes";
 

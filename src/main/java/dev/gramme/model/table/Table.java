@@ -64,6 +64,14 @@ public record Table(String name, KeySchema key, List<TableIndex> indexes, Object
         return definition.path(DESCRIPTION).path(STREAM).path("StreamViewType").asText();
     }
 
+    /** Returns as much of the definition as the readers of the table's stream need. */
+    public String definitionForStream() {
+        ObjectNode kept = definition.deepCopy().retain(DESCRIPTION);
+        kept.withObjectProperty(DESCRIPTION)
+                .retain("TableName", "TableArn", "KeySchema", "AttributeDefinitions", STREAM);
+        return StoredItems.bytes(kept).text();
+    }
+
     public @Nullable TableIndex index(String indexName) {
         return indexes.stream()
                 .filter(index -> index.name().equals(indexName))

@@ -1,7 +1,9 @@
 package dev.gramme.protocol.changes;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.bucket.EndedStream;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.Terms;
 import dev.gramme.model.request.TimeToLive;
@@ -9,6 +11,8 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Now;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -16,9 +20,11 @@ import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +42,18 @@ public final class ChangeStreams {
     static final int MAX_READS = 32;
 
     private static final int END_CHECK_MILLIS = 10_000;
+
+    /** How long a request waits for earlier writes to be published; between sites, some round trips more. */
+    private static final int CATCH_UP_MILLIS = 2_000;
+
+    private static final int CATCH_UP_ROUND_TRIPS = 20;
+
+    /** How long one attempt to close a shard waits for them. */
+    private static final int CLOSE_MILLIS = 60_000;
+
+    /** Shards that a node closes at once although no request needs them. */
+    private static final int MAX_CLOSING = 64;
+
     private static final ChangesOutcome.Failed STOPPING =
             new ChangesOutcome.Failed(Failure.UNAVAILABLE, "the node is stopping");
 
@@ -43,9 +61,10 @@ public final class ChangeStreams {
     public interface Node {
         ClusterView view();
 
-        /** Returns null if the bucket has no properties of its own. */
-        @Nullable
-        BucketProperties bucket(String name);
+        Catalogue buckets();
+
+        /** Catches up with the buckets of the other members, and says whether a majority has the same ones. */
+        void compareBuckets(Consumer<Boolean> then);
 
         Now now();
 
@@ -61,10 +80,14 @@ public final class ChangeStreams {
      */
     public record Query(Position from, int limit, int waitMillis, boolean wantsValues) {}
 
+    private final NodeId self;
     private final Node node;
     private final Requests requests;
     private final Map<Shard, Publisher> publishers = new LinkedHashMap<>();
     private final Map<Shard, HeadWatch> heads = new LinkedHashMap<>();
+    private final Map<Shard, Barrier> barriers = new LinkedHashMap<>();
+    private final Set<Shard> closing = new LinkedHashSet<>();
+    private final Set<Shard> closed = new LinkedHashSet<>();
     private final Queue<Runnable> nextReads = new ArrayDeque<>();
     private int reads;
     private boolean isBeginningReads;
@@ -72,9 +95,19 @@ public final class ChangeStreams {
     private boolean isStopping;
 
     /** @param run names this process and no other */
-    public ChangeStreams(Node node, LocalClient client, String run) {
+    public ChangeStreams(NodeId self, Node node, LocalClient client, String run) {
+        this.self = self;
         this.node = node;
         this.requests = new Requests(node, client, run);
+    }
+
+    /** Begins to look for streams that have ended. */
+    public void begin() {
+        requests.after(END_CHECK_MILLIS, () -> {
+            closeEndedShards();
+            forgetShards();
+            begin();
+        });
     }
 
     public void received(NodeId from, ShardMessage message) {
@@ -90,6 +123,13 @@ public final class ChangeStreams {
                     head.readAgain();
                 }
             }
+            case ShardMessage.Flushed flushed -> {
+                if (barriers.get(flushed.shard()) instanceof Barrier barrier) {
+                    barrier.answered(from, flushed);
+                }
+            }
+            case ShardMessage.Flush flush ->
+                throw new IllegalArgumentException("only a data plane handles this message: " + flush);
         }
     }
 
@@ -109,37 +149,91 @@ public final class ChangeStreams {
 
     /** Returns null if this node knows no such shard. */
     private @Nullable ChangeStream streamOf(Shard shard) {
-        BucketProperties bucket = node.bucket(shard.bucket());
-        ChangeStream stream = bucket == null ? null : bucket.stream();
-        return stream != null && stream.id() == shard.stream() && shard.number() < stream.shards() ? stream : null;
+        BucketProperties bucket = node.buckets().get(shard.bucket());
+        ChangeStream stream = bucket == null ? null : bucket.streamWith(shard.stream());
+        return stream != null && shard.number() < stream.shards() ? stream : null;
     }
 
     private @Nullable Publisher publisher(Shard shard) {
         ChangeStream stream = streamOf(shard);
         return stream == null
                 ? null
-                : publishers.computeIfAbsent(shard, first -> {
-                    requests.after(END_CHECK_MILLIS, () -> deleteHeadAtEnd(shard));
-                    return new Publisher(shard, stream.isHistory(), requests);
-                });
+                : publishers.computeIfAbsent(shard, first -> new Publisher(shard, stream.isHistory(), requests));
     }
 
-    private void deleteHeadAtEnd(Shard shard) {
-        if (streamOf(shard) != null) {
-            requests.after(END_CHECK_MILLIS, () -> deleteHeadAtEnd(shard));
-        } else {
-            publishers.remove(shard);
-            // All nodes know of the end by then, so that no publisher begins again with the first page.
-            requests.after(
-                    END_CHECK_MILLIS,
-                    () -> requests.put(shard.head(), Content.delete(), TimeToLive.UNLIMITED, Terms.NONE, any -> {}));
+    private boolean hasEnded(Shard shard) {
+        return node.buckets().get(shard.bucket()) instanceof BucketProperties bucket && bucket.hasEnded(shard.stream());
+    }
+
+    private void closeEndedShards() {
+        for (BucketProperties bucket : node.buckets().list(Catalogue.Kind.WITH_ENDED_STREAMS)) {
+            for (EndedStream ended : bucket.endedStreams()) {
+                for (Shard shard : Shard.allOf(bucket.bucket(), ended.stream())) {
+                    if (closing.size() < MAX_CLOSING
+                            && !closed.contains(shard)
+                            && self.equals(shard.publisher(node.view()))) {
+                        close(shard);
+                    }
+                }
+            }
         }
     }
 
+    /** Adds the last page to a shard whose stream has ended, behind all writes so far. Any node may do that. */
+    private void close(Shard shard) {
+        if (!closing.add(shard)) {
+            return;
+        }
+        catchUp(shard, CLOSE_MILLIS, isCaughtUp -> {
+            if (isCaughtUp && publisher(shard) instanceof Publisher publisher) {
+                publisher.close(isClosed -> closeEnded(shard, isClosed));
+            } else {
+                closeEnded(shard, false);
+            }
+        });
+    }
+
+    private void closeEnded(Shard shard, boolean isClosed) {
+        closing.remove(shard);
+        if (isClosed) {
+            closed.add(shard);
+            if (heads.get(shard) instanceof HeadWatch head) {
+                head.readAgain();
+            }
+        }
+    }
+
+    private void catchUp(Shard shard, int millis, Consumer<Boolean> then) {
+        if (streamOf(shard) instanceof ChangeStream stream
+                && node.view().nodesNotUnderstanding(Formats.FLUSHES).isEmpty()) {
+            barriers.computeIfAbsent(shard, first -> new Barrier(shard, stream, requests, () -> barriers.remove(shard)))
+                    .await(millis, then);
+        } else {
+            then.accept(false);
+        }
+    }
+
+    private void forgetShards() {
+        for (Shard shard : List.copyOf(publishers.keySet())) {
+            if (streamOf(shard) == null) {
+                publishers.remove(shard);
+                // The head of a closed shard expires.
+                if (!closed.remove(shard)) {
+                    deleteHead(shard);
+                }
+            }
+        }
+    }
+
+    /** Waits until all nodes know of the end, so that no publisher begins again with the first page. */
+    private void deleteHead(Shard shard) {
+        requests.after(
+                END_CHECK_MILLIS,
+                () -> requests.put(shard.head(), Content.delete(), TimeToLive.UNLIMITED, Terms.NONE, any -> {}));
+    }
+
     public void read(Query query, Consumer<ChangesOutcome> then) {
-        Position from = query.from();
-        // Another node has shown a part of this page, so only a head that is read now may say that it does not exist.
-        awaitPage(from.shard(), from.page(), from.index() > 0 ? 0 : query.waitMillis(), then, head -> {
+        awaitPage(query.from().shard(), query.from(), query.waitMillis(), then, head -> {
             Consumer<ChangesOutcome> ended = then.andThen(any -> {
                 reads--;
                 beginReads();
@@ -161,60 +255,110 @@ public final class ChangeStreams {
         }
     }
 
-    /** Finds the position behind all pages that the shard has now. */
+    /**
+     * Finds the position behind all writes that have been acknowledged so far, and behind the last page if the stream
+     * has ended. If the stream lags, it settles for an earlier position, which repeats writes but skips none.
+     */
     public void end(Shard shard, Consumer<ChangesOutcome> then) {
-        awaitPage(shard, Long.MAX_VALUE, 0, then, head -> then.accept(before(shard, head.lastPage() + 1)));
-    }
-
-    /** Finds the position before the pages of the last day. */
-    public void start(Shard shard, Consumer<ChangesOutcome> then) {
-        awaitPage(shard, Long.MAX_VALUE, 0, then, head -> search(shard, head, 1, head.lastPage() + 1, then));
-    }
-
-    /** A binary search. The first page of the last day is from {@code low} to {@code high}. */
-    private void search(Shard shard, HeadWatch head, long low, long high, Consumer<ChangesOutcome> then) {
-        if (low == high) {
-            then.accept(before(shard, low));
-            return;
+        int millis =
+                CATCH_UP_MILLIS + CATCH_UP_ROUND_TRIPS * node.view().sites().roundTripMillis();
+        if (hasEnded(shard)) {
+            awaitLastPage(shard, null, requests.nowNanos() + millis * EventContext.NANOS_PER_MILLI, then);
+        } else {
+            catchUp(shard, millis, any -> awaitPage(shard, null, 0, then, head -> then.accept(behind(shard, head))));
         }
-        long middle = (low + high) / 2;
-        head.page(middle, then, page -> {
-            if (page.number() != 0 && node.now().wallMillis() - page.wallMillis() <= Page.KEPT_SECONDS * 1_000L) {
-                search(shard, head, low, middle, then);
+    }
+
+    private void awaitLastPage(Shard shard, @Nullable Position from, long endNanos, Consumer<ChangesOutcome> then) {
+        int leftMillis = (int) Math.max(0, (endNanos - requests.nowNanos()) / EventContext.NANOS_PER_MILLI);
+        awaitPage(shard, from, leftMillis, then, head -> {
+            ChangesOutcome.Found found = behind(shard, head);
+            if (found.isEnd() || leftMillis == 0) {
+                then.accept(found);
             } else {
-                search(shard, head, middle + 1, high, then);
+                awaitLastPage(shard, found.next(), endNanos, then);
             }
         });
     }
 
-    private static ChangesOutcome before(Shard shard, long page) {
-        return new ChangesOutcome.Found(List.of(), new Position(shard, page, 0));
+    private static ChangesOutcome.Found behind(Shard shard, HeadWatch head) {
+        return new ChangesOutcome.Found(
+                List.of(), head.last().behind(shard), head.last().link().isLast());
     }
 
+    /** Finds the position before the pages of the last day. */
+    public void start(Shard shard, Consumer<ChangesOutcome> then) {
+        awaitPage(
+                shard,
+                null,
+                0,
+                then,
+                head -> search(head, head.last().link().first(), head.last().behind(shard), then));
+    }
+
+    /** A binary search. The first page of the last day is from {@code low} to that of {@code high}. */
+    private void search(HeadWatch head, long low, Position high, Consumer<ChangesOutcome> then) {
+        if (low == high.page()) {
+            then.accept(new ChangesOutcome.Found(List.of(), high, head.endsAt(high)));
+            return;
+        }
+        long middle = (low + high.page()) / 2;
+        head.page(middle, then, page -> {
+            if (page.number() != 0 && node.now().wallMillis() - page.wallMillis() <= Page.KEPT_SECONDS * 1_000L) {
+                search(
+                        head,
+                        low,
+                        new Position(high.shard(), middle, 0, page.link().previous()),
+                        then);
+            } else {
+                search(head, middle + 1, high, then);
+            }
+        });
+    }
+
+    /** @param from null to wait for nothing but the present head */
     private void awaitPage(
-            Shard shard, long page, int waitMillis, Consumer<ChangesOutcome> otherwise, Consumer<HeadWatch> then) {
+            Shard shard,
+            @Nullable Position from,
+            int waitMillis,
+            Consumer<ChangesOutcome> otherwise,
+            Consumer<HeadWatch> then) {
         if (isStopping) {
             otherwise.accept(STOPPING);
         } else if (streamOf(shard) == null) {
-            otherwise.accept(unknown(shard));
+            lookFor(shard, otherwise, () -> awaitPage(shard, from, waitMillis, otherwise, then));
         } else {
-            HeadWatch head =
-                    heads.computeIfAbsent(shard, first -> new HeadWatch(shard, requests, () -> heads.remove(shard)));
+            HeadWatch head = heads.computeIfAbsent(
+                    shard,
+                    first -> new HeadWatch(shard, requests, () -> closeIfEnded(shard), () -> heads.remove(shard)));
             if (head.readers() < MAX_WAITING_READERS) {
-                head.await(page, waitMillis, otherwise, () -> then.accept(head));
+                head.await(from, waitMillis, otherwise, () -> then.accept(head));
             } else {
                 otherwise.accept(new ChangesOutcome.Failed(Failure.OVERLOADED, "too many readers wait at this node"));
             }
         }
     }
 
+    private void closeIfEnded(Shard shard) {
+        if (hasEnded(shard)) {
+            close(shard);
+        }
+    }
+
     /** A node that has just lost its disk, or was away, may not have heard of the stream yet. */
-    private ChangesOutcome unknown(Shard shard) {
-        BucketProperties bucket = node.bucket(shard.bucket());
-        boolean isKnown = bucket != null && bucket.timeOf(BucketProperties.Property.CHANGES) >= shard.stream();
-        return isKnown
-                ? new ChangesOutcome.Gone("the position is not of the present stream of " + shard.bucket())
-                : new ChangesOutcome.Failed(Failure.UNAVAILABLE, "this node has not heard of the position's stream");
+    private void lookFor(Shard shard, Consumer<ChangesOutcome> otherwise, Runnable ifFound) {
+        node.compareBuckets(isMajority -> {
+            if (streamOf(shard) != null) {
+                ifFound.run();
+            } else if (isMajority || hasEnded(shard)) {
+                otherwise.accept(
+                        new ChangesOutcome.Gone("the position is not of the present stream of " + shard.bucket()));
+            } else {
+                otherwise.accept(new ChangesOutcome.Failed(
+                        Failure.UNAVAILABLE,
+                        "this node has not heard of the position's stream, and can't reach a majority of the members"));
+            }
+        });
     }
 
     /** Sends all readers to other nodes. The publishers go on. */

@@ -9,6 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The outcome of a read of a stream. */
 public sealed interface ChangesOutcome {
+    /** Whether the stream has ended, and the reader is behind the shard's last event. */
+    default boolean isEnd() {
+        return false;
+    }
+
     /**
      * One event of a stream.
      *
@@ -25,9 +30,9 @@ public sealed interface ChangesOutcome {
             GetOutcome.@Nullable Read value,
             @Nullable ValueChange change) {}
 
-    record Found(List<Event> events, Position next) implements ChangesOutcome {}
+    record Found(List<Event> events, Position next, boolean isEnd) implements ChangesOutcome {}
 
-    /** The position is too old, or is not of the bucket's present stream. */
+    /** The position is too old, events before it were lost, or its stream no longer exists. */
     record Gone(String detail) implements ChangesOutcome {}
 
     record Failed(Failure failure, String detail) implements ChangesOutcome {}

@@ -69,7 +69,7 @@ public final class Expiries {
             remember(key, state);
             return true;
         }
-        return UnsentChanges.areIn(state) && !bucket.hasEnded(UnsentChanges.streamOf(state));
+        return UnsentChanges.areIn(state) && UnsentChanges.isWanted(UnsentChanges.streamOf(state), bucket);
     }
 
     /** @param read begins a get, and runs its second argument when that has ended */

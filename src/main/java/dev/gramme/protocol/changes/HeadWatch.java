@@ -7,6 +7,7 @@ import dev.gramme.protocol.message.ShardMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the head of one shard for all readers at this node. The publisher says when there is a new page. That message
@@ -19,11 +20,16 @@ final class HeadWatch {
     /** Readers that have got a page come back for the next one, which is read meanwhile. */
     private static final long READ_AHEAD_NANOS = 100 * EventContext.NANOS_PER_MILLI;
 
-    /** @param reads how many reads had begun when the reader came */
-    private record Reader(long page, long endNanos, long reads, Runnable then, Consumer<ChangesOutcome> otherwise) {}
+    /**
+     * @param from null if the reader only wants the present head
+     * @param reads how many reads had begun when the reader came
+     */
+    private record Reader(
+            @Nullable Position from, long endNanos, long reads, Runnable then, Consumer<ChangesOutcome> otherwise) {}
 
     private final Shard shard;
     private final Requests requests;
+    private final Runnable onOpen;
     private final Runnable onIdle;
 
     /** The size of the last value that was read for a reader; 0 before the first. */
@@ -37,10 +43,14 @@ final class HeadWatch {
     private long servedNanos;
     private boolean isOutdated = true;
 
-    /** @param onIdle runs when nobody has read for a while; no reader may wait here afterwards */
-    HeadWatch(Shard shard, Requests requests, Runnable onIdle) {
+    /**
+     * @param onOpen runs after each read that finds the shard without its last page
+     * @param onIdle runs when nobody has read for a while; no reader may wait here afterwards
+     */
+    HeadWatch(Shard shard, Requests requests, Runnable onOpen, Runnable onIdle) {
         this.shard = shard;
         this.requests = requests;
+        this.onOpen = onOpen;
         this.onIdle = onIdle;
         this.readNanos = requests.nowNanos();
         this.servedNanos = readNanos;
@@ -51,8 +61,17 @@ final class HeadWatch {
         return readers.size();
     }
 
-    long lastPage() {
-        return head.number();
+    Page last() {
+        return head;
+    }
+
+    /** Whether the shard is closed, and this is the position behind its last page. */
+    boolean endsAt(Position position) {
+        return head.link().isLast() && position.equals(head.behind(shard));
+    }
+
+    private boolean canServe(@Nullable Position from) {
+        return from != null && (from.page() <= head.number() || endsAt(from));
     }
 
     /** Finds a page up to the last one; {@link Page#NONE} if it has expired. */
@@ -64,17 +83,20 @@ final class HeadWatch {
         }
     }
 
-    /** Calls back as soon as this page exists, and otherwise after the wait. */
-    void await(long page, int waitMillis, Consumer<ChangesOutcome> otherwise, Runnable then) {
-        if (page <= head.number()) {
+    /**
+     * Calls back as soon as the page of a position exists, and otherwise after the wait. If the position does not fit
+     * the head, or is null, it only waits until the head has been read again.
+     */
+    void await(@Nullable Position from, int waitMillis, Consumer<ChangesOutcome> otherwise, Runnable then) {
+        if (canServe(from)) {
             servedNanos = requests.nowNanos();
             then.run();
             return;
         }
         // A reader that waits for the very next page relies on the publisher's message.
-        boolean needsRead = waitMillis == 0 || page > head.number() + 1 || isOutdated;
+        boolean needsRead = waitMillis == 0 || !head.behind(shard).equals(from) || isOutdated;
         long endNanos = requests.nowNanos() + waitMillis * EventContext.NANOS_PER_MILLI;
-        readers.add(new Reader(page, endNanos, needsRead ? begunReads : -1, then, otherwise));
+        readers.add(new Reader(from, endNanos, needsRead ? begunReads : -1, then, otherwise));
         if (needsRead) {
             readAgain();
         }
@@ -97,6 +119,9 @@ final class HeadWatch {
         if (shard.publisher(requests.node.view()) instanceof NodeId publisher) {
             requests.node.send(publisher, new ShardMessage.Watch(shard, head.number()));
         }
+        if (!head.link().isLast()) {
+            onOpen.run();
+        }
         if (isOutdated) {
             readAgain();
         }
@@ -113,8 +138,9 @@ final class HeadWatch {
     private void release() {
         long nowNanos = requests.nowNanos();
         for (Reader reader : takeReaders()) {
-            boolean isOver = nowNanos - reader.endNanos >= 0 || reader.page > head.number() + 1;
-            if (reader.page <= head.number() || (isOver && endedReads > reader.reads)) {
+            boolean isOver =
+                    nowNanos - reader.endNanos >= 0 || !head.behind(shard).equals(reader.from);
+            if (canServe(reader.from) || (isOver && endedReads > reader.reads)) {
                 servedNanos = nowNanos;
                 reader.then.run();
             } else {

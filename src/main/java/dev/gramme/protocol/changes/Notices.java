@@ -21,6 +21,7 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,8 @@ public final class Notices implements Courier {
     /** The outbox tries a notice again within this time, so one that failed earlier has been delivered since. */
     private static final int FAILURE_MILLIS = 5_000;
 
+    private static final int MAX_STALLED = 4_096;
+
     private static final class Batch {
         private final List<Key> keys = new ArrayList<>();
         private final List<Consumer<Boolean>> done = new ArrayList<>();
@@ -48,6 +51,7 @@ public final class Notices implements Courier {
     }
 
     private final Expiries expiries;
+    private final Flushes flushes;
     private final Map<Shard, Batch> unsent = new LinkedHashMap<>();
 
     /** By id, the oldest first. */
@@ -56,9 +60,13 @@ public final class Notices implements Courier {
     /** Stands for the oldest notice that has failed lately. */
     private final Batch failed = new Batch();
 
+    /** Since when some entries have been failing. The outbox dates them anew at each write. Only for lookups. */
+    private final Map<Key, Long> stalledSinceMillis = new HashMap<>();
+
     private boolean isTransfer;
 
-    public Notices(Expiries expiries) {
+    public Notices(Expiries expiries, Flushes flushes) {
+        this.flushes = flushes;
         this.expiries = expiries;
     }
 
@@ -75,11 +83,13 @@ public final class Notices implements Courier {
     @Override
     public @Nullable Key entryFor(
             Mutation.SetState set, BucketProperties bucket, Supplier<VersionSet> before, EventContext event) {
-        ChangeStream stream = bucket.stream();
-        if (stream == null) {
+        ChangeStream stream = bucket.latestStream();
+        boolean hasEnded = bucket.stream() == null;
+        // Changes from before the end of a history may still come with a transfer or a repair.
+        if (stream == null || (hasEnded && !stream.isHistory())) {
             return null;
         }
-        if (stream.isHistory()) {
+        if (stream.isHistory() && !hasEnded) {
             expiries.stored(set, event);
         }
         return isNews(stream, before.get(), set.state())
@@ -106,26 +116,55 @@ public final class Notices implements Courier {
         return entry.bucket().equals(ChangeStream.PAGES);
     }
 
+    /** Whether an entry of the outbox is a notice about a key of this bucket. */
+    static boolean isAbout(Key entry, String bucket) {
+        return entry.bucket().equals(ChangeStream.PAGES)
+                && keyOf(entry).bucket().equals(bucket);
+    }
+
+    private static Key keyOf(Key entry) {
+        return FieldCodec.readKey(new ByteReader(entry.name()));
+    }
+
     @Override
     public void deliver(Key entry, long sinceMillis, Consumer<Boolean> done, EventContext event) {
-        Key key = FieldCodec.readKey(new ByteReader(entry.name()));
-        ChangeStream stream = event.cluster().bucket(key.bucket()).stream();
+        Key key = keyOf(entry);
+        ChangeStream stream = event.cluster().bucket(key.bucket()).latestStream();
         if (stream == null) {
+            stalledSinceMillis.remove(entry);
             done.accept(true);
             return;
         }
         Shard shard = new Shard(key.bucket(), stream.id(), event.cluster().partitionOf(key) % stream.shards());
         Batch batch = unsent.computeIfAbsent(shard, first -> new Batch());
         batch.keys.add(key);
-        batch.done.add(done);
-        batch.oldestMillis = Math.min(batch.oldestMillis, sinceMillis);
+        long firstMillis = stalledSinceMillis.getOrDefault(entry, sinceMillis);
+        batch.done.add(flushes.watching(entry, done).andThen(isDelivered -> ended(entry, firstMillis, isDelivered)));
+        batch.oldestMillis = Math.min(batch.oldestMillis, firstMillis);
         if (batch.keys.size() == MAX_KEYS) {
             send(shard, unsent.remove(shard), event);
         }
     }
 
+    private void ended(Key entry, long sinceMillis, boolean isDelivered) {
+        if (isDelivered) {
+            stalledSinceMillis.remove(entry);
+        } else if (stalledSinceMillis.size() < MAX_STALLED) {
+            stalledSinceMillis.put(entry, sinceMillis);
+        }
+    }
+
+    public boolean isFlushing() {
+        return flushes.isBusy();
+    }
+
+    public void flush(NodeId from, ShardMessage.Flush flush, EventContext event) {
+        flushes.asked(from, flush, event);
+    }
+
     /** Must follow the outbox's tick. */
     public void tick(EventContext event) {
+        flushes.tick(event);
         unsent.forEach((shard, batch) -> send(shard, batch, event));
         unsent.clear();
         while (!sent.isEmpty() && event.nanos() - sent.firstEntry().getValue().deadlineNanos >= 0) {

@@ -1,14 +1,19 @@
 package dev.gramme.protocol.changes;
 
+import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Version;
 import dev.gramme.protocol.codec.FieldCodec;
 import dev.gramme.protocol.core.ValueChange;
+import dev.gramme.protocol.message.Shard;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  * @param number from 1
  * @param wallMillis by the publisher's clock
  */
-public record Page(long number, long wallMillis, List<Entry> entries) {
+public record Page(long number, long wallMillis, List<Entry> entries, Link link) {
     /** Stands for a page that does not exist, and for the head of a shard without pages. */
-    static final Page NONE = new Page(0, 0, List.of());
+    static final Page NONE = new Page(0, 0, List.of(), Link.NONE);
 
     static final int MAX_ENTRIES = 1_000;
 
@@ -27,7 +32,7 @@ public record Page(long number, long wallMillis, List<Entry> entries) {
     static final int MAX_BYTES = 1 << 20;
 
     /** Readers begin with pages up to this age. */
-    static final int KEPT_SECONDS = 86_400;
+    static final int KEPT_SECONDS = ChangeStream.KEPT_SECONDS;
 
     /** A page expires so much later, so that a reader that begins with the oldest one can go on. */
     static final int GRACE_SECONDS = 3_600;
@@ -39,12 +44,73 @@ public record Page(long number, long wallMillis, List<Entry> entries) {
         }
     }
 
+    /**
+     * Ties a page to those before it. It is stored as parameters of the page's content type, which version 0.4 ignores.
+     *
+     * @param stamp tells this page from any other with its number, and rises from page to page; 0 if a member may have
+     *     been too old for positions with stamps
+     * @param previous the stamp of the page before
+     * @param first the number of the page since which none is known to be lost
+     * @param isLast whether the shard ends with this page, which has no entries then
+     */
+    record Link(long stamp, long previous, long first, boolean isLast) {
+        static final Link NONE = new Link(0, 0, 1, false);
+
+        private static final int STAMPS_PER_MILLI = 10_000;
+        private static final String TYPE = "application/octet-stream";
+        private static final Pattern PARAMETERS =
+                Pattern.compile(";stamp=([0-9]{1,18});previous=([0-9]{1,18});first=([0-9]{1,18});last=(true|false)");
+
+        /**
+         * Returns the stamp for the next page. It begins with the time, so stamps still rise after pages were lost.
+         *
+         * @param salt tells two pages apart even if the clock is behind this stamp
+         */
+        long nextStamp(long wallMillis, long salt) {
+            return Math.max(wallMillis, stamp / STAMPS_PER_MILLI + 1) * STAMPS_PER_MILLI
+                    + Math.floorMod(salt, STAMPS_PER_MILLI);
+        }
+
+        private static Link in(String contentType) {
+            Matcher parts = PARAMETERS.matcher(contentType);
+            if (!parts.find()) {
+                return NONE;
+            }
+            return new Link(
+                    Long.parseLong(parts.group(1)),
+                    Long.parseLong(parts.group(2)),
+                    Long.parseLong(parts.group(3)),
+                    Boolean.parseBoolean(parts.group(4)));
+        }
+
+        private String contentType() {
+            return equals(NONE)
+                    ? TYPE
+                    : TYPE + ";stamp=" + stamp + ";previous=" + previous + ";first=" + first + ";last=" + isLast;
+        }
+    }
+
+    /** Returns the position of an entry of this page, or that behind the page if it has no such entry. */
+    Position at(Shard shard, int index) {
+        return index < entries.size() ? new Position(shard, number, index, link.stamp) : behind(shard);
+    }
+
+    Position behind(Shard shard) {
+        return new Position(shard, number + 1, 0, link.stamp);
+    }
+
+    /** Whether a reader at a position in this page has come by way of these pages, and not of lost ones. */
+    boolean continues(Position position) {
+        return position.stamp() == link.stamp || (position.index() == 0 && position.stamp() == link.previous);
+    }
+
     static Page in(GetOutcome.Read read) {
-        if (read.latestValue().isEmpty()) {
+        if (!(read.visible().latestValue() instanceof Version version)) {
             return NONE;
         }
-        ByteReader in = new ByteReader(read.latestValue());
-        Page page = new Page(in.varint("a page"), in.int64("the time of a page"), new ArrayList<>());
+        Link link = Link.in(version.content().contentType());
+        ByteReader in = new ByteReader(version.content().value());
+        Page page = new Page(in.varint("a page"), in.int64("the time of a page"), new ArrayList<>(), link);
         while (in.remaining() > 0) {
             page.entries.add(new Entry(FieldCodec.readKey(in), in.flag("a change") ? ValueChange.read(in) : null));
         }
@@ -59,6 +125,6 @@ public record Page(long number, long wallMillis, List<Entry> entries) {
                 entry.change.write(out);
             }
         }
-        return Content.value(out.toBytes(), "application/octet-stream");
+        return Content.value(out.toBytes(), link.contentType());
     }
 }

@@ -38,9 +38,11 @@ final class PageRead {
     }
 
     void goOn() {
-        if (position.page() > head.lastPage() + 1 || (position.page() > head.lastPage() && position.index() > 0)) {
-            stop(new ChangesOutcome.Gone("the stream has not reached the position " + position.text()));
-        } else if (position.page() > head.lastPage()
+        Page last = head.last();
+        boolean isAtEnd = position.equals(last.behind(position.shard()));
+        if (position.page() < last.link().first() || (position.page() > last.number() && !isAtEnd)) {
+            stop(lost());
+        } else if (isAtEnd
                 || isFull()
                 || (!events.isEmpty() && requests.nowNanos() - beganNanos >= MAX_PAGES_NANOS)
                 || position.page() == query.from().page() + MAX_PAGES) {
@@ -50,23 +52,31 @@ final class PageRead {
         }
     }
 
+    private ChangesOutcome lost() {
+        return new ChangesOutcome.Gone("the stream no longer continues from " + position.text()
+                + ", because nodes have lost its data or gone back to an older copy of it");
+    }
+
     private boolean isFull() {
         return events.size() == query.limit() || bytes >= Page.MAX_BYTES;
     }
 
     private void take(Page page) {
         if (page.number() != position.page()
-                || position.index() > page.entries().size()) {
+                || (position.index() > page.entries().size() && !page.link().isLast())) {
             stop(new ChangesOutcome.Gone("the stream no longer has the changes after " + position.text()));
             return;
         }
-        Position following = new Position(position.shard(), page.number() + 1, 0);
-        position = position.index() == page.entries().size() ? following : position;
+        if (!page.continues(position)) {
+            stop(lost());
+            return;
+        }
+        Position following = page.behind(position.shard());
+        position = page.at(position.shard(), position.index());
         while (!position.equals(following) && !isFull()) {
             Position at = position;
             Page.Entry entry = page.entries().get(at.index());
-            boolean isLast = at.index() + 1 == page.entries().size();
-            position = isLast ? following : new Position(at.shard(), at.page(), at.index() + 1);
+            position = page.at(at.shard(), at.index() + 1);
             ValueChange change = entry.change();
             GetOutcome.Read value =
                     change == null || !query.wantsValues() ? null : GetOutcome.Read.ofStrongKey(change.after(), 0);
@@ -112,6 +122,9 @@ final class PageRead {
     }
 
     private void answer(List<Event> found, Position next) {
-        then.accept(found.isEmpty() && obstacle != null ? obstacle : new ChangesOutcome.Found(found, next));
+        then.accept(
+                found.isEmpty() && obstacle != null
+                        ? obstacle
+                        : new ChangesOutcome.Found(found, next, head.endsAt(next)));
     }
 }

@@ -10,11 +10,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param page from 1
  * @param index from 0
+ * @param stamp the {@linkplain Page.Link stamp} of the last page of which the reader has seen anything
  */
-public record Position(Shard shard, long page, int index) {
+public record Position(Shard shard, long page, int index, long stamp) {
     private static final int RADIX = 36;
     private static final Pattern TEXT =
-            Pattern.compile("([0-9a-z]{1,12})-([0-9]{1,2})-([1-9][0-9]{0,14})-([0-9]{1,4})");
+            Pattern.compile("([0-9a-z]{1,12})-([0-9]{1,2})-([1-9][0-9]{0,14})-([0-9]{1,4})(?:-([0-9a-z]{1,12}))?");
+
+    /** Returns the position before the shard's first page. */
+    public static Position first(Shard shard) {
+        return new Position(shard, 1, 0, 0);
+    }
 
     /** Returns null if the text is no position. */
     public static @Nullable Position parse(String bucket, String text) {
@@ -23,10 +29,12 @@ public record Position(Shard shard, long page, int index) {
             return null;
         }
         Shard shard = new Shard(bucket, Long.parseLong(parts.group(1), RADIX), Integer.parseInt(parts.group(2)));
-        return new Position(shard, Long.parseLong(parts.group(3)), Integer.parseInt(parts.group(4)));
+        long stamp = parts.group(5) == null ? 0 : Long.parseLong(parts.group(5), RADIX);
+        return new Position(shard, Long.parseLong(parts.group(3)), Integer.parseInt(parts.group(4)), stamp);
     }
 
     public String text() {
-        return Long.toString(shard.stream(), RADIX) + '-' + shard.number() + '-' + page + '-' + index;
+        String place = Long.toString(shard.stream(), RADIX) + '-' + shard.number() + '-' + page + '-' + index;
+        return stamp == 0 ? place : place + '-' + Long.toString(stamp, RADIX);
     }
 }

@@ -15,6 +15,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.protocol.core.LocalClient;
+import java.nio.ByteBuffer;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
@@ -36,6 +37,12 @@ final class Requests {
         this.node = node;
         this.client = client;
         this.run = run;
+    }
+
+    /** Returns a number that no other call is likely to return, in this process or another. */
+    long nextId() {
+        return ByteBuffer.wrap(Bytes.utf8(run + '/' + ++writes).sha256().array())
+                .getLong();
     }
 
     long nowNanos() {

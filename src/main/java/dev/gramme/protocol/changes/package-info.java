@@ -17,6 +17,13 @@
  * two publishers at once do no harm, a page never changes, and a {@link Position} means the same at every node. Pages
  * without a head would not do: a paused publisher could create a page again after it has expired.
  *
+ * <h2>Lost heads</h2>
+ *
+ * <p>A head goes back if most of its owners lose data, and its page numbers are then used again. So each page has a
+ * stamp of its own and that of the page before ({@link Page.Link}), and a position has the stamp of the last page that
+ * its reader has seen. A reader that had not reached the lost pages has a valid stamp. For its sake a publisher that
+ * reads the head also looks for a copy of the next page, and if there is one, links its page to no earlier one.
+ *
  * <h2>Keys</h2>
  *
  * <p>A page of a stream of keys has only names, and the reader's node gets the values from a majority of their owners
@@ -35,8 +42,13 @@
  *
  * <h2>The end of a stream</h2>
  *
- * <p>Notices and unsent changes are dropped, the pages expire, and a publisher deletes its head. A head stays if its
- * publisher restarts before that.
+ * <p>The bucket lists an {@linkplain dev.gramme.model.bucket.EndedStream ended stream} for a day. Its keys add no
+ * further changes, but keep those they have. A node waits until the owners have delivered their notices ({@link
+ * Barrier}, {@link Flushes}), as it does for the position {@code now}, and then <em>closes</em> the shard with an empty
+ * last page. That head expires like all pages. The bucket's next stream begins only after all shards are closed.
+ *
+ * <p>While a member is too old for that, notices and unsent changes are dropped at the end, and a publisher deletes its
+ * head.
  */
 @NullMarked
 package dev.gramme.protocol.changes;

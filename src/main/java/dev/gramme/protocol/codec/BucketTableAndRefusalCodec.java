@@ -2,6 +2,7 @@ package dev.gramme.protocol.codec;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.bucket.EndedStream;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.bucket.TableDefinition;
 import dev.gramme.model.encoding.ByteReader;
@@ -10,6 +11,7 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
 /** Encodes bucket tables and refusals. */
@@ -26,6 +28,7 @@ final class BucketTableAndRefusalCodec {
     private static final int TIMES = 16;
     private static final int LOCAL = 32;
     private static final int STREAM = 64;
+    private static final int ENDED_STREAMS = 128;
 
     private static final ConflictPolicy[] POLICIES = ConflictPolicy.values();
 
@@ -41,12 +44,13 @@ final class BucketTableAndRefusalCodec {
                 out.count(bucket.ttlSeconds());
             }
             if (format >= Formats.RESOLVING) {
-                out.u8((bucket.resolvesToLatest() ? RESOLVES : 0)
+                out.count((bucket.resolvesToLatest() ? RESOLVES : 0)
                         | (bucket.hasRecords() ? RECORDS : 0)
                         | (bucket.indexes().wereAny() ? INDEXES : 0)
                         | (table == null ? 0 : TABLE)
                         | (bucket.isLocal() ? LOCAL : 0)
                         | (bucket.stream() == null ? 0 : STREAM)
+                        | (bucket.endedStreams().isEmpty() ? 0 : ENDED_STREAMS)
                         | (bucket.times().isEmpty() ? 0 : TIMES));
             }
             if (bucket.indexes().wereAny()) {
@@ -56,7 +60,14 @@ final class BucketTableAndRefusalCodec {
                 out.text(table.text()).flag(table.isDeleted());
             }
             if (bucket.stream() instanceof ChangeStream stream) {
-                out.flag(stream.isHistory()).count(stream.shards()).int64(stream.id());
+                writeStream(out, stream);
+            }
+            if (!bucket.endedStreams().isEmpty()) {
+                out.list(
+                        bucket.endedStreams(),
+                        ended -> writeStream(out, ended.stream())
+                                .int64(ended.time())
+                                .text(ended.table()));
             }
             out.int64(bucket.time());
             bucket.times().forEach(out::int64);
@@ -76,12 +87,13 @@ final class BucketTableAndRefusalCodec {
             int w = in.count("w", Integer.MAX_VALUE);
             int ttlSeconds = format > 1 ? in.count("seconds to live", Integer.MAX_VALUE) : 0;
             int flags = format >= Formats.RESOLVING
-                    ? in.count("flags", RESOLVES | RECORDS | INDEXES | TABLE | TIMES | LOCAL | STREAM)
+                    ? in.count("flags", RESOLVES | RECORDS | INDEXES | TABLE | TIMES | LOCAL | STREAM | ENDED_STREAMS)
                     : 0;
             Indexes indexes = (flags & INDEXES) == 0 ? Indexes.NONE : IndexCodec.readIndexes(in);
             TableDefinition table =
                     (flags & TABLE) == 0 ? null : new TableDefinition(in.text("a table"), in.flag("deleted"));
             ChangeStream stream = (flags & STREAM) == 0 ? null : readStream(in);
+            List<EndedStream> ended = (flags & ENDED_STREAMS) == 0 ? List.of() : readEndedStreams(in);
             long time = in.int64("time");
             List<Long> times = readNumbers(in, (flags & TIMES) == 0 ? 0 : BucketProperties.Property.values().length);
             if (!times.isEmpty() && times.stream().allMatch(each -> each == time)) {
@@ -99,11 +111,26 @@ final class BucketTableAndRefusalCodec {
                     table,
                     (flags & LOCAL) != 0,
                     stream,
+                    ended,
                     time,
                     times));
         }
         int segments = format >= Formats.CATALOGUES ? in.items("segments", Long.BYTES) : 0;
         return new Message.BucketTable(List.copyOf(buckets), readNumbers(in, segments));
+    }
+
+    private static ByteWriter writeStream(ByteWriter out, ChangeStream stream) {
+        return out.flag(stream.isHistory()).count(stream.shards()).int64(stream.id());
+    }
+
+    private static List<EndedStream> readEndedStreams(ByteReader in) {
+        int count = in.count("ended streams", EndedStream.MAX_OF_BUCKET);
+        if (count == 0) {
+            throw in.malformed("a bucket's list of ended streams is empty");
+        }
+        return IntStream.range(0, count)
+                .mapToObj(i -> new EndedStream(readStream(in), in.int64("the end of a stream"), in.text("a table")))
+                .toList();
     }
 
     private static ChangeStream readStream(ByteReader in) {

@@ -64,5 +64,13 @@ public final class Formats {
     /** No new message, but the owners of a partition merge their copies when their set shrinks. */
     public static final int SHRINKING = 15;
 
+    /** The stamps of a stream's pages. Older versions refuse the positions that have them. */
+    public static final int PAGE_STAMPS = 15;
+
+    /** The messages by which a node waits for the notices of a stream. */
+    public static final int FLUSHES = 15;
+
+    public static final int ENDED_STREAMS = 15;
+
     private Formats() {}
 }

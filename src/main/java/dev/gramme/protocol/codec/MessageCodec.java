@@ -197,6 +197,9 @@ public final class MessageCodec {
         if (bucket.hasResetQuorum()) {
             return Formats.DEFAULT_QUORUMS;
         }
+        if (!bucket.endedStreams().isEmpty()) {
+            return Formats.ENDED_STREAMS;
+        }
         if (bucket.stream() != null) {
             return Formats.CHANGES;
         }

@@ -59,6 +59,8 @@ final class MessageFormats {
             case Message.Replies m -> ofBundle(m.all());
             case IndexRequest m -> Formats.INDEXES;
             case IndexReply m -> Formats.INDEXES;
+            case ShardMessage.Flush m -> Formats.FLUSHES;
+            case ShardMessage.Flushed m -> Formats.FLUSHES;
             case ShardMessage m -> Formats.CHANGES;
             case Message.Exchange m -> ofExchange(m);
             case Message.BucketTable m -> ofBuckets(m);

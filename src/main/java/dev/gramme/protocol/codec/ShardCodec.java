@@ -13,6 +13,8 @@ final class ShardCodec {
     private static final int CHANGED = 0;
     private static final int WATCH = 1;
     private static final int PUBLISHED = 2;
+    private static final int FLUSH = 3;
+    private static final int FLUSHED = 4;
 
     private ShardCodec() {}
 
@@ -24,6 +26,13 @@ final class ShardCodec {
                 FieldCodec.writeKeys(out.u8(CHANGED).varint(changed.id()), changed.keys());
             case ShardMessage.Watch watch -> out.u8(WATCH).varint(watch.page());
             case ShardMessage.Published published -> out.u8(PUBLISHED);
+            case ShardMessage.Flush flush -> out.u8(FLUSH).int64(flush.id()).varint(flush.ring());
+            case ShardMessage.Flushed flushed ->
+                out.u8(FLUSHED)
+                        .int64(flushed.id())
+                        .count(flushed.loop())
+                        .count(flushed.loops())
+                        .flag(flushed.isComplete());
         }
     }
 
@@ -37,9 +46,17 @@ final class ShardCodec {
 
     static ShardMessage read(ByteReader in) {
         Shard shard = new Shard(in.text("bucket"), in.int64("a stream"), in.count("a shard", ChangeStream.MAX_SHARDS));
-        return switch (in.count("the kind of a message about a shard", PUBLISHED)) {
+        return switch (in.count("the kind of a message about a shard", FLUSHED)) {
             case CHANGED -> new ShardMessage.Changed(MessageCodec.readId(in), shard, FieldCodec.readKeys(in));
             case WATCH -> new ShardMessage.Watch(shard, in.varint("a page"));
+            case FLUSH -> new ShardMessage.Flush(in.int64("an id"), shard, in.varint("a ring"));
+            case FLUSHED ->
+                new ShardMessage.Flushed(
+                        in.int64("an id"),
+                        shard,
+                        in.count("a loop", Integer.MAX_VALUE),
+                        in.count("loops", Integer.MAX_VALUE),
+                        in.flag("complete"));
             default -> new ShardMessage.Published(shard);
         };
     }

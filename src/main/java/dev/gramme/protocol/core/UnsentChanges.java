@@ -15,6 +15,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The changes of a strong key that its bucket's history may still lack. They lie in the key's {@link Register}, so the
@@ -22,6 +23,10 @@ import java.util.List;
  *
  * <p>The encoding is the id of the stream, and then the changes, the oldest first. Each has only its old version,
  * because its new one is the old version of the next change, or else the key's present one.
+ *
+ * <p>After the end of the stream the id is negative, which also stops a proposer that has yet to hear of the end from
+ * adding changes. The first write after the end is still added, under the id {@link #AFTER_END}: it is never published,
+ * but has the new version of the last change.
  */
 public final class UnsentChanges {
     /** A key takes no writes while its value and its unsent changes have this size, and no value may be larger. */
@@ -32,6 +37,8 @@ public final class UnsentChanges {
 
     /** A publisher is shown changes until they have this size. */
     private static final int SHOWN_BYTES = 256 << 10;
+
+    private static final Dot AFTER_END = new Dot(1, 1);
 
     /**
      * The oldest unsent changes of a key.
@@ -58,16 +65,25 @@ public final class UnsentChanges {
     /** 0 if the bucket has no history. */
     private final long stream;
 
+    private final boolean hasEnded;
+
     private ByteWriter changes = new ByteWriter(0);
 
-    /** Drops the changes of a stream that has ended. Goes on with a stream of which this node has yet to hear. */
+    /** Drops the changes of a stream that can't be read. Goes on with a stream of which this node has yet to hear. */
     public UnsentChanges(VersionSet state, BucketProperties bucket) {
         long stored = streamOf(state);
-        stream = Math.max(historyOf(bucket), bucket.hasEnded(stored) ? 0 : stored);
+        stream = Math.max(historyOf(bucket), isWanted(stored, bucket) ? stored : 0);
+        hasEnded = stream != 0 && (bucket.hasEnded(stream) || signedStreamOf(state) == -stream);
         if (stream != 0 && stream == stored) {
             Bytes encoded = Register.of(state).changes();
             changes.raw(encoded.array(), Long.BYTES, encoded.size() - Long.BYTES);
         }
+    }
+
+    /** Whether a stream may still publish changes. A bucket's next stream begins only after the last page. */
+    public static boolean isWanted(long stream, BucketProperties bucket) {
+        return !bucket.hasEnded(stream)
+                || (bucket.latestStream() instanceof ChangeStream latest && latest.id() == stream);
     }
 
     /** Returns the id of the bucket's history; 0 if it has none. */
@@ -78,6 +94,10 @@ public final class UnsentChanges {
 
     /** Returns the id of the history for which the state was proposed; 0 if there was none. */
     public static long streamOf(VersionSet state) {
+        return Math.abs(signedStreamOf(state));
+    }
+
+    private static long signedStreamOf(VersionSet state) {
         Bytes encoded = Register.of(state).changes();
         return encoded.size() < Long.BYTES ? 0 : new ByteReader(encoded).int64("a stream");
     }
@@ -86,9 +106,20 @@ public final class UnsentChanges {
         return Register.of(state).changes().size() > Long.BYTES;
     }
 
-    /** Whether the bucket has a history. */
+    /** Whether the next change must be {@linkplain #add added}. */
     public boolean areKept() {
-        return stream != 0;
+        if (!hasEnded) {
+            return stream != 0;
+        }
+        ValueChange last = null;
+        for (ByteReader in = reader(); in.remaining() > 0; ) {
+            last = ValueChange.readWithoutAfter(in);
+        }
+        return isPublishable(last);
+    }
+
+    private static boolean isPublishable(@Nullable ValueChange change) {
+        return change != null && !change.id().equals(AFTER_END);
     }
 
     public boolean isFull(Version current) {
@@ -97,13 +128,14 @@ public final class UnsentChanges {
 
     /** @throws RefusedChangeException if a message could not hold this value together with the unsent changes */
     public void checkSize(Content content) {
-        if (areKept() && content.value().size() > MAX_BYTES) {
+        if ((hasEnded ? changes.size() > 0 : stream != 0) && content.value().size() > MAX_BYTES) {
             throw new RefusedChangeException("a value of a bucket with a history has at most 4 MiB");
         }
     }
 
     public void add(ValueChange change) {
-        change.writeWithoutAfter(changes);
+        ValueChange added = hasEnded ? new ValueChange(AFTER_END, 0, false, change.before(), change.after()) : change;
+        added.writeWithoutAfter(changes);
     }
 
     /** Removes this change and all before it. Does nothing if it is gone already, so a late copy does no harm. */
@@ -111,6 +143,9 @@ public final class UnsentChanges {
         for (ByteReader in = reader(); in.remaining() > 0; ) {
             if (ValueChange.readWithoutAfter(in).id().equals(last)) {
                 changes = new ByteWriter(in.remaining()).raw(changes.array(), in.position(), in.remaining());
+                if (hasEnded && in.remaining() > 0 && !isPublishable(ValueChange.readWithoutAfter(in))) {
+                    changes = new ByteWriter(0);
+                }
                 return;
             }
         }
@@ -121,13 +156,13 @@ public final class UnsentChanges {
         ByteReader in = reader();
         ValueChange next = in.remaining() == 0 ? null : ValueChange.readWithoutAfter(in);
         for (int bytes = 0;
-                next != null && bytes < SHOWN_BYTES;
+                next != null && isPublishable(next) && bytes < SHOWN_BYTES;
                 bytes += shown.getLast().sizeBytes()) {
             ValueChange change = next;
             next = in.remaining() == 0 ? null : ValueChange.readWithoutAfter(in);
             shown.add(change.leadingTo(next == null ? current : next.before()));
         }
-        return new Oldest(shown, next == null);
+        return new Oldest(shown, !isPublishable(next));
     }
 
     private ByteReader reader() {
@@ -138,7 +173,7 @@ public final class UnsentChanges {
         return stream == 0
                 ? Bytes.EMPTY
                 : new ByteWriter(Long.BYTES + changes.size())
-                        .int64(stream)
+                        .int64(hasEnded ? -stream : stream)
                         .raw(changes.array(), 0, changes.size())
                         .toBytes();
     }

@@ -4,6 +4,8 @@ import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +14,12 @@ import org.jspecify.annotations.Nullable;
  * @param stream the {@linkplain ChangeStream#id id} of the stream
  */
 public record Shard(String bucket, long stream, int number) {
+    public static List<Shard> allOf(String bucket, ChangeStream stream) {
+        return IntStream.range(0, stream.shards())
+                .mapToObj(number -> new Shard(bucket, stream.id(), number))
+                .toList();
+    }
+
     /** Returns the strong key that holds the latest page. */
     public Key head() {
         return Key.of(ChangeStream.PAGES, bucket + '/' + stream + '/' + number);

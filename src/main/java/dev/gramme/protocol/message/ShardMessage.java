@@ -3,7 +3,7 @@ package dev.gramme.protocol.message;
 import dev.gramme.model.ring.Key;
 import java.util.List;
 
-/** A message about a shard of a stream of changes, which no plane handles. A node sends these to itself too. */
+/** A message about a shard of a stream. Planes handle only {@link Flush}. A node sends these to itself too. */
 public sealed interface ShardMessage extends Message {
     Shard shard();
 
@@ -18,4 +18,18 @@ public sealed interface ShardMessage extends Message {
 
     /** Tells a node with waiting readers to read the shard's head. */
     record Published(Shard shard) implements ShardMessage {}
+
+    /**
+     * Asks each data plane of a node for a {@link Flushed}, once its present notices for the shard are in pages.
+     *
+     * @param ring the latest version of the ring that the sender knows
+     */
+    record Flush(long id, Shard shard, long ring) implements ShardMessage {}
+
+    /**
+     * The answer of one of a node's planes.
+     *
+     * @param isComplete false if it may have lost notices, or knows of owners that were not asked
+     */
+    record Flushed(long id, Shard shard, int loop, int loops, boolean isComplete) implements ShardMessage {}
 }

@@ -2,9 +2,12 @@ package dev.gramme.protocol.node;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperties.Property;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.bucket.EndedStream;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.table.Table;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Hashes;
 import dev.gramme.model.version.HybridLogicalClock;
@@ -27,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * The bucket properties that this node knows: set by clients, merged with those of other members, published on change.
  */
 final class BucketRegistry {
+    private static final long EXPIRY_CHECK_NANOS = 60_000_000_000L;
+
     private final int replicas;
     private final HybridLogicalClock clock = new HybridLogicalClock();
     private final BucketTable table = new BucketTable();
@@ -38,6 +43,7 @@ final class BucketRegistry {
     private Message.@Nullable BucketTable ofOlderMembers;
 
     private long hashOfOlderMembers;
+    private long expiryCheckNanos;
 
     BucketRegistry(int replicas, SortedMap<String, BucketProperties> persisted) {
         this.replicas = replicas;
@@ -92,6 +98,7 @@ final class BucketRegistry {
     }
 
     void start(Now now, List<Effect> effects) {
+        expiryCheckNanos = now.nanos();
         observe(table.catalogue().values(), now);
         if (!table.catalogue().isEmpty()) {
             effects.add(new Effect.PublishBuckets(table.catalogue(), List.of()));
@@ -158,7 +165,37 @@ final class BucketRegistry {
         if (objection.isEmpty() && MessageCodec.formatFor(next) > MessageCodec.formatFor(present)) {
             objection = objectionToUnknown(members, ringMembers, next);
         }
+        if (members.values().stream().allMatch(member -> member.wireFormat() >= Formats.ENDED_STREAMS)) {
+            next = keepingEndedStream(present, next);
+        }
         return new Effect.BucketSet(set.request(), objection.isEmpty() ? next : asked, objection);
+    }
+
+    private static BucketProperties keepingEndedStream(BucketProperties present, BucketProperties next) {
+        if (next.stream() != null || !(present.stream() instanceof ChangeStream ended)) {
+            return next;
+        }
+        Table table = present.table() == null
+                ? null
+                : Table.parse(present.bucket(), present.table().text());
+        return next.with(new EndedStream(ended, next.time(), table == null ? "" : table.definitionForStream()));
+    }
+
+    /** Forgets the streams that ended a day ago. All nodes do so, with the same result. */
+    void tick(Now now, List<Effect> effects) {
+        if (now.nanos() - expiryCheckNanos < 0) {
+            return;
+        }
+        expiryCheckNanos = now.nanos() + EXPIRY_CHECK_NANOS;
+        List<BucketProperties> pruned = new ArrayList<>();
+        for (BucketProperties bucket : table.catalogue().list(Catalogue.Kind.WITH_ENDED_STREAMS)) {
+            for (EndedStream ended : bucket.endedStreams()) {
+                if (HybridLogicalClock.millis(ended.expiryTime()) < now.wallMillis()) {
+                    pruned.add(bucket.without(ended));
+                }
+            }
+        }
+        publish(pruned, effects);
     }
 
     /** A stream that stays is not set again: that could undo its end at another node, and leave a gap in it. */
@@ -188,6 +225,9 @@ final class BucketRegistry {
     private static String newestProperty(BucketProperties asked) {
         if (asked.hasResetQuorum()) {
             return "resetting r or w to the default";
+        }
+        if (!asked.endedStreams().isEmpty()) {
+            return "streams that can be read after their end";
         }
         if (asked.isLocal()) {
             return "quorum local";

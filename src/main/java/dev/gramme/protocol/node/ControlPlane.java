@@ -98,7 +98,10 @@ public final class ControlPlane {
         }
         messages.beginEvent(now);
         switch (event) {
-            case Event.Tick ignored -> messages.tick();
+            case Event.Tick ignored -> {
+                buckets.tick(now, effects);
+                messages.tick();
+            }
             case Event.Received received -> messages.receive(received.from(), control(received, received.message()));
             case Event.Undeliverable undelivered ->
                 messages.undeliverable(undelivered.to(), control(undelivered, undelivered.message()));

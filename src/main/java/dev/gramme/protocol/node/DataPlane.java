@@ -8,6 +8,7 @@ import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTrees;
 import dev.gramme.protocol.changes.Expiries;
+import dev.gramme.protocol.changes.Flushes;
 import dev.gramme.protocol.changes.Notices;
 import dev.gramme.protocol.coordinator.Coordinator;
 import dev.gramme.protocol.coordinator.CoordinatorLimits;
@@ -99,7 +100,9 @@ public final class DataPlane {
         this.dots = dots;
         this.incompletePartitions = incompletePartitions;
         this.expiries = new Expiries(settings.self());
-        this.notices = new Notices(expiries);
+        this.notices = new Notices(
+                expiries,
+                new Flushes(settings.self(), loop, settings.loops(), outbox, incompletePartitions::isIncomplete));
         this.foreground = new ForegroundLatency(control);
         this.replica = new Replica(settings.self(), store, hints, dots, incompletePartitions);
         BackgroundBudgets budgets = nextTick.watching(control);
@@ -324,6 +327,7 @@ public final class DataPlane {
                 || partitionHandoffs.incomingTransfers().isBusy()
                 || exchanges.initiator().isBusy()
                 || indexes.isBusy()
+                || notices.isFlushing()
                 || sweep.isSearching()
                 || purge.isBusy();
     }

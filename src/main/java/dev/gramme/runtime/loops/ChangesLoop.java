@@ -1,6 +1,6 @@
 package dev.gramme.runtime.loops;
 
-import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
@@ -15,28 +15,54 @@ import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.Vertx;
 import java.util.UUID;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /** Runs the publishers and readers of this node's streams of changes on an event loop. */
 public final class ChangesLoop implements Changes {
     private final LoopClient loop;
     private final ChangeStreams streams;
 
-    public ChangesLoop(RequestCoordinator coordinator, NodeEnvironment environment, Vertx vertx) {
+    public ChangesLoop(
+            NodeId self,
+            RequestCoordinator coordinator,
+            ControlLoop control,
+            NodeEnvironment environment,
+            Vertx vertx) {
         this.loop = new LoopClient(coordinator, vertx);
         this.streams = new ChangeStreams(
-                new ThisNode(environment), loop, UUID.randomUUID().toString());
+                self,
+                new ThisNode(environment, control),
+                loop,
+                UUID.randomUUID().toString());
     }
 
-    private record ThisNode(NodeEnvironment environment) implements ChangeStreams.Node {
+    public void start() {
+        loop.run(streams::begin);
+    }
+
+    private final class ThisNode implements ChangeStreams.Node {
+        private final NodeEnvironment environment;
+        private final ControlLoop control;
+
+        ThisNode(NodeEnvironment environment, ControlLoop control) {
+            this.environment = environment;
+            this.control = control;
+        }
+
         @Override
         public ClusterView view() {
             return environment.view();
         }
 
         @Override
-        public @Nullable BucketProperties bucket(String name) {
-            return environment.buckets().get(name);
+        public Catalogue buckets() {
+            return environment.buckets();
+        }
+
+        /** Buckets and access keys share one digest. */
+        @Override
+        public void compareBuckets(Consumer<Boolean> then) {
+            control.compareAccessKeys(false, compared -> loop.run(() -> then.accept(compared.isMajority())));
         }
 
         @Override

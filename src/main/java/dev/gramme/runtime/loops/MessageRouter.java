@@ -25,6 +25,7 @@ public record MessageRouter(DataLoops loops, ControlLoop control, LoadReports lo
             case IndexRequest request ->
                 request.byLoop(loops::numberOf)
                         .forEach((loop, part) -> loops.all().get(loop).offer(new Event.Received(from, part)));
+            case ShardMessage.Flush flush -> loops.all().forEach(loop -> loop.offer(new Event.Received(from, flush)));
             case ShardMessage about -> changes.received(from, about);
             case Message.Control ignored -> control.offer(new Event.Received(from, message), message);
             case Message.Load load -> loadReports.received(from, load);

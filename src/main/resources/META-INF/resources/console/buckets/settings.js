@@ -73,7 +73,7 @@ async function save(page, saved, form) {
     edits.conflictPolicy === 'last-write-wins' &&
       'The latest write will permanently replace all others, including existing siblings.',
     edits.records && "Records can't be disabled again, and nodes too old to support them can no longer join.",
-    edits.changes && saved.changes !== 'none' && 'The events of the current stream will no longer be readable.',
+    edits.changes && saved.changes !== 'none' && 'The current stream will end. Its readers have a day to finish it.',
   ].filter(Boolean);
   if (warnings.length && !(await agrees(warnings.join(' '), 'Save'))) return undefined;
   await setProperties(saved.bucket, edits);

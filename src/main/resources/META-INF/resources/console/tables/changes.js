@@ -29,6 +29,7 @@ export async function showChanges(page, table) {
     end: async (ShardId) =>
       (await ask('GetShardIterator', { StreamArn, ShardId, ShardIteratorType: 'LATEST' })).ShardIterator,
     read: async (ShardIterator) => {
+      if (!ShardIterator) throw new Error('The stream has ended. Reload the page to follow a new one.');
       const { Records, NextShardIterator } = await ask('GetRecords', { ShardIterator, Limit: LIMIT });
       return { events: Records.map(eventOf), next: NextShardIterator };
     },

@@ -23,6 +23,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.runtime.InProcessNode;
+import dev.gramme.runtime.loops.ChangesLoop;
 import dev.gramme.runtime.settings.NodeConfig;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -239,7 +240,7 @@ class ChangesInTroubleTest {
                 HttpClient http = HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)
                         .build()) {
-            // The node has not heard of this stream yet.
+            ((ChangesLoop) server.node().changes()).stopReaders();
             HttpRequest.Builder resume = HttpRequest.newBuilder(URI.create(server.url() + "/v1/changes/b"))
                     .header("Last-Event-ID", "w8ikpd9agow-0-2-0");
             assertThat(http.send(resume.build(), BodyHandlers.ofString()).statusCode())

@@ -17,6 +17,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -160,18 +161,47 @@ class ChangesTest {
     }
 
     @Test
-    void a_position_outlives_other_changes_of_the_bucket_but_not_the_end_of_its_stream() {
-        Bucket<String> bucket = history("ended");
+    void no_acknowledged_write_comes_after_now() {
+        Bucket<String> bucket = history("latest");
+        bucket.put("earlier", "1");
+        String now = bucket.changes().now();
+        bucket.put("later", "1");
+
+        assertThat(bucket.changes().after(now).findFirst().orElseThrow().key()).isEqualTo("later");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"history,none", "history,keys", "keys,none", "keys,history"})
+    void all_shards_of_an_ended_stream_are_read_to_their_ends(String kind, String next) {
+        String name = kind + "-to-" + next;
+        gramme.configure(name, Map.of("consistency", "strong", "changes", kind, "shards", 3));
+        Bucket<String> bucket = gramme.bucket(name, String.class);
         String start = bucket.changes().now();
-        gramme.configure("ended", Map.of("changes", "history", "ttlSeconds", 600));
-        bucket.put("k", "a");
-        assertThat(bucket.changes().after(start).findFirst()).isPresent();
+        gramme.configure(name, Map.of("changes", kind, "ttlSeconds", 600));
+        bucket.putAll(Map.of("a", "1", "b", "1"));
+        gramme.configure(name, Map.of("changes", next));
+        bucket.put("late", "1");
 
-        gramme.configure("ended", Map.of("changes", "none"));
-        gramme.configure("ended", Map.of("changes", "history"));
+        List<String> keys = new ArrayList<>();
+        assertThatThrownBy(() -> bucket.changes().after(start).forEach(event -> keys.add(event.key())))
+                .hasMessageContaining("has ended")
+                .hasFieldOrPropertyWithValue("type", "urn:gramme:problem:position-gone");
+        assertThat(keys).containsExactlyInAnyOrder("a", "b");
+        var watched = Terminal.run("watch", name, "--url", server.url(), "--after", start);
+        assertThat(watched.out()).hasLineCount(2);
+        assertThat(watched.err()).contains("has ended");
+    }
 
-        assertThatThrownBy(() -> bucket.changes().after(start).findFirst())
-                .hasMessageContaining("not of the present stream");
+    @Test
+    void watch_prints_any_value() {
+        Bucket<String> bucket = history("odd");
+        String deep = "[".repeat(999) + "]".repeat(999);
+        bucket.put("k", "{\"n\": 1e9999999999}");
+        bucket.put("k", deep);
+
+        assertThat(Terminal.run("watch", "odd", "--url", server.url(), "--after", "start", "--count", "2")
+                        .out())
+                .contains("\"json\":{\"n\":1e9999999999}", deep);
     }
 
     @ParameterizedTest
@@ -182,6 +212,7 @@ class ChangesTest {
         "sharded?after=yesterday,400,after must be",
         "sharded?after=1-0-1-0&shard=1,400,is of shard 0",
         "sharded?after=1-0-1-0,410,not of the present stream",
+        "plain?after=1-0-1-0,410,not of the present stream",
         "sharded?shard=0&wait=61,400,from 0 to 60",
         "sharded?since=now,400,unknown or repeated"
     })
@@ -198,6 +229,8 @@ class ChangesTest {
                 .hasMessageContaining("only a strong bucket");
         assertThatThrownBy(() -> gramme.configure("plain", Map.of("changes", "keys", "shards", 65)))
                 .hasMessageContaining("1 to 64");
+        assertThatThrownBy(() -> gramme.configure("sharded", Map.of("changes", "history")))
+                .hasMessageContaining("only a strong bucket");
         assertThatThrownBy(() -> gramme.configure("sharded", Map.of("shards", 3)))
                 .hasMessageContaining("are fixed");
     }

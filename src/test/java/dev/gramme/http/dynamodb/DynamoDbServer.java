@@ -196,7 +196,8 @@ final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, Afte
                 new RestLimits(config, node.ring()),
                 idempotencyKeys,
                 instance(List.of(
-                        new TableOperations(tables, new TableSizes(node.coordinator(), node.buckets()), builds),
+                        new TableOperations(
+                                tables, node.changes(), new TableSizes(node.coordinator(), node.buckets()), builds),
                         new TableSettings(tables),
                         new StreamOperations(tables, node.changes()),
                         new ItemOperations(tables, items),

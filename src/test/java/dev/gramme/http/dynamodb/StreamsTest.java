@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
@@ -149,7 +150,7 @@ class StreamsTest {
         String latest = iterator(arn, ShardIteratorType.LATEST, null);
         dynamo.put("shop", "{id:{S:'ann'}, n:{N:'3'}}");
         assertThat(read(latest, 1).getFirst().dynamodb().newImage()).containsEntry("n", DynamoDb.n(3));
-        assertThatThrownBy(() -> iterator(arn, ShardIteratorType.AT_SEQUENCE_NUMBER, "19" + first.substring(2)))
+        assertThatThrownBy(() -> iterator(arn, ShardIteratorType.AT_SEQUENCE_NUMBER, "29" + first.substring(2)))
                 .isInstanceOf(TrimmedDataAccessException.class);
     }
 
@@ -187,8 +188,77 @@ class StreamsTest {
 
         assertThat(readAll(arn, 1).getFirst().dynamodb().oldImage()).containsEntry("n", DynamoDb.n(1));
         dynamo.send("UpdateTable", off).isOk().lacks("/TableDescription/StreamSpecification");
-        assertThatThrownBy(() -> streams.describeStream(d -> d.streamArn(arn)))
+        assertThatThrownBy(() -> streams.describeStream(d -> d.streamArn(arn + "0")))
                 .isInstanceOf(ResourceNotFoundException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"disabled", "replaced", "deleted"})
+    void an_ended_stream_has_all_earlier_records_and_then_closes_its_shards(String how) {
+        String arn = create("shop", "NEW_IMAGE");
+        String next = iterator(arn, ShardIteratorType.LATEST, null);
+        dynamo.put("shop", "{id:{S:'ann'}, n:{N:'1'}}", "{id:{S:'ann'}, n:{N:'2'}}");
+        if (how.equals("deleted")) {
+            dynamo.send("DeleteTable", "{TableName:'shop'}").isOk();
+            dynamo.runUpkeep();
+        } else {
+            dynamo.send("UpdateTable", "{TableName:'shop', StreamSpecification:{StreamEnabled:false}}")
+                    .isOk();
+            dynamo.put("shop", "{id:{S:'ann'}, n:{N:'3'}}");
+        }
+        if (how.equals("replaced")) {
+            String second = dynamo.send("UpdateTable", "{TableName:'shop', " + enabled("OLD_IMAGE") + "}")
+                    .at("/TableDescription/LatestStreamArn")
+                    .asText();
+            dynamo.put("shop", "{id:{S:'ann'}, n:{N:'4'}}");
+            assertThat(readAll(second, 1))
+                    .extracting(each -> each.dynamodb().oldImage().get("n"))
+                    .containsExactly(DynamoDb.n(3));
+        }
+
+        assertThat(readToEnd(next))
+                .extracting(each -> each.dynamodb().newImage().get("n"))
+                .containsExactly(DynamoDb.n(1), DynamoDb.n(2));
+        assertThat(streams.listStreams(l -> l.tableName("shop")).streams())
+                .extracting(Stream::streamArn)
+                .contains(arn);
+        DynamoDbServer.eventually(
+                () -> assertThat(describe(arn).streamStatusAsString()).isEqualTo("DISABLED"));
+        List<Record> all = new ArrayList<>();
+        for (Shard shard : describe(arn).shards()) {
+            String ending = shard.sequenceNumberRange().endingSequenceNumber();
+            List<Record> records =
+                    readToEnd(after(arn, shard, shard.sequenceNumberRange().startingSequenceNumber()));
+            assertThat(records)
+                    .allMatch(each -> each.dynamodb().sequenceNumber().compareTo(ending) < 0);
+            assertThat(readToEnd(after(arn, shard, ending))).isEmpty();
+            all.addAll(records);
+        }
+        assertThat(all).hasSize(2);
+    }
+
+    private static StreamDescription describe(String arn) {
+        return streams.describeStream(d -> d.streamArn(arn)).streamDescription();
+    }
+
+    private static String after(String arn, Shard shard, String number) {
+        return streams.getShardIterator(g -> g.streamArn(arn)
+                        .shardId(shard.shardId())
+                        .shardIteratorType(ShardIteratorType.AFTER_SEQUENCE_NUMBER)
+                        .sequenceNumber(number))
+                .shardIterator();
+    }
+
+    private static List<Record> readToEnd(String iterator) {
+        List<Record> records = new ArrayList<>();
+        String[] next = {iterator};
+        DynamoDbServer.eventually(() -> {
+            GetRecordsResponse page = streams.getRecords(g -> g.shardIterator(next[0]));
+            records.addAll(page.records());
+            next[0] = page.nextShardIterator();
+            assertThat(next[0]).isNull();
+        });
+        return records;
     }
 
     @Test
@@ -202,20 +272,24 @@ class StreamsTest {
         dynamo.send("UpdateTable", "{TableName:'bank', StreamSpecification:{StreamEnabled:false}}")
                 .isOk();
 
-        assertThat(streams.listStreams().streams()).isEmpty();
+        assertThat(dynamo.stored("shop").bucket().stream()).isNull();
+        assertThat(dynamo.stored("bank").bucket().stream()).isNull();
     }
 
     @Test
     void streams_and_their_four_shards_are_listed_in_pages() {
-        String arn = create("shop", "KEYS_ONLY");
-        String other = create("bank", "KEYS_ONLY");
+        // The streams of other tests outlive their tables, and are listed after these.
+        String other = create("abacus", "KEYS_ONLY");
+        dynamo.send("DeleteTable", "{TableName:'abacus'}").isOk();
+        String arn = create("abacus", "KEYS_ONLY");
+        String third = create("atlas", "KEYS_ONLY");
         dynamo.create(table("plain", "id:S"));
 
         assertThat(streams.listStreams(l -> l.limit(1)).lastEvaluatedStreamArn())
                 .isEqualTo(other);
         assertThat(streams.listStreams(l -> l.exclusiveStartStreamArn(other)).streams())
                 .extracting(Stream::streamArn)
-                .containsExactly(arn);
+                .startsWith(arn, third);
         assertThat(streams.listStreams(l -> l.tableName("plain")).streams()).isEmpty();
         StreamDescription first =
                 streams.describeStream(d -> d.streamArn(arn).limit(3)).streamDescription();

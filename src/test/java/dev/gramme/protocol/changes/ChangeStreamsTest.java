@@ -3,6 +3,7 @@ package dev.gramme.protocol.changes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
@@ -41,8 +42,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The bounds of publishers and readers, at a node whose reads end only when the test says so. */
+/** Publishers and readers, at a node whose reads end only when the test says so. */
 class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
     private static final NodeId SELF = new NodeId("n1");
     private static final Shard SHARD = new Shard("b", 5, 0);
@@ -51,11 +53,12 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
 
     private final ClusterView view = Views.of(
             Claim.first(8, 1, List.of(new RingMember(SELF, "a", 100))), new TreeMap<>(Map.of(SELF, Liveness.UP)));
-    private final ChangeStreams streams = new ChangeStreams(this, this, "run");
+    private final ChangeStreams streams = new ChangeStreams(SELF, this, this, "run");
     private final Queue<BiConsumer<GetOutcome, Now>> gets = new ArrayDeque<>();
     private final List<Message> sent = new ArrayList<>();
     private final List<ChangesOutcome> answers = new ArrayList<>();
     private boolean isHistory;
+    private boolean reachesMajority;
     private Now now = NOW;
 
     @ParameterizedTest
@@ -103,7 +106,7 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
     @ParameterizedTest
     @CsvSource({"10,20", "1048576,3"})
     void the_size_of_the_last_value_decides_how_many_the_next_reader_asks_for_at_once(int bytes, int atOnce) {
-        streams.read(new ChangeStreams.Query(new Position(SHARD, 1, 0), 1, 1_000, true), answers::add);
+        streams.read(new ChangeStreams.Query(Position.first(SHARD), 1, 1_000, true), answers::add);
         endReadOfHead(20);
         gets.remove().accept(found(Content.value(Bytes.of(new byte[bytes]), "")), NOW);
 
@@ -123,18 +126,84 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
 
     @Test
     void a_reader_that_is_far_behind_gets_some_events_before_it_times_out_on_a_slow_link() {
-        streams.read(new ChangeStreams.Query(new Position(SHARD, 1, 0), 100, 1_000, false), answers::add);
+        streams.read(new ChangeStreams.Query(Position.first(SHARD), 100, 1_000, false), answers::add);
         endReadOfPage(90);
         for (int page = 1; answers.isEmpty(); page++) {
             now = new Now(page * 300_000_000L, 0);
             endReadOfPage(page);
         }
 
-        assertThat(answers).singleElement().extracting("next").isEqualTo(new Position(SHARD, 3, 0));
+        assertThat(answers).singleElement().extracting("next").isEqualTo(new Position(SHARD, 3, 0, 0));
+    }
+
+    /** The head is page 9. A stamp of 0 is that of version 0.4. */
+    @ParameterizedTest
+    @CsvSource({
+        "5-0-9-0,   0, 0, Found",
+        "5-0-9-0,   0, 7, Found",
+        "5-0-9-0-6, 6, 7, Found",
+        "5-0-9-0-7, 6, 7, Found",
+        "5-0-9-1-7, 6, 7, Found",
+        "5-0-9-0,   6, 7, Gone",
+        "5-0-9-0-4, 6, 7, Gone",
+        "5-0-9-1-6, 6, 7, Gone",
+        "5-0-10-0-6, 6, 7, Gone",
+        "5-0-11-0-7, 6, 7, Gone"
+    })
+    void a_position_is_served_only_if_it_comes_from_the_present_pages(
+            String position, long previous, long stamp, String outcome) {
+        streams.read(new ChangeStreams.Query(Position.parse("b", position), 100, 1_000, false), answers::add);
+        endReadOfPage(9, previous, stamp);
+
+        assertThat(answers)
+                .extracting(answer -> answer.getClass().getSimpleName())
+                .containsExactly(outcome);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 9, 10})
+    void a_waiting_reader_learns_at_once_that_its_head_was_replaced(int page) {
+        streams.read(new ChangeStreams.Query(new Position(SHARD, 10, 0, 7), 100, 60_000, false), answers::add);
+        endReadOfPage(9, 6, 7);
+        assertThat(answers).isEmpty();
+
+        streams.received(SELF, new ShardMessage.Published(SHARD));
+        endReadOfPage(page, 20, 21);
+
+        assertThat(answers).singleElement().isInstanceOf(ChangesOutcome.Gone.class);
+    }
+
+    @Test
+    void an_unknown_stream_is_gone_once_a_majority_does_not_know_it_either() {
+        read(new Shard("b", 6, 0));
+        reachesMajority = true;
+        read(new Shard("b", 6, 0));
+
+        assertThat(answers).hasExactlyElementsOfTypes(ChangesOutcome.Failed.class, ChangesOutcome.Gone.class);
+    }
+
+    @Test
+    void now_waits_for_every_loop_and_does_not_trust_one_that_may_have_lost_notices() {
+        streams.end(SHARD, answers::add);
+        long id = ((ShardMessage.Flush) sent.getLast()).id();
+        streams.received(SELF, new ShardMessage.Flushed(id, SHARD, 0, 2, true));
+        streams.received(SELF, new ShardMessage.Flushed(id + 1, SHARD, 1, 2, true));
+        streams.received(SELF, new ShardMessage.Flushed(id, SHARD, 1, 2, false));
+        assertThat(gets).isEmpty();
+
+        streams.received(SELF, new ShardMessage.Flushed(id, SHARD, 1, 2, true));
+        endReadOfPage(9, 6, 7);
+
+        assertThat(answers).singleElement().extracting("next").isEqualTo(new Position(SHARD, 10, 0, 7));
     }
 
     private void endReadOfPage(int number) {
-        Page page = new Page(number, 0, List.of(new Page.Entry(Key.of("b", "k"), null)));
+        endReadOfPage(number, 0, 0);
+    }
+
+    private void endReadOfPage(int number, long previous, long stamp) {
+        Page page = new Page(
+                number, 0, List.of(new Page.Entry(Key.of("b", "k"), null)), new Page.Link(stamp, previous, 1, false));
         gets.remove().accept(found(page.encode()), now);
     }
 
@@ -149,14 +218,15 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
     }
 
     private void read(Shard shard) {
-        streams.read(new ChangeStreams.Query(new Position(shard, 1, 0), 100, 1_000, true), answers::add);
+        streams.read(new ChangeStreams.Query(Position.first(shard), 100, 1_000, true), answers::add);
     }
 
     private void endReadOfHead(int entries) {
         Page first = new Page(
                 1,
                 0,
-                keys(0, entries).stream().map(key -> new Page.Entry(key, null)).toList());
+                keys(0, entries).stream().map(key -> new Page.Entry(key, null)).toList(),
+                Page.Link.NONE);
         gets.remove().accept(found(first.encode()), NOW);
     }
 
@@ -170,8 +240,14 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
     }
 
     @Override
-    public BucketProperties bucket(String name) {
-        return BucketProperties.defaults(name, 1).withStream(new ChangeStream(isHistory, 2, SHARD.stream()));
+    public Catalogue buckets() {
+        return Catalogue.EMPTY.with(
+                BucketProperties.defaults("b", 1).withStream(new ChangeStream(isHistory, 2, SHARD.stream())));
+    }
+
+    @Override
+    public void compareBuckets(Consumer<Boolean> then) {
+        then.accept(reachesMajority);
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.gramme.model.access.Grant;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.bucket.EndedStream;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.bucket.TableDefinition;
@@ -88,9 +89,11 @@ final class RandomMessages {
 
     private ShardMessage aboutShard() {
         Shard shard = new Shard(text(), number(), random.nextInt(64));
-        return switch (random.nextInt(3)) {
+        return switch (random.nextInt(5)) {
             case 0 -> new ShardMessage.Changed(number(), shard, List.of(key(), recordKey()));
             case 1 -> new ShardMessage.Watch(shard, number());
+            case 2 -> new ShardMessage.Flush(random.nextLong(), shard, number());
+            case 3 -> new ShardMessage.Flushed(random.nextLong(), shard, random.nextInt(8), 8, random.nextBoolean());
             default -> new ShardMessage.Published(shard);
         };
     }
@@ -470,6 +473,9 @@ final class RandomMessages {
                     random.nextInt(8) == 0
                             ? new ChangeStream(random.nextBoolean(), random.nextInt(65), number())
                             : null,
+                    random.nextInt(8) == 0
+                            ? List.of(new EndedStream(new ChangeStream(true, 4, number()), number(), text()))
+                            : List.of(),
                     number(),
                     random.nextInt(8) == 0
                             ? Stream.of(BucketProperties.Property.values())

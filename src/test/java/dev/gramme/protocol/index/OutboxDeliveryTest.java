@@ -6,6 +6,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.changes.Expiries;
+import dev.gramme.protocol.changes.Flushes;
 import dev.gramme.protocol.changes.Notices;
 import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.EventContext;
@@ -30,8 +31,12 @@ class OutboxDeliveryTest {
     private final List<NodeId> owners =
             FiveNodes.without().view().ring().owners(FiveNodes.without().partitionOf(ENTRY));
     private final NodeId self = owners.getFirst();
-    private final OutboxDelivery delivery =
-            new OutboxDelivery(self, null, outbox, requests, new Notices(new Expiries(self)));
+    private final OutboxDelivery delivery = new OutboxDelivery(
+            self,
+            null,
+            outbox,
+            requests,
+            new Notices(new Expiries(self), new Flushes(self, 0, 1, new EmptyOutboxStore(), partition -> false)));
 
     @Test
     void without_a_majority_the_reachable_owners_still_get_a_state_that_came_during_a_delivery() {

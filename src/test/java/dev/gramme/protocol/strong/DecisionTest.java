@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.bucket.EndedStream;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
@@ -27,6 +28,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.UnsentChanges;
+import dev.gramme.protocol.core.ValueChange;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
 import java.util.function.IntFunction;
@@ -157,6 +159,29 @@ class DecisionTest {
         }
 
         assertEquals(PutOutcome.Written.class, put.apply(4).getClass());
+    }
+
+    @Test
+    void writes_after_the_end_of_a_history_leave_its_unsent_changes_as_they_were() {
+        ChangeStream stream = new ChangeStream(true, 1, 5);
+        BucketProperties uninformed = bucket.withStream(stream);
+        BucketProperties informed = bucket.at(9).with(new EndedStream(stream, 9, ""));
+        int writes = 0;
+        for (BucketProperties ofProposer : List.of(uninformed, informed, uninformed, informed)) {
+            bucket = ofProposer;
+            Bytes value = Bytes.utf8("v" + ++writes);
+            alone(0, new Action.Put(Content.value(value, "").withIdempotencyKey(value)));
+        }
+
+        Content shown = ((PutOutcome.Written) alone(0, new Action.Trim(null))).shown();
+        List<ValueChange> changes = UnsentChanges.Oldest.decode(shown.value()).changes();
+        assertEquals(
+                List.of("v1"),
+                changes.stream()
+                        .map(each -> each.after().content().value().text())
+                        .toList());
+        alone(0, new Action.Trim(changes.getLast().id()));
+        assertEquals(Long.BYTES, Register.of(state).changes().size());
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
@@ -57,6 +58,7 @@ class ChangesDelayTest {
     private Position position;
     private long hopNanos;
     private int ticks;
+    private int gets;
     private int workForStreams;
 
     @BeforeEach
@@ -65,6 +67,7 @@ class ChangesDelayTest {
             @Override
             public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
                 ticks += cause instanceof Event.Tick ? 1 : 0;
+                gets += cause instanceof Event.Get ? 1 : 0;
                 workForStreams += (int)
                         effects.stream().filter(ChangesDelayTest::isForStream).count();
                 return effects;
@@ -76,7 +79,7 @@ class ChangesDelayTest {
         cluster.serving().getFirst().post(new Event.SetBucket(1, bucket.withStream(new ChangeStream(false, 1, 0))));
         advance(5_000);
         long id = cluster.nodes().getLast().buckets().get(BUCKET).stream().id();
-        position = new Position(new Shard(BUCKET, id, 0), 1, 0);
+        position = Position.first(new Shard(BUCKET, id, 0));
     }
 
     private static boolean isForStream(Effect effect) {
@@ -120,6 +123,69 @@ class ChangesDelayTest {
         }
 
         assertThat(ticksOfTenSeconds()).isLessThan(alone * 4 / 3);
+    }
+
+    @Test
+    void the_lag_of_a_stalled_stream_grows_although_its_only_key_keeps_changing() {
+        Key key = Key.of(BUCKET, "hot");
+        SimNode owner = cluster.node(
+                cluster.rings().settled().owners(cluster.partitionOf(key)).getFirst());
+        cluster.nodes().stream().filter(node -> node != owner).forEach(SimNode::crash);
+        for (int i = 0; i < 30; i++) {
+            Content value = Content.value(Bytes.utf8("v"), "").withIdempotencyKey(Bytes.utf8("write " + i));
+            owner.process()
+                    .put(
+                            new PutCommand(
+                                    key, CausalContext.EMPTY, 0, value, new RequestOptions(0, 1, false, 1_000, null)),
+                            any -> {});
+            advance(1_000);
+        }
+        assertThat(owner.process().changesLagMillis()).isGreaterThan(29_000);
+
+        cluster.nodes().forEach(SimNode::start);
+        advance(20_000);
+        assertThat(owner.process().changesLagMillis()).isZero();
+    }
+
+    @Test
+    void an_ended_stream_that_nobody_reads_leaves_nothing_behind_after_a_day() {
+        write(BUCKET, 100, 1);
+        SimNode node = cluster.nodes().getFirst();
+        node.process().post(new Event.SetBucket(1, node.buckets().get(BUCKET).withStream(null)));
+        advance(15_000);
+        assertThat(cluster.mergedState(position.shard().head())
+                        .latestValue()
+                        .content()
+                        .expiresMillis())
+                .isPositive();
+        cluster.nodes().forEach(each -> each.clock().jump(23 * 3_600_000));
+        advance(65_000);
+        BucketProperties ended = node.buckets().get(BUCKET);
+        assertThat(ended.endedStreams()).hasSize(1);
+
+        cluster.nodes().forEach(each -> each.clock().jump(3 * 3_600_000));
+        advance(65_000);
+
+        assertThat(node.buckets().get(BUCKET).merge(ended).endedStreams()).isEmpty();
+        for (Key key : List.of(position.shard().head(), position.shard().page(1))) {
+            assertThat(cluster.mergedState(key).values())
+                    .allMatch(value -> value.content().isExpired(node.now().wallMillis()));
+        }
+    }
+
+    @Test
+    void a_reader_that_waits_at_a_lost_head_does_not_read_it_all_the_time() {
+        write(BUCKET, 100, 1);
+        Content loss = Content.delete().withIdempotencyKey(Bytes.utf8("loss"));
+        PutCommand put = new PutCommand(position.shard().head(), CausalContext.EMPTY, 0, loss, RequestOptions.DEFAULT);
+        cluster.serving().getFirst().put(put.withMode(Terms.NONE), any -> {});
+        advance(1_000);
+        int before = gets;
+
+        follow(position);
+        advance(10_000);
+
+        assertThat(gets - before).isBetween(1, 20);
     }
 
     private int ticksOfTenSeconds() {

@@ -20,6 +20,9 @@ class ChangesSimulationTest {
                 "changed keys during network partitions",
                 "changed keys while nodes join and leave",
                 "a history during crashes",
+                "a history that loses its head",
+                "a history that ends",
+                "a history that ends while nodes join and leave",
                 "a history with rival publishers",
                 "a history while nodes join and leave",
                 "a history with a wiped disk and a restore"

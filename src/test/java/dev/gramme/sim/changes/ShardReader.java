@@ -36,6 +36,10 @@ final class ShardReader {
         this.random = cluster.random().fork("reader of " + shard.bucket() + shard.number());
     }
 
+    Shard shard() {
+        return shard;
+    }
+
     void pause() {
         request++;
     }
@@ -75,15 +79,21 @@ final class ShardReader {
         if (number != request) {
             return;
         }
-        if (outcome instanceof ChangesOutcome.Found(List<ChangesOutcome.Event> events, Position next)) {
+        if (outcome instanceof ChangesOutcome.Found(List<ChangesOutcome.Event> events, Position next, boolean isEnd)) {
             events.forEach(event -> checker.received(event, askedNanos));
+            if (isEnd) {
+                checker.reachedEnd(shard);
+            }
             earlier.add(next);
             position = random.chance(0.05) ? earlier.get(Math.max(0, earlier.size() - 1 - random.below(12))) : next;
         } else if (outcome instanceof ChangesOutcome.Gone gone) {
-            checker.gone(gone);
+            checker.gone(shard, gone);
+            position = null;
+            earlier.clear();
         }
         int resting = ++request;
         boolean hasFailed = !(outcome instanceof ChangesOutcome.Found);
-        cluster.timeline().after((hasFailed ? 200 : 1) * Timeline.MILLI, () -> again(resting, hasFailed));
+        cluster.timeline()
+                .after((hasFailed || outcome.isEnd() ? 200 : 1) * Timeline.MILLI, () -> again(resting, hasFailed));
     }
 }

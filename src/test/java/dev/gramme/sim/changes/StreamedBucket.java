@@ -24,10 +24,12 @@ import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.Workload;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.faults.Fault;
 import dev.gramme.sim.history.Bucket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 
 /** A bucket with a stream, its writers, and a reader for each shard. Few keys are hot, and most are written once. */
 public final class StreamedBucket {
@@ -51,7 +53,7 @@ public final class StreamedBucket {
         this.name = Bucket.streamed(policy);
         this.random = cluster.random().fork(name);
         this.stream = new ChangeStream(isHistory, 1 + random.below(2), 0);
-        this.checker = new StreamsShowEveryChange(cluster, policy, isHistory);
+        this.checker = new StreamsShowEveryChange(cluster, policy, stream);
     }
 
     /** Returns the buckets of a simulation, and asks a node to begin their streams. */
@@ -100,7 +102,30 @@ public final class StreamedBucket {
             readers.add(new ShardReader(cluster, new Shard(name, id, number), checker));
             readers.getLast().resume();
         }
+        if (cluster.scenario().faults().contains(Fault.LOSE_STREAM_HEAD)) {
+            readers.forEach(reader -> new LostHead(cluster, reader, checker, random).begin());
+        }
+        if (cluster.scenario().faults().contains(Fault.END_STREAM)) {
+            cluster.timeline().after(random.between(2_000, 8_000) * Timeline.MILLI, this::endStream);
+        }
         write();
+    }
+
+    /** Asks again and again, because a node may crash before it has told the others. */
+    private void endStream() {
+        if (finished) {
+            return;
+        }
+        checker.streamEnds(stream.shards());
+        if (!cluster.serving().isEmpty()) {
+            BucketProperties off =
+                    BucketProperties.defaults(name, cluster.scenario().replicas());
+            NodeProcess process = random.pick(cluster.serving());
+            if (cluster.node(process.node()).buckets().containsKey(name)) {
+                process.post(new Event.SetBucket(1, off, Set.of(BucketProperties.Property.CHANGES)));
+            }
+        }
+        cluster.timeline().after(2 * Timeline.SECOND, this::endStream);
     }
 
     /** The readers rest too, so that the cluster falls idle. */
@@ -166,9 +191,10 @@ public final class StreamedBucket {
 
     private void put(NodeProcess process, PutCommand command) {
         checker.sent(command.key());
+        long sentNanos = cluster.timeline().nowNanos();
         process.put(command, outcome -> {
             if (outcome instanceof PutOutcome.Written written) {
-                checker.acknowledged(command, written.dot());
+                checker.acknowledged(command, written.dot(), sentNanos);
             }
         });
     }

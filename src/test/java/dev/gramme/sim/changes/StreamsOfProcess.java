@@ -1,6 +1,6 @@
 package dev.gramme.sim.changes;
 
-import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.ListCommand;
@@ -14,17 +14,18 @@ import dev.gramme.protocol.changes.ChangeStreams;
 import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Timeline;
+import java.util.Collection;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /** Connects the publishers and readers of a process to its planes and to the network. */
 public record StreamsOfProcess(SimNode node, NodeProcess process, BiConsumer<NodeId, Message> sender)
         implements ChangeStreams.Node, LocalClient {
     public ChangeStreams start(long runId) {
-        return new ChangeStreams(this, node.cluster().tampering().changes(this), Long.toString(runId));
+        return new ChangeStreams(node.id(), this, node.cluster().tampering().changes(this), Long.toString(runId));
     }
 
     @Override
@@ -33,8 +34,19 @@ public record StreamsOfProcess(SimNode node, NodeProcess process, BiConsumer<Nod
     }
 
     @Override
-    public @Nullable BucketProperties bucket(String name) {
-        return node.buckets().get(name);
+    public Catalogue buckets() {
+        return Catalogue.of(node.buckets());
+    }
+
+    @Override
+    public void compareBuckets(Consumer<Boolean> then) {
+        SimCluster cluster = node.cluster();
+        Collection<NodeId> members = cluster.rings().settled().memberIds();
+        long same = members.stream()
+                .map(cluster::node)
+                .filter(member -> member.isUp() && member.buckets().equals(node.buckets()))
+                .count();
+        then.accept(2 * same > members.size());
     }
 
     @Override

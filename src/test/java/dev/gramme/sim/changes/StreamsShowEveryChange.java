@@ -1,5 +1,6 @@
 package dev.gramme.sim.changes;
 
+import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.Actions;
 import dev.gramme.model.request.GetCommand;
@@ -17,6 +18,7 @@ import dev.gramme.protocol.changes.ChangesOutcome;
 import dev.gramme.protocol.changes.Position;
 import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.core.ValueChange;
+import dev.gramme.protocol.message.Shard;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.engine.Timeline;
 import dev.gramme.sim.history.Bucket;
@@ -39,12 +41,14 @@ import java.util.TreeMap;
  *   <li>An event of a stream of keys shows each write that a majority had acknowledged before the reader asked.
  *   <li>In a history, the events of a key form a chain, which has each acknowledged write.
  *   <li>A copy that is made from the events ends equal to the bucket.
+ *   <li>An ended history has each write that was acknowledged before its end, and all its shards close.
+ *   <li>After the loss of a head, only this holds: a reader misses no write without being told.
  * </ul>
  */
 public final class StreamsShowEveryChange {
     private static final long LIMIT_NANOS = 40 * Timeline.SECOND;
 
-    private record Acknowledged(Dot dot, Bytes name, boolean isStrict, boolean isDelete, long nanos) {}
+    private record Acknowledged(Dot dot, Bytes name, boolean isStrict, boolean isDelete, long sentNanos, long nanos) {}
 
     private record Seen(Key key, Object change) {}
 
@@ -58,24 +62,35 @@ public final class StreamsShowEveryChange {
     private final Map<Key, Version> endOfChain = new HashMap<>();
     private final Set<Bytes> inChains = new HashSet<>();
     private final List<String> findings = new ArrayList<>();
+    private final Set<Shard> closed = new HashSet<>();
 
-    StreamsShowEveryChange(SimCluster cluster, ConflictPolicy policy, boolean isHistory) {
+    private int shardsToClose;
+    private long endNanos = Long.MAX_VALUE;
+    private boolean isHeadLost;
+    private boolean isHealed;
+
+    /** By the number of a shard: writes that were sent before this time may be missing. */
+    private final long[] excusedNanos;
+
+    StreamsShowEveryChange(SimCluster cluster, ConflictPolicy policy, ChangeStream stream) {
         this.cluster = cluster;
         this.isStrong = policy == ConflictPolicy.STRONG;
-        this.isHistory = isHistory;
+        this.isHistory = stream.isHistory();
+        this.excusedNanos = new long[stream.shards()];
     }
 
     void sent(Key key) {
         writes.putIfAbsent(key, new ArrayList<>());
     }
 
-    void acknowledged(PutCommand put, Dot dot) {
+    void acknowledged(PutCommand put, Dot dot, long sentNanos) {
         writesOf(put.key())
                 .add(new Acknowledged(
                         dot,
                         put.action().idempotencyKey(),
                         put.options().strict(),
                         Actions.isDelete(put),
+                        sentNanos,
                         cluster.timeline().nowNanos()));
     }
 
@@ -83,8 +98,29 @@ public final class StreamsShowEveryChange {
         return Objects.requireNonNull(writes.get(key));
     }
 
-    void gone(ChangesOutcome.Gone gone) {
-        findings.add("a reader was told that " + gone.detail());
+    void headIsLost() {
+        isHeadLost = true;
+    }
+
+    void excuseWritesSoFar(Shard shard) {
+        excusedNanos[shard.number()] = cluster.timeline().nowNanos();
+    }
+
+    void streamEnds(int shards) {
+        shardsToClose = shards;
+        endNanos = Math.min(endNanos, cluster.timeline().nowNanos());
+    }
+
+    void reachedEnd(Shard shard) {
+        closed.add(shard);
+    }
+
+    void gone(Shard shard, ChangesOutcome.Gone gone) {
+        if (isHeadLost && !isHealed) {
+            excuseWritesSoFar(shard);
+        } else {
+            findings.add("a reader was told that " + gone.detail());
+        }
     }
 
     void received(ChangesOutcome.Event event, long askedNanos) {
@@ -110,7 +146,10 @@ public final class StreamsShowEveryChange {
     private void extendChain(Key key, ValueChange change) {
         Version last = endOfChain.put(key, change.after());
         boolean wasEmpty = last == null || last.content().tombstone();
-        if (wasEmpty ? !change.before().content().tombstone() : !change.before().equals(last)) {
+        boolean follows = wasEmpty
+                ? change.before().content().tombstone()
+                : change.before().equals(last);
+        if (!follows && !isHeadLost) {
             findings.add("in the history of " + key + ", " + change + " follows " + last);
         }
         inChains.add(change.after().content().idempotencyKey());
@@ -127,6 +166,7 @@ public final class StreamsShowEveryChange {
 
     /** Runs the healed cluster until the copy equals the bucket, or the time is up. */
     List<String> await() {
+        isHealed = true;
         long deadline = cluster.timeline().nowNanos() + LIMIT_NANOS;
         List<String> differences;
         do {
@@ -151,6 +191,9 @@ public final class StreamsShowEveryChange {
             advance(Timeline.SECOND);
         }
         List<String> differences = new ArrayList<>();
+        if (closed.size() != shardsToClose) {
+            differences.add(closed.size() + " shards are closed, instead of " + shardsToClose);
+        }
         for (Key key : writes.keySet()) {
             if (bucket.get(key) instanceof GetOutcome.Read read) {
                 compare(key, read, differences);
@@ -168,11 +211,14 @@ public final class StreamsShowEveryChange {
             VersionSet shown = DocumentState.resolve(copied.replicaState(), ConflictPolicy.MERGE, read.atMillis());
             copied = new GetOutcome.Read(shown, read.atMillis(), null, 0, copied.replicaState(), 0);
         }
-        if (!contents(copied).equals(contents(read)) && !isExcused(key, copied, read)) {
+        boolean hasAllWrites = !isHeadLost && shardsToClose == 0;
+        if (hasAllWrites && !contents(copied).equals(contents(read)) && !isExcused(key, copied, read)) {
             differences.add("the copy of " + key + " has " + copied.versions() + ", and the bucket " + read.versions());
         }
         for (Acknowledged write : writesOf(key)) {
-            if (isHistory && !write.isDelete && !inChains.contains(write.name)) {
+            boolean isDue = write.sentNanos > excusedNanos[cluster.partitionOf(key) % excusedNanos.length]
+                    && write.nanos < endNanos;
+            if (isHistory && isDue && !write.isDelete && !inChains.contains(write.name)) {
                 differences.add("the history of " + key + " lacks " + write);
             }
         }

@@ -71,6 +71,10 @@ public enum Fault {
     FLIP_MEMORY_BITS("FLIP_ABOVE_CHECKSUM"),
     /** One node or the whole cluster is backed up, and the backup is restored a while later. */
     RESTORE_BACKUP,
+    /** The head of a stream goes back to an earlier page, or is lost entirely. Named scenarios only. */
+    LOSE_STREAM_HEAD,
+    /** A stream is disabled while clients write. Named scenarios only. */
+    END_STREAM,
     /** A process is down for most of the run. */
     LONG_ABSENCE,
     /** A disk is full for a while. */

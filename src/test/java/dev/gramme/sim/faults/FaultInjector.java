@@ -190,6 +190,8 @@ public final class FaultInjector {
                     WIPE_FOUNDER,
                     SECOND_FOUNDING,
                     LONG_PAUSE,
+                    LOSE_STREAM_HEAD,
+                    END_STREAM,
                     FAR_ZONES,
                     CUT_SITE,
                     LAGGING_SITES,

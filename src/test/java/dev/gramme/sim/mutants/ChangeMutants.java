@@ -231,6 +231,44 @@ final class ChangeMutants {
         }
     }
 
+    /** Pages have no stamps, so a position is only a number. */
+    static final class StampsNoPages extends ChangesRequests {
+        @Override
+        void put(LocalClient client, PutCommand command, BiConsumer<PutOutcome, Now> then) {
+            if (command.action() instanceof Action.Put(Content page) && !page.tombstone()) {
+                String type = page.contentType().replaceAll("(stamp|previous)=[0-9]+", "$1=0");
+                Content plain = Content.value(page.value(), type).withIdempotencyKey(page.idempotencyKey());
+                client.put(
+                        new PutCommand(command.key(), command.seen(), 0, plain, command.options())
+                                .withMode(command.mode()),
+                        then);
+            } else {
+                client.put(command, then);
+            }
+        }
+    }
+
+    /** A shard is closed without waiting for the notices in the outboxes. */
+    static final class ClosesShardsAtOnce implements Tampering {
+        @Override
+        public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
+            return cause instanceof Event.Received(NodeId from, ShardMessage.Flush flush)
+                    ? List.of(new Effect.Send(from, new ShardMessage.Flushed(flush.id(), flush.shard(), 0, 1, true)))
+                    : effects;
+        }
+    }
+
+    /** A publisher goes on from a head that has gone back, although a copy of a later page exists. */
+    static final class OverlooksLostPages extends ChangesRequests {
+        @Override
+        GetCommand get(GetCommand command) {
+            boolean isOfPublisher = StackWalker.getInstance()
+                    .walk(frames -> frames.limit(4)
+                            .anyMatch(frame -> frame.getMethodName().equals("lookForLostPages")));
+            return isOfPublisher ? new GetCommand(Key.of(ChangeStream.PAGES, "none"), command.options()) : command;
+        }
+    }
+
     /** A publisher does not copy a page before it replaces it. */
     static final class CopiesNoPages extends ChangesRequests {
         @Override

@@ -77,6 +77,10 @@ enum Mutant {
             ChangeMutants.ReadsChangesFromOneOwner::new),
     OVERWRITES_HEADS(
             "a history with rival publishers", StreamsShowEveryChange.class, ChangeMutants.OverwritesHeads::new),
+    STAMPS_NO_PAGES("a history that loses its head", StreamsShowEveryChange.class, ChangeMutants.StampsNoPages::new),
+    OVERLOOKS_LOST_PAGES(
+            "a history that loses its head", StreamsShowEveryChange.class, ChangeMutants.OverlooksLostPages::new),
+    CLOSES_SHARDS_AT_ONCE("a history that ends", StreamsShowEveryChange.class, ChangeMutants.ClosesShardsAtOnce::new),
     COPIES_NO_PAGES("a history during crashes", StreamsShowEveryChange.class, ChangeMutants.CopiesNoPages::new),
     READS_BEFORE_TRIMMING(
             "a history during crashes", StreamsShowEveryChange.class, ChangeMutants.ReadsBeforeTrimming::new),

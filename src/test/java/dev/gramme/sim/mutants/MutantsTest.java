@@ -46,7 +46,10 @@ class MutantsTest {
             Map.entry(Mutant.USES_NO_FALLBACKS, 9L),
             Map.entry(Mutant.GIVES_UP_ON_SUSPECTS, 4L),
             Map.entry(Mutant.OVERLOOKS_LONG_PAUSES, 3L),
-            Map.entry(Mutant.DROPS_NOTICES_AFTER_NEW_CHANGES, 3L),
+            Map.entry(Mutant.DROPS_NOTICES_AFTER_NEW_CHANGES, 4L),
+            Map.entry(Mutant.OVERLOOKS_LOST_PAGES, 7L),
+            Map.entry(Mutant.CLOSES_SHARDS_AT_ONCE, 2L),
+            Map.entry(Mutant.TRIMS_BEFORE_PUBLISHING, 3L),
             Map.entry(Mutant.NEVER_COMPLETE_AGAIN, 2L),
             Map.entry(Mutant.RESTORES_AS_NEW_WRITES, 6L));
 

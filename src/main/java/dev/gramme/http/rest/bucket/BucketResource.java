@@ -241,6 +241,7 @@ public class BucketResource {
                 wanted.table() == null ? current.table() : new TableDefinition(wanted.table(), false),
                 isLocal(wanted.quorum()),
                 stream(wanted, change, current.stream()),
+                current.endedStreams(),
                 current.time(),
                 current.times());
     }

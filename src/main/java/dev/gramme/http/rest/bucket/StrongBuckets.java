@@ -5,12 +5,15 @@ import dev.gramme.http.ProblemKind;
 import dev.gramme.http.listing.KeyListing;
 import dev.gramme.http.listing.ListPosition;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.catalogue.BucketTable;
 import dev.gramme.protocol.node.admin.KeyComparison;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.Buckets;
+import dev.gramme.runtime.beans.Changes;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
@@ -23,7 +26,7 @@ import java.util.function.Supplier;
  * plain writes, or tell no stream of them.
  */
 @Singleton
-public record StrongBuckets(Buckets buckets, RequestCoordinator coordinator, AccessKeys accessKeys) {
+public record StrongBuckets(Buckets buckets, RequestCoordinator coordinator, AccessKeys accessKeys, Changes changes) {
 
     /** Sets the properties if all members are up and the bucket is empty, and waits until all members have them. */
     Uni<BucketProperties> begin(BucketProperties strong, Set<BucketProperties.Property> named) {
@@ -57,6 +60,7 @@ public record StrongBuckets(Buckets buckets, RequestCoordinator coordinator, Acc
                     }
                 })
                 .call(check)
+                .call(() -> finishEarlierStream(wanted))
                 .chain(() -> buckets.set(wanted, named))
                 .call(() -> uninformedMembers().invoke(away -> {
                     if (!away.isEmpty()) {
@@ -70,6 +74,30 @@ public record StrongBuckets(Buckets buckets, RequestCoordinator coordinator, Acc
                                 .toException();
                     }
                 }));
+    }
+
+    /** Lets the bucket's earlier stream publish all its changes, if another one is to begin. */
+    private Uni<?> finishEarlierStream(BucketProperties wanted) {
+        BucketProperties present = buckets.properties(wanted.bucket());
+        if (!(wanted.stream() instanceof ChangeStream next) || next.isLike(present.stream())) {
+            return Uni.createFrom().voidItem();
+        }
+        // A change that is going to be refused must not end the stream.
+        String objection = BucketTable.objection(wanted, buckets.replicas());
+        if (!objection.isEmpty()) {
+            throw new IllegalArgumentException(objection);
+        }
+        Uni<BucketProperties> ended = present.stream() == null
+                ? Uni.createFrom().item(present)
+                : buckets.set(present.withStream(null), Set.of(BucketProperties.Property.CHANGES));
+        return ended.chain(changes::isReadyForNextStream).invoke(isReady -> {
+            if (!isReady) {
+                throw ProblemKind.UNAVAILABLE.failed(
+                        "the previous stream of " + wanted.bucket()
+                                + " has ended, and is still publishing its last changes",
+                        "Send the request again in a few seconds.");
+            }
+        });
     }
 
     /**

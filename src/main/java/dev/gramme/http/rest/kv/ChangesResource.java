@@ -5,6 +5,7 @@ import dev.gramme.api.Json;
 import dev.gramme.http.AcceptHeader;
 import dev.gramme.http.KeyPath;
 import dev.gramme.http.MeasuredOperation;
+import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
@@ -148,6 +149,20 @@ public class ChangesResource {
         };
     }
 
+    /** The header tells a client with several shards that the others end too, so that it can finish them first. */
+    private static void refuseAtEnd(ChangesOutcome.Found found) {
+        if (found.isEnd() && found.events().isEmpty()) {
+            throw Problem.of(
+                            ProblemKind.POSITION_GONE,
+                            "the stream of " + found.next().shard().bucket()
+                                    + " has ended, and has no events after this position")
+                    .withHint("Later writes are not in this stream. To follow a new one, get a position with after=now,"
+                            + " copy the bucket with a strict listing, and continue from that position.")
+                    .withHeader(ChangeList.ENDED_HEADER, "true")
+                    .toException();
+        }
+    }
+
     /** One request, with its parameters. */
     private final class Reader {
         private final RoutingContext http;
@@ -164,7 +179,8 @@ public class ChangesResource {
         Uni<ChangesOutcome.Found> read(Position from, int waitMillis) {
             return changes.read(new ChangeStreams.Query(from, limit, waitMillis, values != ValueForm.NONE))
                     .invoke(() -> access.requireToRead(http, from.shard().bucket()))
-                    .map(ChangesResource::found);
+                    .map(ChangesResource::found)
+                    .invoke(ChangesResource::refuseAtEnd);
         }
 
         ChangeList json(ChangesOutcome.Found found) {

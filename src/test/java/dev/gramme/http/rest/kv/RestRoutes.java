@@ -26,7 +26,7 @@ public final class RestRoutes {
     private RestRoutes() {}
 
     public static void add(Router router, InProcessNode node, RestLimits limits, RequestRunner runner) {
-        StrongBuckets strong = new StrongBuckets(node.buckets(), node.coordinator(), node.accessKeys());
+        StrongBuckets strong = new StrongBuckets(node.buckets(), node.coordinator(), node.accessKeys(), node.changes());
         BucketResource buckets = new BucketResource(node.buckets(), node.accessKeys(), strong, null, runner, limits);
         router.get("/v1/buckets/:bucket").handler(answer(http -> buckets.get(http.pathParam("bucket"), http)));
         router.put("/v1/buckets/:bucket").handler(answer(http -> buckets.put(http.pathParam("bucket"), http)));

@@ -1,0 +1,160 @@
+package dev.gramme.protocol.changes;
+
+import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.message.Shard;
+import dev.gramme.protocol.message.ShardMessage;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Waits until all writes that have been acknowledged so far are in the pages of one shard, by asking the members to
+ * flush their notices. Callers that come during a round share the next one.
+ *
+ * <p>A majority of its owners has a notice of each write to a history, so any majority will do there. A stream of keys
+ * also waits for all members that are up, because one of them may have the only copy of a write.
+ */
+final class Barrier {
+    static final int REPEAT_MILLIS = 500;
+
+    private record Waiter(long endNanos, Consumer<Boolean> then) {}
+
+    private final Shard shard;
+    private final ChangeStream stream;
+    private final Requests requests;
+    private final Runnable onIdle;
+    private final List<Waiter> ofThisRound = new ArrayList<>();
+    private final List<Waiter> ofNextRound = new ArrayList<>();
+
+    /** By node and loop. */
+    private final Map<NodeId, SortedMap<Integer, ShardMessage.Flushed>> answers = new TreeMap<>();
+
+    private long round;
+    private Topology topology;
+
+    /** @param onIdle runs when nobody waits any more; nobody may wait here afterwards */
+    Barrier(Shard shard, ChangeStream stream, Requests requests, Runnable onIdle) {
+        this.shard = shard;
+        this.stream = stream;
+        this.requests = requests;
+        this.onIdle = onIdle;
+        this.topology = requests.node.view().topology();
+        requests.after(REPEAT_MILLIS, this::tick);
+    }
+
+    /** @param then is told whether the writes are in pages, or the time is up */
+    void await(int millis, Consumer<Boolean> then) {
+        if (ofNextRound.size() >= ChangeStreams.MAX_WAITING_READERS) {
+            then.accept(false);
+            return;
+        }
+        ofNextRound.add(new Waiter(requests.nowNanos() + millis * EventContext.NANOS_PER_MILLI, then));
+        if (ofThisRound.isEmpty()) {
+            beginRound();
+        }
+    }
+
+    private void beginRound() {
+        ofThisRound.addAll(ofNextRound);
+        ofNextRound.clear();
+        answers.clear();
+        round = requests.nextId();
+        topology = requests.node.view().topology();
+        ask();
+    }
+
+    private void ask() {
+        for (NodeId member : topology.members()) {
+            if (!ofThisRound.isEmpty()
+                    && !isComplete(member)
+                    && requests.node.view().mayAnswer(member)) {
+                requests.node.send(
+                        member,
+                        new ShardMessage.Flush(round, shard, topology.latest().version()));
+            }
+        }
+    }
+
+    void answered(NodeId from, ShardMessage.Flushed flushed) {
+        if (flushed.id() == round) {
+            SortedMap<Integer, ShardMessage.Flushed> ofLoops = answers.computeIfAbsent(from, first -> new TreeMap<>());
+            // The node may have restarted with another number of loops.
+            ofLoops.values().removeIf(earlier -> earlier.loops() != flushed.loops());
+            ofLoops.put(flushed.loop(), flushed);
+            if (hasAnswered(from)) {
+                endRoundIfPassed();
+            }
+        }
+    }
+
+    private Collection<ShardMessage.Flushed> answersOf(NodeId member) {
+        return answers.getOrDefault(member, Collections.emptySortedMap()).values();
+    }
+
+    private boolean hasAnswered(NodeId member) {
+        Collection<ShardMessage.Flushed> all = answersOf(member);
+        return all.stream().anyMatch(each -> each.loops() == all.size());
+    }
+
+    private boolean isComplete(NodeId member) {
+        return hasAnswered(member) && answersOf(member).stream().allMatch(ShardMessage.Flushed::isComplete);
+    }
+
+    private boolean isPassed() {
+        for (int partition = shard.number();
+                partition < topology.settled().partitions();
+                partition += stream.shards()) {
+            for (List<NodeId> owners : topology.quorums(partition)) {
+                if (2 * owners.stream().filter(this::isComplete).count() <= owners.size()) {
+                    return false;
+                }
+            }
+        }
+        return stream.isHistory()
+                || topology.members().stream()
+                        .filter(requests.node.view()::mayAnswer)
+                        .allMatch(this::hasAnswered);
+    }
+
+    private void endRoundIfPassed() {
+        if (isPassed()) {
+            List<Waiter> passed = List.copyOf(ofThisRound);
+            ofThisRound.clear();
+            beginRound();
+            passed.forEach(waiter -> waiter.then.accept(true));
+        }
+    }
+
+    private void tick() {
+        endRoundIfPassed();
+        giveUpOverdue(ofThisRound);
+        giveUpOverdue(ofNextRound);
+        if (ofThisRound.isEmpty() && ofNextRound.isEmpty()) {
+            onIdle.run();
+            return;
+        }
+        if (ofThisRound.isEmpty() || requests.node.view().topology().epoch() != topology.epoch()) {
+            beginRound();
+        } else {
+            ask();
+        }
+        requests.after(REPEAT_MILLIS, this::tick);
+    }
+
+    private void giveUpOverdue(List<Waiter> waiters) {
+        long nowNanos = requests.nowNanos();
+        Predicate<Waiter> isOverdue = waiter -> nowNanos - waiter.endNanos >= 0;
+        List<Waiter> overdue = waiters.stream().filter(isOverdue).toList();
+        waiters.removeIf(isOverdue);
+        overdue.forEach(waiter -> waiter.then.accept(false));
+    }
+}

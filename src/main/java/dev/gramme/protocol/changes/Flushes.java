@@ -1,0 +1,184 @@
+package dev.gramme.protocol.changes;
+
+import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.OutboxStore;
+import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.message.Shard;
+import dev.gramme.protocol.message.ShardMessage;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.SequencedMap;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
+
+/** Answers each {@link ShardMessage.Flush} for one loop: finds its notices in the outbox, and waits for them. */
+public final class Flushes {
+    private static final int MAX_FLUSHES = 256;
+
+    /** A flush looks for further notices only while it waits for fewer than these. */
+    private static final int MAX_AWAITED = 1_024;
+
+    private static final int PAGE = 128;
+
+    /** Of the outbox, for all flushes together. */
+    private static final int MAX_READS_PER_TICK = 1_024;
+
+    /** The sender repeats its request for as long as it waits. */
+    private static final int FORGET_MILLIS = 3 * Barrier.REPEAT_MILLIS;
+
+    private static final class Flush {
+        private final NodeId from;
+        private final ShardMessage.Flush request;
+        private final Queue<Integer> unsearched = new ArrayDeque<>();
+
+        /** The entries of the outbox, with their partitions. */
+        private final SequencedMap<Key, Integer> awaited = new LinkedHashMap<>();
+
+        private @Nullable Key searchedEntry;
+        private boolean isComplete;
+        private long forgetNanos;
+
+        Flush(NodeId from, ShardMessage.Flush request) {
+            this.from = from;
+            this.request = request;
+        }
+    }
+
+    private final NodeId self;
+    private final int loop;
+    private final int loops;
+    private final OutboxStore outbox;
+    private final IntPredicate isIncomplete;
+    private final Map<Long, Flush> byId = new LinkedHashMap<>();
+    private int readsLeft = MAX_READS_PER_TICK;
+
+    public Flushes(NodeId self, int loop, int loops, OutboxStore outbox, IntPredicate isIncomplete) {
+        this.self = self;
+        this.loop = loop;
+        this.loops = loops;
+        this.outbox = outbox;
+        this.isIncomplete = isIncomplete;
+    }
+
+    void asked(NodeId from, ShardMessage.Flush request, EventContext event) {
+        Flush flush = byId.get(request.id());
+        if (flush == null) {
+            Shard shard = request.shard();
+            ChangeStream stream = event.cluster().bucket(shard.bucket()).streamWith(shard.stream());
+            if (stream == null || byId.size() >= MAX_FLUSHES) {
+                return;
+            }
+            flush = begin(from, request, stream, event.cluster().view());
+            byId.put(request.id(), flush);
+        }
+        flush.forgetNanos = event.nanosIn(FORGET_MILLIS);
+        if (advance(flush, event)) {
+            byId.remove(request.id());
+        }
+    }
+
+    private Flush begin(NodeId from, ShardMessage.Flush request, ChangeStream stream, ClusterView view) {
+        Flush flush = new Flush(from, request);
+        flush.isComplete = view.topology().latest().version() <= request.ring();
+        for (int partition = loop; partition < view.ring().partitions(); partition += loops) {
+            if (partition % stream.shards() == request.shard().number()) {
+                flush.isComplete &= !mayHaveLostNotices(partition, view.topology());
+                if (outbox.hasAny(partition)) {
+                    flush.unsearched.add(partition);
+                }
+            }
+        }
+        return flush;
+    }
+
+    /** Partitions that this node has yet to receive are incomplete too, but their old owners have the notices. */
+    private boolean mayHaveLostNotices(int partition, Topology topology) {
+        boolean isReliedOn = topology.settled().owns(self, partition)
+                || (topology.owns(self, partition) && topology.mayHaveMoved(partition));
+        return isReliedOn && isIncomplete.test(partition);
+    }
+
+    /**
+     * Returns the callback for a delivery that begins now. The notice of a busy key never leaves the outbox, but such a
+     * delivery covers all changes from before the flush.
+     */
+    Consumer<Boolean> watching(Key entry, Consumer<Boolean> done) {
+        if (byId.isEmpty()) {
+            return done;
+        }
+        List<Flush> waiting = byId.values().stream()
+                .filter(flush -> flush.awaited.containsKey(entry))
+                .toList();
+        return done.andThen(isDelivered -> {
+            if (isDelivered) {
+                waiting.forEach(flush -> flush.awaited.remove(entry));
+            }
+        });
+    }
+
+    boolean isBusy() {
+        return !byId.isEmpty();
+    }
+
+    void tick(EventContext event) {
+        readsLeft = MAX_READS_PER_TICK;
+        byId.values().removeIf(flush -> event.nanos() - flush.forgetNanos >= 0 || advance(flush, event));
+    }
+
+    /** Returns whether the flush has been answered. */
+    private boolean advance(Flush flush, EventContext event) {
+        try {
+            search(flush);
+            dropDelivered(flush);
+            if (!flush.unsearched.isEmpty() || !flush.awaited.isEmpty()) {
+                return false;
+            }
+        } catch (UnreadableException e) {
+            flush.isComplete = false;
+        }
+        event.out()
+                .send(
+                        flush.from,
+                        new ShardMessage.Flushed(
+                                flush.request.id(), flush.request.shard(), loop, loops, flush.isComplete));
+        return true;
+    }
+
+    private void search(Flush flush) {
+        while (!flush.unsearched.isEmpty() && flush.awaited.size() < MAX_AWAITED && readsLeft > 0) {
+            int partition = flush.unsearched.element();
+            List<Key> entries = outbox.list(partition, flush.searchedEntry, PAGE);
+            readsLeft -= entries.size();
+            for (Key entry : entries) {
+                if (Notices.isAbout(entry, flush.request.shard().bucket())) {
+                    flush.awaited.put(entry, partition);
+                }
+            }
+            flush.searchedEntry = entries.size() < PAGE ? null : entries.getLast();
+            if (flush.searchedEntry == null) {
+                flush.unsearched.remove();
+            }
+        }
+    }
+
+    /** Finds the notices that a delivery from before the flush has ended. */
+    private void dropDelivered(Flush flush) {
+        while (!flush.awaited.isEmpty() && readsLeft > 0) {
+            readsLeft--;
+            Map.Entry<Key, Integer> first = flush.awaited.firstEntry();
+            if (outbox.read(first.getValue(), first.getKey()) != null) {
+                return;
+            }
+            flush.awaited.pollFirstEntry();
+        }
+    }
+}
