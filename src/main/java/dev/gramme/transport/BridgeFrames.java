@@ -1,11 +1,15 @@
 package dev.gramme.transport;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The frames that Gramme writes in the protocol of the event-bus bridge: a length of four bytes, big-endian, and a JSON
@@ -18,6 +22,9 @@ final class BridgeFrames {
     static final int HEADER_BYTES = 4;
     /** An upper limit for the size of a frame without its body. */
     static final int OVERHEAD_BYTES = 128;
+
+    /** The types of frames that the bridge takes from its clients. */
+    private static final Set<String> TYPES = Set.of("send", "publish", "register", "unregister", "ping");
 
     static final String ERROR = "err";
     /** The type of frames that a bridge sends to its clients. */
@@ -62,6 +69,24 @@ final class BridgeFrames {
         return endAt >= bodyAt
                 && Arrays.equals(frame, HEADER_BYTES, bodyAt, SEND_START, 0, SEND_START.length)
                 && Arrays.equals(frame, endAt, length, SEND_END, 0, SEND_END.length);
+    }
+
+    /** Returns why the bridge can't handle this whole frame, without quoting it; null if it can. */
+    static @Nullable String faultOf(ByteBuf frame) {
+        JsonObject json;
+        try {
+            json = new JsonObject(frame.toString(
+                    frame.readerIndex() + HEADER_BYTES, frame.readableBytes() - HEADER_BYTES, StandardCharsets.UTF_8));
+        } catch (DecodeException e) {
+            return "a frame that is not a JSON object of the event-bus bridge";
+        }
+        if (!(json.getValue("type") instanceof String type) || !TYPES.contains(type)) {
+            return "a frame of a type that the event-bus bridge does not know";
+        }
+        Object address = json.getValue("address");
+        return address instanceof String || (address == null && type.equals("ping"))
+                ? null
+                : "a frame without an address";
     }
 
     /** Decodes the body of a frame for which {@link #isSend} is true, with {@link BulkBase64#decodeInPlace}. */

@@ -195,7 +195,7 @@ final class BridgeServer {
         if (connection == null || connection.refused()) {
             return;
         }
-        connection.parsed();
+
         String fault = findFault(event, connection);
         if (fault == null) {
             event.complete(true);

@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A client announces a frame that is too long. The bridge would buffer up to two gigabytes; here nothing of it is
  *       kept.
- *   <li>A frame is not valid JSON. The bridge would only log that. This class notices it because the bridge reports no
- *       parsed frame.
+ *   <li>A frame is not valid JSON, has no address, or is of an unknown type. The bridge would log all of it.
  *   <li>A client sends more and more requests and does not read the answers.
  * </ul>
  *
@@ -44,7 +43,7 @@ final class InboundConnection extends ByteToMessageDecoder {
     private @Nullable NodeId lastSender;
     private byte[] scratch = new byte[4 << 10];
     private @Nullable ByteBuffer body;
-    private boolean isParsed;
+
     private boolean refused;
 
     /**
@@ -67,11 +66,6 @@ final class InboundConnection extends ByteToMessageDecoder {
     @Nullable
     ByteBuffer body() {
         return body;
-    }
-
-    /** Notes that the bridge has parsed the current frame. */
-    void parsed() {
-        isParsed = true;
     }
 
     /** Tells the other side the reason and closes the connection. Data that arrives afterwards is dropped. */
@@ -153,13 +147,15 @@ final class InboundConnection extends ByteToMessageDecoder {
 
     /** Hands a frame to the bridge, which parses it before this returns. */
     private void pass(ChannelHandlerContext context, ByteBuf frame) {
-        isParsed = false;
         body = decodeBody(frame);
+        String fault = body == null ? BridgeFrames.faultOf(frame) : null;
+        if (fault != null) {
+            refuse(fault);
+            return;
+        }
         context.fireChannelRead(body == null ? frame.retain() : Unpooled.wrappedBuffer(BridgeFrames.SEND_WITHOUT_BODY));
         body = null;
-        if (!isParsed) {
-            refuse("a frame that is not a JSON object of the event-bus bridge");
-        } else if (socket.writeQueueFull()) {
+        if (socket.writeQueueFull()) {
             refuse("many frames without reading the answers");
         }
     }

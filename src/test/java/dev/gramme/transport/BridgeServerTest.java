@@ -17,6 +17,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a node's bridge with clients that may be no Gramme nodes. */
 class BridgeServerTest {
@@ -66,6 +68,21 @@ class BridgeServerTest {
         assertEquals("access_denied", client.readFrame().getString("message"));
         client.write(BridgeFrames.ping().getBytes());
         assertEquals("pong", client.readFrame().getString("type"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "{'type':'send','body':'%s'}|without an address",
+                "{'type':'ping','address':['%s']}|without an address",
+                "{'type':'%s','address':'gramme.node'}|of a type",
+                "{'body':'%s'}|of a type"
+            },
+            quoteCharacter = '`')
+    void a_frame_that_the_bridge_would_log_in_full_is_refused_before(String frame, String reason) throws IOException {
+        client.writeFrame(frame.replace('\'', '"').replace("%s", "x".repeat(500)));
+        assertRefused(reason);
     }
 
     @Test
