@@ -2,6 +2,7 @@ package dev.gramme.runtime;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.runtime.loops.MessageRouter;
@@ -53,10 +54,15 @@ public record PeerBridge(NodeId self, MessageRouter router, PeerTransport transp
 
     /** Sends a message to another node, or to the loops of this one. The message may be lost. */
     public void send(NodeId to, Message message) {
+        send(to, message, Effects.NO_DEADLINE);
+    }
+
+    /** The same for a message that is of no use after this {@link System#nanoTime}. */
+    public void send(NodeId to, Message message, long deadlineNanos) {
         if (to.equals(self)) {
             router.received(self, message);
         } else {
-            transport.send(to, message);
+            transport.send(to, message, deadlineNanos);
         }
     }
 

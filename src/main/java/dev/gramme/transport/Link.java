@@ -1,5 +1,6 @@
 package dev.gramme.transport;
 
+import dev.gramme.protocol.link.SendWindow;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonObject;
@@ -48,6 +49,9 @@ final class Link {
     /** After each such part of the window, a ping asks how far the peer has read. Other pings are sent by time. */
     private static final int PINGS_PER_WINDOW = 4;
 
+    /** The answer to a ping shows that the peer has read all that was written before it. */
+    private record Ping(long writtenBytes, long unansweredBytes, long sentNanos) {}
+
     private final Peer.Environment environment;
     private final NetSocket socket;
     private final TransportBounds bounds;
@@ -59,8 +63,8 @@ final class Link {
     private long silentSinceNanos = startedNanos;
 
     private boolean inHeader = true;
-    /** How much was written before each unanswered ping. The answer shows that the peer has read that much. */
-    private final Queue<Long> unansweredPings = new ArrayDeque<>();
+    private final SendWindow window;
+    private final Queue<Ping> unansweredPings = new ArrayDeque<>();
 
     private long writtenBytes;
     private long writtenBeforePing;
@@ -74,6 +78,7 @@ final class Link {
         this.socket = socket;
         this.bounds = environment.settings().bounds();
         this.owner = owner;
+        this.window = new SendWindow(bounds.maxUnansweredBytes());
         parser.handler(this::record);
         socket.handler(parser)
                 .drainHandler(drained -> owner.writable())
@@ -98,15 +103,19 @@ final class Link {
         return isOpen() && !socket.writeQueueFull() && hasRoom();
     }
 
+    int windowBytes() {
+        return window.bytes();
+    }
+
     private boolean hasRoom() {
-        return writtenBytes - answeredBytes < bounds.maxUnansweredBytes();
+        return writtenBytes - answeredBytes < window.bytes();
     }
 
     void write(Buffer frame) {
         socket.write(frame);
         writtenBytes += frame.length();
         boolean first = writtenBeforePing == 0;
-        if (first || writtenBytes - writtenBeforePing >= bounds.maxUnansweredBytes() / PINGS_PER_WINDOW) {
+        if (first || writtenBytes - writtenBeforePing >= window.bytes() / PINGS_PER_WINDOW) {
             ping();
         }
     }
@@ -142,7 +151,7 @@ final class Link {
         if (unansweredPings.isEmpty()) {
             silentSinceNanos = System.nanoTime();
         }
-        unansweredPings.add(writtenBytes);
+        unansweredPings.add(new Ping(writtenBytes, writtenBytes - answeredBytes, System.nanoTime()));
         writtenBeforePing = writtenBytes;
         socket.write(BridgeFrames.ping());
     }
@@ -166,7 +175,7 @@ final class Link {
     }
 
     private void pong() {
-        Long answered = unansweredPings.poll();
+        Ping answered = unansweredPings.poll();
         if (ended || answered == null) {
             return;
         }
@@ -175,8 +184,9 @@ final class Link {
             owner.opened();
         }
         boolean hadRoom = hasRoom();
-        boolean first = answeredBytes == 0 && answered > 0;
-        answeredBytes = answered;
+        boolean first = answeredBytes == 0 && answered.writtenBytes > 0;
+        answeredBytes = answered.writtenBytes;
+        window.measured(answered.unansweredBytes, System.nanoTime() - answered.sentNanos);
         if (first) {
             owner.accepted();
         }

@@ -1,15 +1,20 @@
 package dev.gramme.transport;
 
 import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.codec.UnsupportedMessageException;
+import dev.gramme.protocol.link.Reassembly;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
 import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
 
 /** Delivers received messages one by one, and counts them. Event loop only. */
 final class MessageReceiver {
     private static final Logger LOG = Logger.getLogger(MessageReceiver.class);
 
     private final TransportCounts counts;
+    private final Reassembly reassembly = new Reassembly();
 
     private final PeerTransport.Receiver receiver;
     private final RateLimitedLog rateLimitedLog = new RateLimitedLog(LOG, System::nanoTime);
@@ -25,7 +30,21 @@ final class MessageReceiver {
         counts.receivedMessages.add(batch.messages().size());
         counts.receivedBytes.add(batch.bytes());
         batch.skipped().forEach(skipped -> skipped(batch, skipped));
-        batch.messages().forEach(message -> deliver(batch, message));
+        for (Message message : batch.messages()) {
+            Message whole = message instanceof Message.Fragment fragment ? join(batch, fragment) : message;
+            if (whole != null) {
+                deliver(batch.from(), whole);
+            }
+        }
+    }
+
+    private @Nullable Message join(Batch batch, Message.Fragment fragment) {
+        try {
+            return reassembly.add(batch.from(), fragment);
+        } catch (MalformedException e) {
+            skipped(batch, new Batch.Skipped(e instanceof UnsupportedMessageException, String.valueOf(e.getMessage())));
+            return null;
+        }
     }
 
     /**
@@ -56,12 +75,12 @@ final class MessageReceiver {
         }
     }
 
-    private void deliver(Batch batch, Message message) {
+    void deliver(NodeId from, Message message) {
         try {
-            receiver.received(batch.from(), message);
+            receiver.received(from, message);
         } catch (RuntimeException e) {
             if (rateLimitedLog.warn(
-                    "failed to handle a " + message.getClass().getSimpleName() + " from " + batch.from() + ": " + e)) {
+                    "failed to handle a " + message.getClass().getSimpleName() + " from " + from + ": " + e)) {
                 LOG.debug("stack trace of this failure", e);
             }
         }

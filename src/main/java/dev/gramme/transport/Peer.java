@@ -4,6 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.FormatDowngrade;
 import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.link.SendQueue;
 import dev.gramme.protocol.message.Message;
 import io.vertx.core.Context;
 import io.vertx.core.Handler;
@@ -28,6 +29,7 @@ final class Peer implements Link.Owner, Dialer.Target {
     /**
      * The parts that all peers of a transport share.
      *
+     * @param progress receives the reports about this node's own large requests
      * @param answers receives the batches that come back over connections of this node
      */
     record Environment(
@@ -39,6 +41,7 @@ final class Peer implements Link.Owner, Dialer.Target {
             BatchFormat format,
             MessageEncoder encoder,
             PeerTransport.Undelivered undelivered,
+            PeerTransport.Receiver progress,
             Consumer<String> answers,
             TransportCounts counts) {}
 
@@ -51,7 +54,10 @@ final class Peer implements Link.Owner, Dialer.Target {
     private final HostAndPort address;
     private final Environment environment;
     private final TransportBounds bounds;
+
+    /** Guarded by itself. Nothing is called back under its lock. */
     private final SendQueue queue;
+
     private final Backoff backoff;
     private final RateLimitedLog rateLimitedLog = new RateLimitedLog(LOG, System::nanoTime);
     private final RateLimitedLog skipLog = new RateLimitedLog(LOG, System::nanoTime, RateLimitedLog.MINUTE_NANOS);
@@ -60,7 +66,7 @@ final class Peer implements Link.Owner, Dialer.Target {
     private final Handler<Void> flush = ignored -> flush();
     private final AtomicBoolean flushScheduled = new AtomicBoolean();
     private volatile boolean open;
-    private volatile int largeBatchSeal = MessageSeal.HMAC;
+    private volatile int peerFormat = MessageCodec.RELEASED_FORMAT;
 
     /** Set from a message of the peer that finds no connection until the next attempt to connect has ended. */
     private volatile boolean holdsReplies;
@@ -86,7 +92,7 @@ final class Peer implements Link.Owner, Dialer.Target {
         this.address = address;
         this.environment = environment;
         this.bounds = environment.settings().bounds();
-        this.queue = new SendQueue(bounds.maxQueuedBytes());
+        this.queue = new SendQueue(bounds.maxQueuedBytes(), new SplittableRandom().nextLong(1L << 48));
         this.backoff = new Backoff(bounds.reconnectMinMillis(), bounds.reconnectMaxMillis(), new SplittableRandom());
         this.largestMessageBytes = BatchFormat.largestMessageBytes(bounds.maxFrameBytes());
         this.batchBytes = Math.min(bounds.batchBytes(), largestMessageBytes);
@@ -103,14 +109,14 @@ final class Peer implements Link.Owner, Dialer.Target {
      * @param newestFormat the newest that the peer understands, or null if it is not known yet, in which case the peer
      *     is sent only what every member understands
      */
-    void send(Message message, @Nullable Integer newestFormat) {
+    void send(Message message, long deadlineNanos, @Nullable Integer newestFormat) {
         // In this order, because opened() sets open before it clears holdsReplies.
         if (!(holdsReplies && mayBeReply(message)) && !open) {
             returnToSender(message);
             return;
         }
         int newest = newestFormat == null ? MessageCodec.RELEASED_FORMAT : newestFormat;
-        largeBatchSeal = BatchFormat.largeBatchSeal(newest);
+        peerFormat = newest;
         Message understood = FormatDowngrade.of(message, newest);
         if (MessageCodec.formatOf(understood) > newest) {
             if (newestFormat != null) {
@@ -126,11 +132,31 @@ final class Peer implements Link.Owner, Dialer.Target {
             rateLimitedLog.warn("a " + message.getClass().getSimpleName() + " for " + id + " takes " + encoded.size()
                     + " bytes and was not sent: a frame can hold " + largestMessageBytes);
             returnToSender(message);
-        } else if (!queue.offer(message, encoded)) {
+        } else if (!offer(message, encoded, deadlineNanos)) {
             returnToSender(message);
         } else if (flushScheduled.compareAndSet(false, true)) {
             environment.loop().runOnContext(flush);
         }
+    }
+
+    private boolean offer(Message message, Bytes encoded, long deadlineNanos) {
+        synchronized (queue) {
+            return queue.offer(message, encoded, deadlineNanos);
+        }
+    }
+
+    private long queuedBytes() {
+        synchronized (queue) {
+            return queue.bytes();
+        }
+    }
+
+    private void returnQueued() {
+        List<Message> unsent;
+        synchronized (queue) {
+            unsent = queue.drain();
+        }
+        unsent.forEach(this::returnToSender);
     }
 
     private static boolean mayBeReply(Message message) {
@@ -176,7 +202,7 @@ final class Peer implements Link.Owner, Dialer.Target {
         }
         open = false;
         holdsReplies = false;
-        queue.drain(this::returnToSender);
+        returnQueued();
     }
 
     @Override
@@ -223,7 +249,7 @@ final class Peer implements Link.Owner, Dialer.Target {
     }
 
     PeerStatus status() {
-        return new PeerStatus(address, open, queue.bytes(), lastError);
+        return new PeerStatus(address, open, queuedBytes(), lastError);
     }
 
     @Override
@@ -242,7 +268,7 @@ final class Peer implements Link.Owner, Dialer.Target {
 
     private void failed(String reason) {
         holdsReplies = false;
-        queue.drain(this::returnToSender);
+        returnQueued();
         if (closed) {
             return;
         }
@@ -268,13 +294,25 @@ final class Peer implements Link.Owner, Dialer.Target {
         environment.encoder().forget();
         if (link == null || !link.isOpen()) {
             if (!holdsReplies) {
-                queue.drain(this::returnToSender);
+                returnQueued();
             }
             return;
         }
-        while (link.isWritable() && !queue.isEmpty()) {
-            List<Bytes> batch = queue.takeBatch(batchBytes);
-            link.write(BridgeFrames.send(environment.format().write(id.name(), batch, largeBatchSeal)));
+        while (link != null && link.isWritable() && queuedBytes() > 0) {
+            SendQueue.Turn turn;
+            synchronized (queue) {
+                turn = queue.take(Math.min(batchBytes, link.windowBytes() / 2), peerFormat, System.nanoTime());
+            }
+            write(link, turn.encoded());
+            turn.expired().forEach(this::returnToSender);
+            turn.progress().forEach(report -> environment.progress().received(id, report));
+        }
+    }
+
+    private void write(Link link, List<Bytes> batch) {
+        if (!batch.isEmpty()) {
+            link.write(BridgeFrames.send(
+                    environment.format().write(id.name(), batch, BatchFormat.largeBatchSeal(peerFormat))));
             environment.counts().sentFrames.increment();
             environment.counts().sentMessages.add(batch.size());
             batch.forEach(message -> environment.counts().sentBytes.add(message.size()));

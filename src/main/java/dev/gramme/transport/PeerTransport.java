@@ -1,6 +1,7 @@
 package dev.gramme.transport;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.message.Message;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -22,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Sends messages to the other nodes and receives theirs. It serves this node's event-bus bridge, and keeps one
  * connection to the bridge of each peer.
  *
- * <p>A message is delivered at most once. It may be lost with its connection without notice to the sender. Messages of
- * the same {@link MessagePriority} to one peer arrive in order while the connection lasts.
+ * <p>A message is delivered at most once. It may be lost with its connection without notice to the sender. Urgent and
+ * small messages overtake others: see {@link dev.gramme.protocol.link}.
  */
 public final class PeerTransport implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger(PeerTransport.class);
@@ -79,6 +80,7 @@ public final class PeerTransport implements AutoCloseable {
                 format,
                 new MessageEncoder(),
                 undelivered,
+                messageReceiver::deliver,
                 body -> messageReceiver.receiveAnswer(body, format),
                 counts);
         this.peers = new Peers(environment);
@@ -129,17 +131,22 @@ public final class PeerTransport implements AutoCloseable {
 
     /** Queues a message. Any thread; never blocks. */
     public void send(NodeId to, Message message) {
+        send(to, message, Effects.NO_DEADLINE);
+    }
+
+    /** The same for a message that is undeliverable if it is still queued at this {@link System#nanoTime}. */
+    public void send(NodeId to, Message message, long deadlineNanos) {
         if (message instanceof Message.Refusal refusal) {
             loop.runOnContext(ignored -> refuse(to, refusal));
         } else {
-            queue(to, message, false);
+            queue(to, message, deadlineNanos, false);
         }
     }
 
-    private void queue(NodeId to, Message message, boolean isDelivered) {
+    private void queue(NodeId to, Message message, long deadlineNanos, boolean isDelivered) {
         Peer peer = peers.get(to);
         if (peer != null) {
-            peer.send(message, peers.newestFormatOf(to));
+            peer.send(message, deadlineNanos, peers.newestFormatOf(to));
         } else if (!isDelivered) {
             environment.undelivered().undeliverable(to, message);
         }
@@ -257,7 +264,7 @@ public final class PeerTransport implements AutoCloseable {
      * a peer.
      */
     private void refuse(NodeId to, Message.Refusal refusal) {
-        queue(to, refusal, serving().answer(to, refusal));
+        queue(to, refusal, Effects.NO_DEADLINE, serving().answer(to, refusal));
     }
 
     private BridgeServer serving() {

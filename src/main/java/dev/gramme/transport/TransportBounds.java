@@ -7,7 +7,7 @@ package dev.gramme.transport;
  *     a message that needs one is undeliverable
  * @param batchBytes a batch is closed when its messages have this many bytes; a longer message travels alone
  * @param maxQueuedBytes for each peer, the most queued bytes of requests and replies about keys. Transfers may use half
- *     as much in addition, and messages between members {@link SendQueue#MAX_CONTROL_BYTES}. Messages beyond that are
+ *     as much in addition, and messages between members 1 MiB. Messages beyond that are
  *     undeliverable
  * @param maxUnansweredBytes for each peer, the most bytes that were handed to the socket and that the peer has not
  *     confirmed to have read. Beyond that, and one batch, messages wait in the queue, where urgent ones come first

@@ -2,6 +2,8 @@ package dev.gramme.transport;
 
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.core.Effects;
+import dev.gramme.protocol.link.SendQueue;
 import dev.gramme.protocol.message.Message;
 import io.vertx.core.net.NetSocket;
 import java.util.List;
@@ -35,7 +37,7 @@ final class UnidentifiedPeer implements Link.Owner {
         this.address = address;
         this.environment = environment;
         this.bounds = environment.settings().bounds();
-        this.queue = new SendQueue(SendQueue.MAX_CONTROL_BYTES);
+        this.queue = new SendQueue(SendQueue.MAX_CONTROL_BYTES, 0);
         this.batchBytes = Math.min(bounds.batchBytes(), BatchFormat.largestMessageBytes(bounds.maxFrameBytes()));
     }
 
@@ -43,7 +45,7 @@ final class UnidentifiedPeer implements Link.Owner {
         usedNanos = System.nanoTime();
         Bytes encoded = MessageCodec.encode(message);
         if (encoded.size() > BatchFormat.largestMessageBytes(bounds.maxFrameBytes())
-                || !queue.offer(message, encoded)) {
+                || !queue.offer(message, encoded, Effects.NO_DEADLINE)) {
             return;
         }
         if (link != null) {
@@ -131,7 +133,8 @@ final class UnidentifiedPeer implements Link.Owner {
 
     private void flush() {
         while (link != null && link.isWritable() && !queue.isEmpty()) {
-            List<Bytes> batch = queue.takeBatch(batchBytes);
+            List<Bytes> batch = queue.take(batchBytes, MessageCodec.RELEASED_FORMAT, System.nanoTime())
+                    .encoded();
             link.write(BridgeFrames.send(environment.format().write(BatchFormat.ANY_NODE, batch, MessageSeal.HMAC)));
         }
     }
@@ -146,7 +149,7 @@ final class UnidentifiedPeer implements Link.Owner {
     }
 
     private void dropQueued() {
-        queue.drain(lost -> {});
+        queue.drain();
     }
 
     private void failed(String reason) {

@@ -6,8 +6,7 @@
  * <ul>
  *   <li>A message is delivered at most once. A message that is returned as undeliverable was certainly not sent; any
  *       other may still be lost with its connection.
- *   <li>Messages of the same {@linkplain MessagePriority priority} to one peer arrive in order
- *       while the connection lasts.
+ *   <li>Small messages about keys arrive in order while the connection lasts. They overtake large ones.
  *   <li>Nothing blocks, and everything that can grow has a limit in {@link TransportBounds}.
  *   <li>Only nodes that have the cluster key are accepted, and with TLS only those with a certificate of the cluster.
  * </ul>
@@ -25,8 +24,7 @@
  * <h2>Urgent messages first</h2>
  *
  * <p>A ping that waits behind megabytes of data makes a busy node look dead, and a transfer can wait where a client
- * can't. So the queue to a peer has a lane for each priority. A batch takes messages between members first, then those
- * about keys, then transfers.
+ * can't. So the queue to a peer has several lanes, which {@link dev.gramme.protocol.link} explains.
  *
  * <p>The order is lost once the bytes are in the buffers of the operating systems, which hold megabytes. Therefore a
  * node limits what it hands to the socket. The peer answers the pings of the bridge in order, so the answers show how

@@ -56,6 +56,7 @@ final class ArchitectureRules {
             "antientropy",
             "tombstone",
             "membership",
+            "link",
             "deletion",
             "index",
             "catalogue",

@@ -4,6 +4,7 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
@@ -158,7 +159,12 @@ final class EffectRunner {
         if (known == null || understood == null) {
             process.undeliverable(send.to(), send.message());
         } else {
-            cluster.network().send(node.id(), send.to(), known, understood);
+            long deadlineNanos = send.deadlineNanos() == Effects.NO_DEADLINE
+                    ? Effects.NO_DEADLINE
+                    : cluster.timeline().nowNanos()
+                            + send.deadlineNanos()
+                            - node.now().nanos();
+            cluster.network().send(node.id(), send.to(), known, understood, deadlineNanos);
         }
     }
 

@@ -365,6 +365,7 @@ public final class NodeProcess {
             case IndexRequest request -> RequestIds.loopOf(request.id(), planes.size());
             case Message.Control ignored -> CONTROL;
             case ShardMessage about -> throw new IllegalArgumentException("no loop handles this message: " + about);
+            case Message.Fragment fragment -> throw new IllegalArgumentException("a fragment has left the network");
             case Message.Load load -> throw new IllegalArgumentException("no loop handles this message: " + load);
         };
     }

@@ -68,8 +68,8 @@ class SlowReaderTest {
             deaf.accept();
             deaf.answerPings(1);
             Node.soon().until(() -> node.to(SLOW).connected());
-            while (node.undelivered.isEmpty()) {
-                node.transport.send(SLOW, Node.carrying(1, new byte[VALUE_BYTES]));
+            for (int id = 1; node.undelivered.isEmpty(); id++) {
+                node.transport.send(SLOW, Node.carrying(id, new byte[VALUE_BYTES]));
             }
             PeerStatus status = node.to(SLOW);
             long handedOut = node.transport.counts().sentBytes.sum() / 3 * 4;

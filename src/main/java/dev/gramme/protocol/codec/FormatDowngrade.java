@@ -81,6 +81,7 @@ public final class FormatDowngrade {
             case Message.PartitionRequest m -> m;
             case Message.KeyReply m -> m;
             case Message.Control m -> m;
+            case Message.Fragment m -> m;
             case Message.Load m -> m;
             case IndexRequest m -> m;
             case ShardMessage m -> m;

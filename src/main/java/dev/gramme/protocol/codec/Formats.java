@@ -72,5 +72,8 @@ public final class Formats {
 
     public static final int ENDED_STREAMS = 15;
 
+    /** Fragments of large messages, and reports of progress. */
+    public static final int FRAGMENTS = 15;
+
     private Formats() {}
 }

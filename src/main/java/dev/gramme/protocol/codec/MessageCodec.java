@@ -85,6 +85,8 @@ public final class MessageCodec {
     static final int REPLIES = 42;
     private static final int INDEX_REQUEST = 43;
     private static final int INDEX_REPLY = 44;
+    private static final int FRAGMENT = 45;
+    private static final int PROGRESS = 46;
     private static final int SHARD = 50;
 
     /** Enough for nearly every message without values. */
@@ -179,6 +181,13 @@ public final class MessageCodec {
             case Message.Exchange m -> GossipCodec.writeExchange(out.u8(EXCHANGE), format, m);
             case Message.BucketTable m -> BucketTableAndRefusalCodec.writeBuckets(out.u8(BUCKET_TABLE), format, m);
             case Message.Refusal m -> BucketTableAndRefusalCodec.writeRefusal(out.u8(REFUSAL), m);
+            case Message.Fragment m ->
+                begin(out, FRAGMENT, m.number())
+                        .u8(m.lane())
+                        .count(m.totalBytes())
+                        .count(m.offset())
+                        .bytes(m.part());
+            case Message.Progress m -> begin(out, PROGRESS, m.id());
             case Message.LoadRequest m -> begin(out, LOAD_REQUEST, m.id());
             case Message.LoadReport m -> NodeLoad.write(begin(out, LOAD_REPORT, m.id()), m.load());
         }
@@ -263,6 +272,7 @@ public final class MessageCodec {
             case Message.Exchange m ->
                 SMALL_MESSAGE_BYTES + (m.buckets() == null ? 0 : m.buckets().sizeBytes());
             case Message.Control m -> SMALL_MESSAGE_BYTES;
+            case Message.Fragment m -> SMALL_MESSAGE_BYTES + m.part().size();
             case Message.Load m -> SMALL_MESSAGE_BYTES;
         };
     }
@@ -344,6 +354,14 @@ public final class MessageCodec {
             case EXCHANGE -> GossipCodec.readExchange(in, format);
             case BUCKET_TABLE -> BucketTableAndRefusalCodec.readBuckets(in, format);
             case REFUSAL -> BucketTableAndRefusalCodec.readRefusal(in);
+            case FRAGMENT ->
+                new Message.Fragment(
+                        in.varint("a message's number"),
+                        in.u8("a lane"),
+                        in.count("a message's size", Integer.MAX_VALUE),
+                        in.count("an offset", Integer.MAX_VALUE),
+                        in.bytes("a fragment"));
+            case PROGRESS -> new Message.Progress(readId(in));
             case LOAD_REQUEST -> new Message.LoadRequest(readId(in));
             case LOAD_REPORT -> new Message.LoadReport(readId(in), NodeLoad.read(in));
             default -> throw unsupported(format, type);

@@ -65,6 +65,8 @@ final class MessageFormats {
             case Message.Exchange m -> ofExchange(m);
             case Message.BucketTable m -> ofBuckets(m);
             case Message.Control m -> FIRST;
+            case Message.Fragment m -> Formats.FRAGMENTS;
+            case Message.Progress m -> Formats.FRAGMENTS;
             case Message.Load m -> Formats.LOADS;
             case Message.PullPartition m -> ofFences(m.purgedFence());
             case Message.PullKeys m -> FIRST;

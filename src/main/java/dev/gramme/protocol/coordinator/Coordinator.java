@@ -190,6 +190,15 @@ public final class Coordinator {
         }
     }
 
+    /** Tells the request with this id that its exchange with {@code node} is advancing, if it is in progress here. */
+    public void progressed(NodeId node, long request, EventContext event) {
+        Operation operation = operations.get(request);
+        if (operation != null) {
+            operation.progressed(node, event);
+            operations.stepped(operation);
+        }
+    }
+
     /** Tells the request with this id that a message of it did not arrive, if it is in progress here. */
     public void undeliverable(NodeId to, long request, EventContext event) {
         Operation operation = operations.get(request);

@@ -50,6 +50,9 @@ public abstract class Operation {
     /** Takes a reply, which may be late, duplicated, or of a kind that this operation does not wait for. */
     public void replied(NodeId from, Message.KeyReply reply, EventContext event) {}
 
+    /** Gives {@code node} more time: see {@link dev.gramme.protocol.core.Patience}. The deadline stays. */
+    public void progressed(NodeId node, EventContext event) {}
+
     /** Takes note that a message of this operation did not reach {@code to}. */
     public void undeliverable(NodeId to, EventContext event) {}
 

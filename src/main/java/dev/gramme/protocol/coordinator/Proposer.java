@@ -2,7 +2,6 @@ package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.PutOutcome;
-import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.core.EventContext;
 import org.jspecify.annotations.Nullable;
 
@@ -13,11 +12,6 @@ public interface Proposer {
      * further checks. Twice this time must be well below that for which a busy key remembers its requests.
      */
     int FRESH_MILLIS = 5_000;
-
-    /** Returns how much longer a busy node needs to change, send and store a value of this size than a small one. */
-    static long extraMillis(Bytes value) {
-        return 25L * (value.size() >> 16);
-    }
 
     /** Reads the key here if this node is an owner that can, and otherwise sends the read to the key's proposer. */
     void get(GetRequest.Requester requester, GetCommand command, EventContext event, CoordinatorContext context);

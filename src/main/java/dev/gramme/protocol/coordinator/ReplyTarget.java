@@ -4,6 +4,7 @@ import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.message.Message;
 import java.util.List;
@@ -13,6 +14,9 @@ import java.util.function.Consumer;
 /** The client or the peer that waits for a put's outcome. */
 public sealed interface ReplyTarget {
     void answer(PutOutcome outcome, EventContext event);
+
+    /** Says that the put is advancing, to a peer that would otherwise turn to another coordinator. */
+    default void progressed(EventContext event) {}
 
     /** Whether the answer may lead to gets of other keys. */
     default boolean getsOthersNext() {
@@ -41,6 +45,13 @@ public sealed interface ReplyTarget {
         public void answer(PutOutcome outcome, EventContext event) {
             event.out().send(node, new Message.CoordinatePutReply(id, outcome));
         }
+
+        @Override
+        public void progressed(EventContext event) {
+            if (event.cluster().view().understands(node, Formats.FRAGMENTS)) {
+                event.out().send(node, new Message.Progress(id));
+            }
+        }
     }
 
     /** Those who wait for changes that share a version. */
@@ -48,6 +59,11 @@ public sealed interface ReplyTarget {
         @Override
         public void answer(PutOutcome outcome, EventContext event) {
             targets.forEach(target -> target.answer(outcome, event));
+        }
+
+        @Override
+        public void progressed(EventContext event) {
+            targets.forEach(target -> target.progressed(event));
         }
     }
 

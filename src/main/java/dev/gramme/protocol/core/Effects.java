@@ -12,8 +12,15 @@ import java.util.List;
 
 /** Collects the effects that a state machine asks for. They are carried out after it has handled its event. */
 public interface Effects {
+    long NO_DEADLINE = Long.MAX_VALUE;
+
     /** Sends a message, which may be lost. */
-    void send(NodeId to, Message message);
+    default void send(NodeId to, Message message) {
+        send(to, message, NO_DEADLINE);
+    }
+
+    /** Sends a message that is of no use after its deadline. If it is still queued then, it is undeliverable. */
+    void send(NodeId to, Message message, long deadlineNanos);
 
     /**
      * Makes the mutations visible at once, and durable soon.

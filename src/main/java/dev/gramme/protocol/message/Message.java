@@ -7,6 +7,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import java.util.List;
@@ -22,6 +23,7 @@ public sealed interface Message
                 Message.PartitionRequest,
                 Message.Control,
                 Message.Load,
+                Message.Fragment,
                 IndexRequest,
                 ShardMessage {
 
@@ -37,6 +39,7 @@ public sealed interface Message
             permits CoordinatePutReply,
                     ReplicaPutReply,
                     Outdated,
+                    Progress,
                     ReplicaGetReply,
                     Vote,
                     StatesPage,
@@ -69,6 +72,17 @@ public sealed interface Message
 
     /** A message about the load of a node, which no loop handles. */
     sealed interface Load extends Message {}
+
+    /**
+     * A part of a large encoded message. The transport joins the parts, so no loop sees one.
+     *
+     * @param number the same in all parts of one message
+     * @param lane of the sender's queue
+     */
+    record Fragment(long number, int lane, int totalBytes, int offset, Bytes part) implements Message {}
+
+    /** Says that a request is advancing, so repeating it would only add load. The real reply follows. */
+    record Progress(long id) implements KeyReply {}
 
     /** Writes of records beneath one key, which the receiver stores together. */
     record Requests(List<KeyRequest> all) implements KeyRequest {

@@ -52,6 +52,7 @@ record DataMessageHandler(
                 coordinator.together(() -> replies.all().forEach(each -> received(from, each, context, out)));
             case ListReply.Dots last
             when last.id() == ListReply.Dots.FAREWELL -> replica.heardFarewell(from, last, context);
+            case Message.Progress progress -> coordinator.progressed(from, progress.id(), context);
             case Message.KeyReply reply -> replied(from, reply, context, out);
             case ListRequest request -> {
                 boolean isAdmitted = ringAccess.admits(from, context.cluster().view());
@@ -66,6 +67,7 @@ record DataMessageHandler(
             case ShardMessage.Flush flush -> notices.flush(from, flush, context);
             case ShardMessage about -> throw misrouted(about);
             case Message.Control control -> throw misrouted(control);
+            case Message.Fragment fragment -> throw misrouted(fragment);
             case Message.Load load -> throw misrouted(load);
         }
     }
@@ -116,6 +118,7 @@ record DataMessageHandler(
                 // The receiver notices by its own deadline.
             }
             case Message.Control control -> throw misrouted(control);
+            case Message.Fragment fragment -> throw misrouted(fragment);
             case Message.Load load -> throw misrouted(load);
         }
     }

@@ -10,6 +10,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.KeyLock;
+import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.ExchangeReport;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
@@ -36,8 +37,12 @@ public sealed interface Effect {
     /** Only from data planes. */
     sealed interface OfData extends Effect {}
 
-    /** Send a message, without waiting. */
-    record Send(NodeId to, Message message) implements Effect {}
+    /** Send a message, without waiting. It is undeliverable if it is still queued at its deadline. */
+    record Send(NodeId to, Message message, long deadlineNanos) implements Effect {
+        public Send(NodeId to, Message message) {
+            this(to, message, Effects.NO_DEADLINE);
+        }
+    }
 
     /**
      * Make these mutations visible at once and durable soon. {@link Event.Persisted} or {@link Event.PersistFailed}

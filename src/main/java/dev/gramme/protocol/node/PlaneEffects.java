@@ -53,8 +53,8 @@ public final class PlaneEffects implements Effects {
     }
 
     @Override
-    public void send(NodeId to, Message message) {
-        effects.add(new Effect.Send(to, message));
+    public void send(NodeId to, Message message, long deadlineNanos) {
+        effects.add(new Effect.Send(to, message, deadlineNanos));
     }
 
     @Override

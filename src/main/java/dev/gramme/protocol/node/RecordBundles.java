@@ -46,6 +46,7 @@ final class RecordBundles {
         List<Effect> bundled = new ArrayList<>();
         List<Effect.Persist> writes = new ArrayList<>();
         Map<Destination, List<Message.KeyRequest>> requests = new LinkedHashMap<>();
+        long lastDeadline = Long.MIN_VALUE;
         Map<NodeId, List<Message.KeyReply>> replies = new LinkedHashMap<>();
         for (Effect effect : effects) {
             Key record = recordOf(effect);
@@ -55,18 +56,21 @@ final class RecordBundles {
                     join(writes, bundled);
                 }
                 writes.add(write);
-            } else if (record != null && effect instanceof Effect.Send(NodeId to, Message.KeyRequest request)) {
+            } else if (record != null
+                    && effect instanceof Effect.Send(NodeId to, Message.KeyRequest request, long deadline)) {
                 requests.computeIfAbsent(
                                 new Destination(to, record.bucket(), record.name()), first -> new ArrayList<>())
                         .add(request);
-            } else if (withReplies && effect instanceof Effect.Send(NodeId to, Message.KeyReply reply)) {
+                lastDeadline = Math.max(lastDeadline, deadline);
+            } else if (withReplies && effect instanceof Effect.Send(NodeId to, Message.KeyReply reply, long deadline)) {
                 replies.computeIfAbsent(to, first -> new ArrayList<>()).add(reply);
             } else {
                 bundled.add(effect);
             }
         }
         join(writes, bundled);
-        requests.forEach((to, all) -> send(to.node(), all, bundled));
+        long deadlineNanos = lastDeadline;
+        requests.forEach((to, all) -> send(to.node(), all, deadlineNanos, bundled));
         replies.forEach((to, all) ->
                 bundled.add(new Effect.Send(to, all.size() == 1 ? all.getFirst() : new Message.Replies(all))));
         return bundled;
@@ -120,14 +124,15 @@ final class RecordBundles {
         writes.clear();
     }
 
-    private static void send(NodeId to, List<Message.KeyRequest> requests, List<Effect> effects) {
+    private static void send(NodeId to, List<Message.KeyRequest> requests, long deadlineNanos, List<Effect> effects) {
         for (int from = 0, end = 0; from < requests.size(); from = end) {
             long bytes = MessageCodec.sizeHint(requests.get(end++));
             while (end < requests.size() && (bytes += MessageCodec.sizeHint(requests.get(end))) <= MAX_MESSAGE_BYTES) {
                 end++;
             }
             List<Message.KeyRequest> part = List.copyOf(requests.subList(from, end));
-            effects.add(new Effect.Send(to, part.size() == 1 ? part.getFirst() : new Message.Requests(part)));
+            effects.add(new Effect.Send(
+                    to, part.size() == 1 ? part.getFirst() : new Message.Requests(part), deadlineNanos));
         }
     }
 }

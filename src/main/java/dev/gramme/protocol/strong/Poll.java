@@ -48,11 +48,11 @@ final class Poll {
     }
 
     /** Sends the request to the other owners that have not voted. A repeated request gets the same vote. */
-    void send(EventContext event) {
+    void send(long deadlineNanos, EventContext event) {
         passOverDownOwners(event.cluster().view());
         for (NodeId owner : majority.owners()) {
             if (!owner.equals(self) && !granted.contains(owner) && !refusing.containsKey(owner)) {
-                event.out().send(owner, request);
+                event.out().send(owner, request, deadlineNanos);
             }
         }
     }

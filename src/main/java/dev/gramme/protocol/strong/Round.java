@@ -7,12 +7,13 @@ import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
-import dev.gramme.protocol.coordinator.Proposer;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Patience;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -155,8 +156,7 @@ final class Round extends Operation {
 
     /** Votes, and only then asks the others. Returns whether this node has granted the request. */
     private boolean ask(Majority majority, VoteRequest request, Ballot ballot, VersionSet own, EventContext event) {
-        slowMillis = Proposer.extraMillis(Decision.versionOf(own).content().value())
-                + 2L * event.cluster().sites().roundTripMillis();
+        slowMillis = Patience.millis(2L * event.cluster().sites().roundTripMillis(), StateCodec.sizeHint(own));
         Acceptor.Cast cast = acceptor.vote(context.self(), request, event);
         Vote vote = cast.vote();
         if (vote.isOutbid()) {
@@ -175,7 +175,7 @@ final class Round extends Operation {
         repeatNanos = event.nanosIn(slowMillis + repeatMillis);
         // A new ballot always changes the state, so there is a write to wait for.
         event.out().await(Objects.requireNonNull(cast.token()), new OwnVote(asked, vote));
-        asked.send(event);
+        asked.send(lastDeadlineNanos(), event);
         return true;
     }
 
@@ -210,6 +210,19 @@ final class Round extends Operation {
             poll.add(from, vote);
             advance(event);
         }
+    }
+
+    @Override
+    public void progressed(NodeId node, EventContext event) {
+        if (poll != null) {
+            repeatNanos = Math.max(
+                    repeatNanos, event.nanosIn(slowMillis + context.limits().replicaTimeoutMillis()));
+            writes.forEach(write -> write.reportProgress(event));
+        }
+    }
+
+    private long lastDeadlineNanos() {
+        return writes.stream().mapToLong(StrongWrite::deadlineNanos).max().orElse(NEVER);
     }
 
     @Override
@@ -253,7 +266,7 @@ final class Round extends Operation {
         } else if (isDue) {
             repeatMillis = Math.min(2 * repeatMillis, context.limits().replicaTimeoutMillis());
             repeatNanos = event.nanosIn(slowMillis + repeatMillis);
-            asked.send(event);
+            asked.send(lastDeadlineNanos(), event);
         }
     }
 

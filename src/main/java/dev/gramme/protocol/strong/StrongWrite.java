@@ -86,6 +86,17 @@ final class StrongWrite extends Operation {
         return request.replyTarget().getsOthersNext();
     }
 
+    long deadlineNanos() {
+        return request.deadlineNanos();
+    }
+
+    /** Tells the node that has forwarded the command that its round is advancing. */
+    void reportProgress(EventContext event) {
+        if (!answered) {
+            request.replyTarget().progressed(event);
+        }
+    }
+
     void proposed() {
         mayHaveActed = true;
     }

@@ -300,7 +300,7 @@ public final class DataLoop implements AutoCloseable {
 
     private void carryOut(Effect effect) {
         switch (effect) {
-            case Effect.Send send -> environment.bridge().send(send.to(), send.message());
+            case Effect.Send send -> environment.bridge().send(send.to(), send.message(), send.deadlineNanos());
             case Effect.Persist persist ->
                 storage.persist(persist.mutations(), outcome -> persisted(persist.token(), outcome));
             case Effect.PutDone done -> answer(done.request(), done.outcome());

@@ -28,6 +28,7 @@ public record MessageRouter(DataLoops loops, ControlLoop control, LoadReports lo
             case ShardMessage.Flush flush -> loops.all().forEach(loop -> loop.offer(new Event.Received(from, flush)));
             case ShardMessage about -> changes.received(from, about);
             case Message.Control ignored -> control.offer(new Event.Received(from, message), message);
+            case Message.Fragment fragment -> throw new IllegalArgumentException("a fragment has left the transport");
             case Message.Load load -> loadReports.received(from, load);
         }
     }
@@ -46,6 +47,7 @@ public record MessageRouter(DataLoops loops, ControlLoop control, LoadReports lo
                 // The node that asked notices by its own deadline, and asks again if it needs to.
             }
             case Message.Control ignored -> control.offer(new Event.Undeliverable(to, message), message);
+            case Message.Fragment fragment -> throw new IllegalArgumentException("a fragment has left the transport");
             case Message.Load load -> loadReports.undeliverable(load);
         }
     }

@@ -75,7 +75,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates random messages of every type, with small and extreme values, from a seed. */
 final class RandomMessages {
-    static final int TYPES = 44;
+    static final int TYPES = 46;
 
     private final RandomGenerator random;
 
@@ -196,6 +196,8 @@ final class RandomMessages {
                         new Message.ReplicaPut(number(), first, state(), nodeOrNone(), fence()),
                         new Message.ReplicaPut(number(), second, state(), null, 0)));
             }
+            case 45 -> new Message.Fragment(number(), random.nextInt(5), count(), count(), Bytes.utf8(text()));
+            case 44 -> new Message.Progress(number());
             case 43 -> aboutShard();
             case 42 ->
                 new IndexRequest(

@@ -19,6 +19,11 @@ public interface PartialEffects extends Effects {
     }
 
     @Override
+    default void send(NodeId to, Message message, long deadlineNanos) {
+        send(to, message);
+    }
+
+    @Override
     default void send(NodeId to, Message message) {
         throw unexpected("message " + message);
     }

@@ -91,7 +91,7 @@ class FailedPersistTest {
     private static List<ReplicaStatus> repliesOf(List<Effect> effects) {
         List<ReplicaStatus> statuses = new ArrayList<>();
         for (Effect effect : effects) {
-            if (effect instanceof Effect.Send(NodeId to, Message.ReplicaPutReply reply)) {
+            if (effect instanceof Effect.Send(NodeId to, Message.ReplicaPutReply reply, long deadline)) {
                 statuses.add(reply.status());
             }
         }

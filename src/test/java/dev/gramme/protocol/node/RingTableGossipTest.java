@@ -59,7 +59,8 @@ class RingTableGossipTest {
     private static long tables(ControlCluster cluster) {
         return cluster.running().stream()
                 .flatMap(process -> process.effects.stream())
-                .filter(e -> e instanceof Effect.Send(NodeId to, Message.Exchange exchange) && exchange.ring() != null)
+                .filter(e -> e instanceof Effect.Send(NodeId to, Message.Exchange exchange, long deadline)
+                        && exchange.ring() != null)
                 .count();
     }
 }

@@ -75,7 +75,7 @@ class StaleRequestGuardTest {
     }
 
     private static Object outcome(Effect effect) {
-        if (effect instanceof Effect.Send(NodeId to, Message.CoordinatePutReply reply)) {
+        if (effect instanceof Effect.Send(NodeId to, Message.CoordinatePutReply reply, long deadline)) {
             return reply.outcome();
         }
         return effect instanceof Effect.PutDone done ? done.outcome() : effect;

@@ -83,7 +83,7 @@ class ChangesDelayTest {
     }
 
     private static boolean isForStream(Effect effect) {
-        return effect instanceof Effect.Send(NodeId to, ShardMessage.Changed notices)
+        return effect instanceof Effect.Send(NodeId to, ShardMessage.Changed notices, long deadline)
                 || (effect instanceof Effect.Persist(long token, List<Mutation> record)
                         && record.stream().anyMatch(Mutation.SetPendingUpdate.class::isInstance));
     }

@@ -29,7 +29,7 @@ public final class AntiEntropyMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
-                    .filter(e -> !(e instanceof Effect.Send(NodeId to, RepairRequest request)))
+                    .filter(e -> !(e instanceof Effect.Send(NodeId to, RepairRequest request, long deadline)))
                     .toList();
         }
     }
@@ -192,7 +192,7 @@ public final class AntiEntropyMutants {
             }
             return effects.stream()
                     .filter(e -> !(e instanceof Effect.Persist)
-                            && !(e instanceof Effect.Send(NodeId to, Message.ReplicaPut put)))
+                            && !(e instanceof Effect.Send(NodeId to, Message.ReplicaPut put, long deadline)))
                     .toList();
         }
     }

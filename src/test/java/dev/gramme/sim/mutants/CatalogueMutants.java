@@ -92,7 +92,7 @@ final class CatalogueMutants {
         }
 
         private static Effect withBuckets(Effect effect, Message.BucketTable table) {
-            return effect instanceof Effect.Send(NodeId to, Message.Exchange m)
+            return effect instanceof Effect.Send(NodeId to, Message.Exchange m, long deadline)
                     ? new Effect.Send(
                             to,
                             new Message.Exchange(

@@ -72,7 +72,7 @@ final class ChangeMutants {
                     }
                 }
                 changed.add(
-                        effect instanceof Effect.Send(NodeId to, ShardMessage.Changed all)
+                        effect instanceof Effect.Send(NodeId to, ShardMessage.Changed all, long deadline)
                                 ? filtered(self, to, all)
                                 : effect);
             }
@@ -171,7 +171,7 @@ final class ChangeMutants {
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             List<Effect> all = new ArrayList<>(effects);
             for (Effect effect : effects) {
-                if (effect instanceof Effect.Send(NodeId to, ShardMessage.Changed changed)) {
+                if (effect instanceof Effect.Send(NodeId to, ShardMessage.Changed changed, long deadline)) {
                     all.add(delivered(self, changed));
                 }
             }

@@ -65,7 +65,7 @@ final class ExpiryMutants {
 
     private static List<Effect> withExpiry(List<Effect> effects, LongUnaryOperator change) {
         return effects.stream()
-                .map(effect -> effect instanceof Effect.Send(NodeId to, Message.ReplicaPut put)
+                .map(effect -> effect instanceof Effect.Send(NodeId to, Message.ReplicaPut put, long deadline)
                         ? (Effect) new Effect.Send(
                                 to,
                                 new Message.ReplicaPut(

@@ -24,7 +24,7 @@ final class IndexMutants {
 
     private static List<Effect> withItems(List<Effect> effects, UnaryOperator<IndexRequest.Item> change) {
         return effects.stream()
-                .map(effect -> effect instanceof Effect.Send(NodeId to, IndexRequest request)
+                .map(effect -> effect instanceof Effect.Send(NodeId to, IndexRequest request, long deadline)
                         ? new Effect.Send(
                                 to,
                                 new IndexRequest(

@@ -53,7 +53,7 @@ final class RecordMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             return effects.stream()
-                    .flatMap(effect -> effect instanceof Effect.Send(NodeId to, Message.Requests bundle)
+                    .flatMap(effect -> effect instanceof Effect.Send(NodeId to, Message.Requests bundle, long deadline)
                             ? bundle.all().stream().<Effect>map(request -> new Effect.Send(to, request))
                             : Stream.of(effect))
                     .toList();

@@ -61,7 +61,7 @@ final class ReplicaMutants {
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             List<Effect> changed = new ArrayList<>();
             for (Effect effect : effects) {
-                if (effect instanceof Effect.Send(NodeId to, Message.ReplicaPut put)
+                if (effect instanceof Effect.Send(NodeId to, Message.ReplicaPut put, long deadline)
                         && put.state().siblings().size() > 1) {
                     Version last = put.state().siblings().getLast();
                     VersionSet delta = new VersionSet(put.state().context(), List.of(last));
@@ -82,12 +82,12 @@ final class ReplicaMutants {
             List<Effect> changed = mapStates(
                     effects, set -> new Mutation.SetState(set.partition(), set.key(), forgotten(set.state())));
             changed.replaceAll(effect -> switch (effect) {
-                case Effect.Send(NodeId to, Message.ReplicaPut put) ->
+                case Effect.Send(NodeId to, Message.ReplicaPut put, long deadline) ->
                     new Effect.Send(
                             to,
                             new Message.ReplicaPut(
                                     put.id(), put.key(), forgotten(put.state()), put.hintFor(), put.fence()));
-                case Effect.Send(NodeId to, Message.ReplicaGetReply reply) ->
+                case Effect.Send(NodeId to, Message.ReplicaGetReply reply, long deadline) ->
                     new Effect.Send(
                             to,
                             new Message.ReplicaGetReply(

@@ -137,7 +137,7 @@ final class RingChangeMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             for (Effect effect : effects) {
-                if (effect instanceof Effect.Send(NodeId to, Message.PullPartition pull)) {
+                if (effect instanceof Effect.Send(NodeId to, Message.PullPartition pull, long deadline)) {
                     pulls.put(pull.id(), new Event.PartitionReceived(pull.proposal(), pull.partition(), 0, 0));
                 }
             }

@@ -100,7 +100,7 @@ final class SiteMutants {
         }
 
         private Effect redirected(NodeId self, Effect effect) {
-            if (!(effect instanceof Effect.Send(NodeId to, Message.CoordinatePut put))
+            if (!(effect instanceof Effect.Send(NodeId to, Message.CoordinatePut put, long deadline))
                     || put.command().options().quorum() != Quorum.LOCAL) {
                 return effect;
             }
@@ -131,7 +131,7 @@ final class SiteMutants {
         @Override
         public List<Effect> effects(NodeId self, Event cause, List<Effect> effects) {
             for (Effect effect : effects) {
-                if (effect instanceof Effect.Send(NodeId to, Message.PullPartition pull)
+                if (effect instanceof Effect.Send(NodeId to, Message.PullPartition pull, long deadline)
                         && ignores(
                                 self,
                                 to,

@@ -81,6 +81,11 @@ public final class SimNetwork {
     /** Messages on stalled connections, in the order of their arrival. */
     private final List<StalledMessage> stalledMessages = new ArrayList<>();
 
+    /** By sender and by the receiver's address; empty unless the bandwidth is limited. */
+    private final SortedMap<NodeId, SortedMap<String, SlowLink>> slowLinks = new TreeMap<>();
+
+    private long bytesPerSecond;
+    private long sentBytes;
     private NetworkConditions conditions = NetworkConditions.GOOD;
 
     private ToLongBiFunction<NodeId, NodeId> distanceNanos = (from, to) -> 0;
@@ -105,6 +110,32 @@ public final class SimNetwork {
     /** Sets the links that lose each version for a replica, and nothing else. */
     public void loseVersions(BiPredicate<NodeId, NodeId> links) {
         losesVersions = links;
+    }
+
+    /** Gives each link this bandwidth in each direction, for the rest of the run. */
+    public void limitBandwidth(long bytesPerSecond) {
+        this.bytesPerSecond = bytesPerSecond;
+    }
+
+    /** Returns the size of all messages that have left their senders. */
+    public long sentBytes() {
+        return sentBytes;
+    }
+
+    /** Returns the size of the messages that wait at this node for a slow link. */
+    public long queuedBytes(NodeId node) {
+        return slowLinksOf(node).values().stream()
+                .mapToLong(SlowLink::queuedBytes)
+                .sum();
+    }
+
+    /** Drops the messages that a process has queued. */
+    public void processEnded(NodeId node) {
+        slowLinksOf(node).values().forEach(SlowLink::senderEnded);
+    }
+
+    private SortedMap<String, SlowLink> slowLinksOf(NodeId node) {
+        return slowLinks.computeIfAbsent(node, first -> new TreeMap<>());
     }
 
     public NetworkConditions conditions() {
@@ -145,9 +176,24 @@ public final class SimNetwork {
      * Sends a message to a node whose id the sender knows.
      *
      * @param address where the sender believes the node to be; the message is undeliverable if the node is elsewhere
+     * @param deadlineNanos on the timeline
      */
-    public void send(NodeId from, NodeId to, String address, Message message) {
+    public void send(NodeId from, NodeId to, String address, Message message, long deadlineNanos) {
+        if (bytesPerSecond == 0) {
+            depart(from, to, address, message);
+            return;
+        }
+        slowLinksOf(from)
+                .computeIfAbsent(
+                        address,
+                        first -> new SlowLink(
+                                timeline, bytesPerSecond, host(from), to, whole -> depart(from, to, address, whole)))
+                .send(message, deadlineNanos);
+    }
+
+    private void depart(NodeId from, NodeId to, String address, Message message) {
         Bytes bytes = MessageCodec.encode(message);
+        sentBytes += bytes.size();
         trace.note(
                 timeline.nowNanos(),
                 Arrays.hashCode(bytes.array()) * 31L + from.hashCode() * 17L + to.hashCode(),
@@ -169,7 +215,7 @@ public final class SimNetwork {
     public void contact(NodeId from, String address, Message message) {
         for (NodeId to : hosts.keySet()) {
             if (!to.equals(from) && host(to).isUp() && host(to).address().equals(address)) {
-                send(from, to, address, message);
+                depart(from, to, address, message);
             }
         }
     }

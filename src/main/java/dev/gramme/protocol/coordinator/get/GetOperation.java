@@ -157,7 +157,7 @@ public final class GetOperation extends Operation {
             ownDigest = context.local().digestOf(partition, own.state());
         }
         long ring = event.cluster().strictRing(request.strictRing(), node);
-        event.out().send(node, new Message.ReplicaGet(id, request.key(), ownDigest, ring));
+        event.out().send(node, new Message.ReplicaGet(id, request.key(), ownDigest, ring), deadlineNanos);
     }
 
     private void armHedge(EventContext event) {
@@ -204,6 +204,11 @@ public final class GetOperation extends Operation {
         }
         VersionSet state = reply.unchanged() && own != null ? own.state() : reply.state();
         attempts.read(attempt, new ReadResult(state, reply.hinted(), incomplete, reply.fence()), event);
+    }
+
+    @Override
+    public void progressed(NodeId node, EventContext event) {
+        timers.postpone(event.nanos());
     }
 
     @Override

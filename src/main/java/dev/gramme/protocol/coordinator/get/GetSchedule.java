@@ -82,6 +82,12 @@ final class GetSchedule {
         repeatNanos = nowNanos + repeatGapNanos;
     }
 
+    /** A large answer is on its way, so a further request would only fetch it twice. */
+    void postpone(long nowNanos) {
+        hedgeNanos = Math.max(hedgeNanos, nowNanos + repeatGapNanos);
+        repeatNanos = Math.max(repeatNanos, nowNanos + repeatGapNanos);
+    }
+
     /** The get is answered and asks no replica any more. */
     void stop() {
         hedgeNanos = Operation.NEVER;

@@ -187,7 +187,7 @@ public final class ListOperation extends Operation {
             take(node, context.local().list(request, event), event);
         } else if (event.cluster().view().mayAnswer(node)) {
             waiting.add(node);
-            event.out().send(node, request);
+            event.out().send(node, request, deadlineNanos);
         }
     }
 
@@ -218,6 +218,11 @@ public final class ListOperation extends Operation {
             }
             default -> isAnyBuildingIndex |= reply.status() == ReplicaStatus.OVERLOADED;
         }
+    }
+
+    @Override
+    public void progressed(NodeId node, EventContext event) {
+        askAgainNanos = event.nanos() + patienceNanos;
     }
 
     @Override

@@ -18,6 +18,7 @@ import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Patience;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
@@ -137,17 +138,18 @@ public final class ForwardedPut extends Operation {
         if (request.isRead()) {
             return 3L * limits.hedgeCapMillis();
         }
-        if (!request.isStrong()) {
+        if (request.key().isRecord() && !request.isStrong()) {
+            // The records of a batch must turn to the next coordinator together, whatever their sizes.
             return 3L * limits.replicaTimeoutMillis();
         }
-        // A second proposer would only get in the way of one that works on a large value.
+        // A second coordinator would only get in the way of one that works on a large value.
         Bytes value = switch (command.action()) {
             case Action.Put put -> put.content().value();
             case Action.ItemChange item -> item.write();
             case Action.Patch patch -> patch.change();
             case Action.Repeatable other -> CommandCodec.contentOf(other).value();
         };
-        return limits.replicaTimeoutMillis() + Proposer.extraMillis(value);
+        return Patience.millis((request.isStrong() ? 1L : 3L) * limits.replicaTimeoutMillis(), value.size());
     }
 
     /**
@@ -172,7 +174,24 @@ public final class ForwardedPut extends Operation {
         context.latency().sent(candidate);
         PutCommand rest = command.withTimeoutMillis((int) leftMillis);
         long runId = event.cluster().view().runId(candidate);
-        event.out().send(candidate, new Message.CoordinatePut(id, rest, fence, runId));
+        event.out().send(candidate, new Message.CoordinatePut(id, rest, fence, runId), lastSendNanos());
+    }
+
+    /** A strong write must not wait in a queue until its key has forgotten an earlier copy. */
+    private long lastSendNanos() {
+        return command.action() instanceof Action.Repeatable
+                ? request.deadlineNanos()
+                : Math.min(request.deadlineNanos(), lateNanos);
+    }
+
+    @Override
+    public void progressed(NodeId node, EventContext event) {
+        if (silent.contains(node)) {
+            long millis = Math.max(patienceMillis(), context.limits().replicaTimeoutMillis());
+            retryNanos = Math.max(
+                    retryNanos,
+                    event.nanosIn(millis + farMillis(node, event.cluster().sites())));
+        }
     }
 
     @Override

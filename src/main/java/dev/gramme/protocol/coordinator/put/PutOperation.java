@@ -174,6 +174,22 @@ final class PutOperation extends Operation implements WriteWaiter {
         };
     }
 
+    @Override
+    public void progressed(NodeId node, EventContext event) {
+        for (WriteAttempt attempt : attempts) {
+            if (attempt.node.equals(node) && attempt.state == State.WAITING) {
+                sender.startTimer(attempt, event);
+            }
+        }
+        if (!isAnswered) {
+            request.replyTarget().progressed(event);
+        }
+    }
+
+    long deadlineNanos() {
+        return request.deadlineNanos();
+    }
+
     /** Nothing was sent. The connection may be missing or its queue full for a moment only. */
     @Override
     public void undeliverable(NodeId to, EventContext event) {

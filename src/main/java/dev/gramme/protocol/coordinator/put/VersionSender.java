@@ -3,10 +3,12 @@ package dev.gramme.protocol.coordinator.put;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.put.WriteAttempt.State;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.Patience;
 import dev.gramme.protocol.message.Message;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -47,9 +49,15 @@ final class VersionSender {
         }
         // A further request to the same node has an id of its own, so that the replies can be told apart.
         attempt.id = isFirstAtNode ? put.id : context.operations().furtherId(put, event);
-        attempt.dueNanos = event.nanosIn(context.limits().replicaTimeoutMillis()
-                + event.cluster().sites().extraMillis(attempt.node));
+        startTimer(attempt, event);
         send(attempt, State.WAITING, event);
+    }
+
+    /** Sets when the node is late. The records of a batch must be late together, so their sizes do not count. */
+    void startTimer(WriteAttempt attempt, EventContext event) {
+        int millis = context.limits().replicaTimeoutMillis()
+                + event.cluster().sites().extraMillis(attempt.node);
+        attempt.dueNanos = event.nanosIn(Patience.millis(millis, key.isRecord() ? 0 : StateCodec.sizeHint(state)));
     }
 
     /** Returns the token of the write; 0 if nothing was written. */
@@ -74,7 +82,7 @@ final class VersionSender {
         }
         attempt.state = next;
         context.latency().sent(attempt.node);
-        event.out().send(attempt.node, message);
+        event.out().send(attempt.node, message, put.deadlineNanos());
     }
 
     /** Takes the result of a request to another node. A second copy of "not yet" changes nothing. */

@@ -68,7 +68,7 @@ public final class ForegroundLatency {
                 observe(LatencySignal.PUTS, requests.remove(put.request()), nowNanos);
             } else if (effect instanceof Effect.GetDone get) {
                 observe(LatencySignal.GETS, requests.remove(get.request()), nowNanos);
-            } else if (effect instanceof Effect.Send(NodeId to, Message.ReplicaPutReply reply)) {
+            } else if (effect instanceof Effect.Send(NodeId to, Message.ReplicaPutReply reply, long deadline)) {
                 observe(LatencySignal.REPLICA_WRITES, writes.remove(new FromPeer(to, reply.id())), nowNanos);
             }
         }

@@ -105,7 +105,7 @@ class LateForwardedPutsTest {
 
     private static <T extends PutOutcome> List<T> outcomes(List<Effect> effects, Class<T> kind) {
         return effects.stream()
-                .map(effect -> effect instanceof Effect.Send(NodeId to, Message.CoordinatePutReply reply)
+                .map(effect -> effect instanceof Effect.Send(NodeId to, Message.CoordinatePutReply reply, long deadline)
                         ? reply.outcome()
                         : effect)
                 .filter(kind::isInstance)

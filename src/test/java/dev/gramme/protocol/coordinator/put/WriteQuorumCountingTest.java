@@ -71,7 +71,7 @@ class WriteQuorumCountingTest {
                 .findFirst()
                 .orElseThrow();
         long id = begun.stream()
-                .filter(e -> e instanceof Effect.Send(NodeId to, Message.ReplicaPut put))
+                .filter(e -> e instanceof Effect.Send(NodeId to, Message.ReplicaPut put, long deadline))
                 .mapToLong(e -> ((Message.ReplicaPut) ((Effect.Send) e).message()).id())
                 .findFirst()
                 .orElseThrow();
@@ -107,7 +107,7 @@ class WriteQuorumCountingTest {
     private static List<PutOutcome> answersOf(List<Effect> effects) {
         List<PutOutcome> outcomes = new ArrayList<>();
         for (Effect effect : effects) {
-            if (effect instanceof Effect.Send(NodeId to, Message.CoordinatePutReply reply)) {
+            if (effect instanceof Effect.Send(NodeId to, Message.CoordinatePutReply reply, long deadline)) {
                 outcomes.add(reply.outcome());
             }
         }

@@ -1,0 +1,51 @@
+package dev.gramme.protocol.link;
+
+import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.message.ListRequest;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ShardMessage;
+import dev.gramme.protocol.message.TreeReply;
+
+/** The lanes of a {@link SendQueue}, the most urgent first. The order of the constants is part of the format. */
+enum Lane {
+    /** Messages between members. A ping that waits behind data makes a busy node look dead. */
+    MEMBERS(0),
+    /** Requests and replies about keys, for which clients wait. */
+    SMALL(0),
+    MEDIUM(1),
+    LARGE(3),
+    /** Transfers to new owners, and exchanges. No client waits for them. */
+    TRANSFERS(7);
+
+    static final int MAX_SMALL_BYTES = 8 << 10;
+    static final int MAX_MEDIUM_BYTES = 128 << 10;
+
+    /** After so many batches in a row without its waiting messages, the lane comes first; 0 if it needs no such turn. */
+    final int maxSkips;
+
+    Lane(int maxSkips) {
+        this.maxSkips = maxSkips;
+    }
+
+    static Lane of(Message message, int sizeBytes) {
+        Lane bySize = sizeBytes <= MAX_SMALL_BYTES ? SMALL : sizeBytes <= MAX_MEDIUM_BYTES ? MEDIUM : LARGE;
+        return switch (message) {
+            case Message.Control m -> MEMBERS;
+            case Message.Load m -> bySize;
+            case Message.StatesPage m -> TRANSFERS;
+            case TreeReply m -> TRANSFERS;
+            case ListRequest m -> bySize;
+            case IndexRequest m -> bySize;
+            case ShardMessage m -> bySize;
+            case Message.PartitionRequest m -> TRANSFERS;
+            case Message.KeyReply m -> bySize;
+            case Message.KeyRequest m -> bySize;
+            case Message.Fragment m -> throw new IllegalArgumentException("only the queue makes fragments");
+        };
+    }
+
+    /** Whether messages may wait here for long on a slow link. */
+    boolean isBulk() {
+        return maxSkips > 0;
+    }
+}

@@ -1,0 +1,249 @@
+package dev.gramme.protocol.link;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.core.Effects;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.VoteRequest;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The encoded messages that wait for the link to one node. The package description has the rules. Messages in one lane
+ * keep their order, and so do the writes of one key. Not thread-safe.
+ */
+public final class SendQueue {
+    /** The limit for messages between members, which are few and small. */
+    public static final long MAX_CONTROL_BYTES = 1 << 20;
+
+    /** How often the bulk lanes are inspected. A message is reported at every second inspection. */
+    static final long INSPECTION_NANOS = 100 * EventContext.NANOS_PER_MILLI;
+
+    /** Covers the length before each message of a batch, and the header of a fragment. */
+    private static final int OVERHEAD_BYTES = 32;
+
+    private static final List<Lane> LANES = List.of(Lane.values());
+
+    /**
+     * The result of one turn.
+     *
+     * @param encoded the messages and fragments for one frame; may be empty
+     * @param expired messages to return to their senders as undeliverable
+     * @param progress reports about this node's own requests, to be handled as if the other node had sent them
+     */
+    public record Turn(List<Bytes> encoded, List<Message> expired, List<Message.KeyReply> progress) {}
+
+    private static final class Waiting {
+        final ArrayDeque<QueuedMessage> messages = new ArrayDeque<>();
+        long bytes;
+        int skips;
+    }
+
+    private final long maxBytes;
+    private final Waiting[] lanes = new Waiting[LANES.size()];
+
+    /** The latest message in a bulk lane, by request and by the key that it writes. Used only for lookups. */
+    private final Map<Long, QueuedMessage> bulkByRequest = new HashMap<>();
+
+    private final Map<Key, QueuedMessage> bulkByKey = new HashMap<>();
+    private long lastNumber;
+    private long inspectionNanos = Long.MIN_VALUE;
+
+    /**
+     * @param maxBytes of messages about keys. A quarter is reserved for small ones, and transfers get half as much on top
+     * @param firstNumber of the fragmented messages; far from those of this node's earlier queues, and not negative
+     */
+    public SendQueue(long maxBytes, long firstNumber) {
+        this.maxBytes = maxBytes;
+        this.lastNumber = firstNumber;
+        Arrays.setAll(lanes, lane -> new Waiting());
+    }
+
+    private Waiting in(Lane lane) {
+        return lanes[lane.ordinal()];
+    }
+
+    /** Returns false if there is no room. An empty lane accepts one message of any length. */
+    public boolean offer(Message message, Bytes encoded, long deadlineNanos) {
+        QueuedMessage next = new QueuedMessage(message, encoded, deadlineNanos, laneOf(message, encoded.size()));
+        QueuedMessage predecessor = next.lane.isBulk() ? bulkByRequest.get(next.requestId()) : null;
+        if (predecessor != null && predecessor.encoded.equals(encoded)) {
+            return true;
+        }
+        Waiting lane = in(next.lane);
+        if (lane.bytes > 0 && encoded.size() > roomIn(next.lane)) {
+            return false;
+        }
+        lane.messages.add(next);
+        lane.bytes += encoded.size();
+        if (next.lane.isBulk()) {
+            next.number = ++lastNumber;
+            bulkByRequest.put(next.requestId(), next);
+            Key written = writtenKey(message);
+            if (written != null) {
+                bulkByKey.put(written, next);
+            }
+        }
+        return true;
+    }
+
+    private Lane laneOf(Message message, int sizeBytes) {
+        QueuedMessage earlier = bulkByKey.isEmpty() ? null : bulkByKey.get(writtenKey(message));
+        return earlier == null ? Lane.of(message, sizeBytes) : earlier.lane;
+    }
+
+    /** The protocols tolerate any order, but a vote that overtakes the one before it wastes a round. */
+    private static @Nullable Key writtenKey(Message message) {
+        return message instanceof Message.ReplicaPut || message instanceof VoteRequest
+                ? ((Message.KeyRequest) message).key()
+                : null;
+    }
+
+    private long roomIn(Lane lane) {
+        long bulkBytes = in(Lane.MEDIUM).bytes + in(Lane.LARGE).bytes;
+        return switch (lane) {
+            case MEMBERS -> MAX_CONTROL_BYTES - in(lane).bytes;
+            case SMALL -> Math.max(maxBytes / 4, maxBytes - bulkBytes) - in(lane).bytes;
+            case MEDIUM, LARGE -> maxBytes - Math.max(maxBytes / 4, in(Lane.SMALL).bytes) - bulkBytes;
+            case TRANSFERS -> maxBytes / 2 - in(lane).bytes;
+        };
+    }
+
+    /**
+     * Takes up to {@code batchBytes}, or a single message that can't be split. Call this only when the link has room,
+     * because each call counts as progress.
+     *
+     * @param peerFormat the newest format that the other node understands
+     */
+    public Turn take(int batchBytes, int peerFormat, long nowNanos) {
+        BatchBuilder batch = new BatchBuilder(batchBytes, peerFormat >= Formats.FRAGMENTS, nowNanos);
+        if (nowNanos >= inspectionNanos) {
+            inspectionNanos = nowNanos + INSPECTION_NANOS;
+            LANES.stream().filter(Lane::isBulk).forEach(batch::inspect);
+        }
+        Lane overdue = null;
+        for (Lane lane : LANES) {
+            Waiting waiting = in(lane);
+            overdue = lane.isBulk() && waiting.skips >= lane.maxSkips ? lane : overdue;
+            waiting.skips = waiting.messages.isEmpty() ? 0 : waiting.skips + 1;
+        }
+        if (overdue != null) {
+            batch.fillFrom(overdue, batchBytes / 2);
+        }
+        for (Lane lane : LANES) {
+            batch.fillFrom(lane, batchBytes);
+        }
+        return batch.turn;
+    }
+
+    private final class BatchBuilder {
+        private final Turn turn = new Turn(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        private final int minFragmentBytes;
+        private final boolean isPeerNew;
+        private final long nowNanos;
+        private int takenBytes;
+
+        BatchBuilder(int batchBytes, boolean isPeerNew, long nowNanos) {
+            this.minFragmentBytes = Math.max(1, batchBytes / 4);
+            this.isPeerNew = isPeerNew;
+            this.nowNanos = nowNanos;
+        }
+
+        /** Drops the expired messages of a lane, and reports progress for the others. */
+        void inspect(Lane lane) {
+            in(lane).messages.removeIf(this::expires);
+            for (QueuedMessage waiting : in(lane).messages) {
+                if (++waiting.inspections % 2 != 0 || waiting.requestId() == 0) {
+                    continue;
+                }
+                Message.KeyReply report = waiting.progressReport();
+                if (!(waiting.message instanceof Message.KeyReply)) {
+                    turn.progress.add(report);
+                } else if (isPeerNew) {
+                    offer(report, MessageCodec.encode(report), Effects.NO_DEADLINE);
+                }
+            }
+        }
+
+        private boolean expires(QueuedMessage waiting) {
+            if (!waiting.isExpired(nowNanos)) {
+                return false;
+            }
+            forget(waiting);
+            turn.expired.add(waiting.message);
+            return true;
+        }
+
+        void fillFrom(Lane lane, int limitBytes) {
+            ArrayDeque<QueuedMessage> messages = in(lane).messages;
+            while (!messages.isEmpty() && (expires(messages.element()) || takes(messages.element(), limitBytes))) {
+                messages.remove();
+            }
+        }
+
+        /** Takes as much of the message as fits. Returns whether nothing of it is left. */
+        private boolean takes(QueuedMessage next, int limitBytes) {
+            int room = limitBytes - takenBytes - OVERHEAD_BYTES;
+            boolean hasBegun = next.sentBytes > 0;
+            boolean maySplit = hasBegun || (isPeerNew && next.lane.isBulk());
+            if (!hasBegun && (next.bytesLeft() <= room || (!maySplit && takenBytes == 0))) {
+                add(next.encoded, next.lane);
+                next.sentBytes = next.encoded.size();
+            } else if (maySplit && (room >= minFragmentBytes || takenBytes == 0)) {
+                add(next.nextFragment(Math.max(room, minFragmentBytes)), next.lane);
+            }
+            if (next.bytesLeft() > 0) {
+                return false;
+            }
+            forget(next);
+            return true;
+        }
+
+        private void add(Bytes encoded, Lane lane) {
+            turn.encoded.add(encoded);
+            takenBytes += encoded.size() + OVERHEAD_BYTES;
+            in(lane).skips = 0;
+        }
+    }
+
+    private void forget(QueuedMessage gone) {
+        in(gone.lane).bytes -= gone.encoded.size();
+        if (gone.lane.isBulk()) {
+            bulkByRequest.remove(gone.requestId(), gone);
+            bulkByKey.remove(writtenKey(gone.message), gone);
+        }
+    }
+
+    /** Removes and returns all messages. None of them can arrive, even if some of its fragments have left. */
+    public List<Message> drain() {
+        List<Message> all = new ArrayList<>();
+        for (Waiting lane : lanes) {
+            while (!lane.messages.isEmpty()) {
+                QueuedMessage next = lane.messages.remove();
+                forget(next);
+                all.add(next.message);
+            }
+        }
+        return all;
+    }
+
+    public boolean isEmpty() {
+        return bytes() == 0;
+    }
+
+    public long bytes() {
+        long bytes = 0;
+        for (Waiting lane : lanes) {
+            bytes += lane.bytes;
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,197 @@
+package dev.gramme.protocol.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.core.Effects;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class SendQueueTest {
+    private static final int BATCH_BYTES = 64 << 10;
+    private static final int MEGABYTE = 1 << 20;
+    private static final NodeId PEER = new NodeId("n2");
+    private static final Message PROBE = new Message.BucketTable(List.of());
+    private static final Message PAGE = new Message.StatesPage(99, ReplicaStatus.OK, List.of(), true);
+
+    private final SendQueue queue = new SendQueue(16 * MEGABYTE, 0);
+    private final Reassembly reassembly = new Reassembly();
+    private final List<Message> arrived = new ArrayList<>();
+    private final List<Message> expired = new ArrayList<>();
+    private final List<Message> progress = new ArrayList<>();
+    private int peerFormat = MessageCodec.FORMAT;
+    private long nowNanos;
+
+    private static VersionSet state(int bytes) {
+        byte[] value = new byte[bytes];
+        new Random(bytes).nextBytes(value);
+        return Register.alone(new Version(new Dot(1, 1), 1, Content.value(Bytes.of(value), "")));
+    }
+
+    private static Message put(long id, String key, int bytes) {
+        return new Message.ReplicaPut(id, Key.of("b", key), state(bytes), null, 0, 0);
+    }
+
+    private boolean offer(Message message) {
+        return queue.offer(message, MessageCodec.encode(message), Effects.NO_DEADLINE);
+    }
+
+    /** Sends one batch, and returns its size. */
+    private int turn() {
+        nowNanos += SendQueue.INSPECTION_NANOS;
+        SendQueue.Turn turn = queue.take(BATCH_BYTES, peerFormat, nowNanos);
+        expired.addAll(turn.expired());
+        progress.addAll(turn.progress());
+        for (Bytes encoded : turn.encoded()) {
+            Message message = MessageCodec.decode(encoded);
+            Message whole = message instanceof Message.Fragment fragment ? reassembly.add(PEER, fragment) : message;
+            if (whole != null) {
+                arrived.add(whole);
+            }
+        }
+        return turn.encoded().stream().mapToInt(Bytes::size).sum();
+    }
+
+    private void sendAll() {
+        while (!queue.isEmpty()) {
+            turn();
+        }
+    }
+
+    @Test
+    void messages_between_members_come_first_then_keys_then_transfers() {
+        List.of(PAGE, put(1, "a", 1), PROBE).forEach(this::offer);
+        turn();
+        assertThat(arrived).containsExactly(PROBE, put(1, "a", 1), PAGE);
+    }
+
+    @Test
+    void small_messages_have_room_behind_a_full_queue_and_are_in_the_next_batch() {
+        int accepted = 0;
+        while (offer(put(10 + accepted, "large" + accepted, MEGABYTE))) {
+            accepted++;
+        }
+        assertThat(accepted).isEqualTo(11);
+        turn();
+        List<Message> small = List.of(PROBE, put(1, "a", 100), put(2, "b", 100), put(3, "c", 20_000));
+        small.forEach(this::offer);
+        turn();
+        assertThat(arrived).isEqualTo(small);
+    }
+
+    @Test
+    void the_writes_of_one_key_keep_their_order() {
+        List<Message> writes = List.of(put(1, "a", MEGABYTE), put(2, "a", 1));
+        writes.forEach(this::offer);
+        sendAll();
+        assertThat(arrived).isEqualTo(writes);
+    }
+
+    @Test
+    void a_flood_of_small_messages_stops_no_other_lane() {
+        List<Message> others = List.of(
+                put(1, "a", 20_000),
+                put(2, "b", 200_000),
+                new Message.StatesPage(
+                        3, ReplicaStatus.OK, List.of(new Message.KeyState(Key.of("b", "c"), 1, state(50_000))), true));
+        others.forEach(this::offer);
+        IntStream.range(10, 2_000).forEach(id -> offer(put(id, "small", 4_000)));
+        IntStream.range(0, 50).forEach(batch -> turn());
+        assertThat(queue.isEmpty()).isFalse();
+        assertThat(arrived).containsAll(others);
+    }
+
+    @Test
+    void a_retry_is_dropped_only_while_its_predecessor_is_being_sent() {
+        Message large = put(1, "a", MEGABYTE);
+        offer(large);
+        turn();
+        offer(large);
+        sendAll();
+        assertThat(arrived).hasSize(1);
+        offer(large);
+        sendAll();
+        assertThat(arrived).hasSize(2);
+    }
+
+    @Test
+    void a_message_whose_deadline_passes_is_returned_unless_it_has_begun() {
+        Message first = put(1, "a", MEGABYTE);
+        Message second = put(2, "b", MEGABYTE);
+        List.of(first, second)
+                .forEach(each -> queue.offer(each, MessageCodec.encode(each), 3 * SendQueue.INSPECTION_NANOS));
+        sendAll();
+        assertThat(arrived).containsExactly(first);
+        assertThat(expired).containsExactly(second);
+    }
+
+    @Test
+    void the_requester_hears_of_the_progress_of_a_large_request_or_reply() {
+        offer(put(1, "a", MEGABYTE));
+        offer(new Message.ReplicaGetReply(2, ReplicaStatus.OK, false, false, state(MEGABYTE)));
+        turn();
+        turn();
+        assertThat(progress).containsExactly(new Message.Progress(1));
+        assertThat(arrived).containsExactly(new Message.Progress(2));
+    }
+
+    @Test
+    void an_older_node_gets_whole_messages_and_no_reports() {
+        peerFormat = Formats.FRAGMENTS - 1;
+        IntStream.range(1, 5)
+                .forEach(id -> offer(new Message.ReplicaGetReply(id, ReplicaStatus.OK, false, false, state(MEGABYTE))));
+        IntStream.range(1, 5).forEach(id -> assertThat(turn()).isGreaterThan(MEGABYTE));
+        assertThat(arrived).hasSize(4).hasOnlyElementsOfType(Message.ReplicaGetReply.class);
+    }
+
+    @Test
+    void a_message_that_has_lost_a_fragment_never_arrives_and_harms_no_other() {
+        offer(put(1, "a", MEGABYTE));
+        offer(put(2, "b", MEGABYTE));
+        turn();
+        queue.take(BATCH_BYTES, peerFormat, nowNanos);
+        sendAll();
+        assertThat(arrived).containsExactly(put(2, "b", MEGABYTE));
+        assertThat(reassembly.bytes()).isZero();
+    }
+
+    @Test
+    void unfinished_messages_of_many_nodes_stay_within_their_limit() {
+        Message.Fragment first = new Message.Fragment(1, 3, 2 * MEGABYTE, 0, Bytes.of(new byte[MEGABYTE]));
+        IntStream.range(0, 100).forEach(node -> reassembly.add(new NodeId("n" + node), first));
+        assertThat(reassembly.bytes()).isEqualTo(Reassembly.MAX_BYTES);
+    }
+
+    @Test
+    void each_message_arrives_once_or_is_returned_and_no_batch_is_too_large() {
+        Random random = new Random(1);
+        List<Message> sent = new ArrayList<>();
+        List<Message> returned = new ArrayList<>();
+        for (int id = 1; id <= 500; id++) {
+            sent.add(put(id, "k" + random.nextInt(30), random.nextInt(1 << random.nextInt(20))));
+            assertThat(offer(sent.getLast())).isTrue();
+            if (random.nextBoolean()) {
+                assertThat(turn()).isLessThanOrEqualTo(BATCH_BYTES);
+            }
+            if (id % 100 == 0) {
+                returned.addAll(queue.drain());
+            }
+        }
+        assertThat(Stream.concat(arrived.stream(), returned.stream())).containsExactlyInAnyOrderElementsOf(sent);
+    }
+}

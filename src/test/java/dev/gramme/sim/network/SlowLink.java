@@ -1,0 +1,77 @@
+package dev.gramme.sim.network;
+
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.link.Reassembly;
+import dev.gramme.protocol.link.SendQueue;
+import dev.gramme.protocol.link.SendWindow;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.sim.engine.Timeline;
+import dev.gramme.transport.TransportBounds;
+import java.util.function.Consumer;
+
+/** One direction of a link with a bandwidth. It runs the production queue, one batch at a time. */
+final class SlowLink {
+    private static final int BATCH_BYTES = SendWindow.MIN_BYTES / 2;
+
+    private final Timeline timeline;
+    private final long bytesPerSecond;
+    private final NodeId to;
+    private final SimNetwork.Host sender;
+    private final Consumer<Message> onward;
+    private final SendQueue queue = new SendQueue(TransportBounds.DEFAULT.maxQueuedBytes(), 0);
+    private final Reassembly reassembly = new Reassembly();
+    private boolean isBusy;
+
+    /** @param onward receives each message when its last byte has left */
+    SlowLink(Timeline timeline, long bytesPerSecond, SimNetwork.Host sender, NodeId to, Consumer<Message> onward) {
+        this.timeline = timeline;
+        this.bytesPerSecond = bytesPerSecond;
+        this.sender = sender;
+        this.to = to;
+        this.onward = onward;
+    }
+
+    /** @param deadlineNanos on the timeline */
+    void send(Message message, long deadlineNanos) {
+        if (!queue.offer(message, MessageCodec.encode(message), deadlineNanos)) {
+            sender.undeliverable(to, message);
+        } else if (!isBusy) {
+            sendBatch();
+        }
+    }
+
+    private void sendBatch() {
+        isBusy = !queue.isEmpty();
+        if (!isBusy) {
+            return;
+        }
+        SendQueue.Turn turn = queue.take(BATCH_BYTES, MessageCodec.FORMAT, timeline.nowNanos());
+        turn.expired().forEach(message -> sender.undeliverable(to, message));
+        turn.progress().forEach(report -> sender.receive(to, report));
+        long bytes = turn.encoded().stream().mapToLong(Bytes::size).sum();
+
+        // Frames carry their messages in Base64.
+        timeline.after(bytes * 4 / 3 * Timeline.SECOND / bytesPerSecond, () -> {
+            turn.encoded().forEach(this::pass);
+            sendBatch();
+        });
+    }
+
+    private void pass(Bytes encoded) {
+        Message message = MessageCodec.decode(encoded);
+        Message whole = message instanceof Message.Fragment fragment ? reassembly.add(to, fragment) : message;
+        if (whole != null) {
+            onward.accept(whole);
+        }
+    }
+
+    void senderEnded() {
+        queue.drain();
+    }
+
+    long queuedBytes() {
+        return queue.bytes();
+    }
+}
