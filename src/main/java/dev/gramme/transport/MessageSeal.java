@@ -42,7 +42,7 @@ final class MessageSeal {
     }
 
     static int sizeBytes(int kind) {
-        return kind == HMAC ? HMAC_BYTES : Gmac.SEAL_BYTES;
+        return kind == GMAC || kind == SUBKEY_GMAC ? Gmac.SEAL_BYTES : HMAC_BYTES;
     }
 
     /** Returns the bytes that must follow the first {@code length} ones. */

@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 /**
  * Replays the log after a start, and tells an unfinished write from damage.
  *
- * <p>Each frame, and the {@linkplain LogFormat fsync mark} behind the last one, says how far the log was fsynced when it
- * was written. Frames that share an fsync can't vouch for each other, so everything behind a broken frame counts.
+ * <p>Each frame, and the {@linkplain LogFormat fsync mark} behind the last one, says how far the log was fsynced when
+ * it was written. Frames that share an fsync can't vouch for each other, so everything behind a broken frame counts.
  *
  * <ul>
  * <li>The broken frame had been fsynced: the log is damaged. This is reported, and the rest is replayed. That is safe,
@@ -61,7 +61,7 @@ public final class LogRecovery {
     }
 
     /**
-     * What follows a broken part of a segment.
+     * The rest of a segment behind a broken part.
      *
      * @param frameOffset where the next whole frame begins; -1 if there is none
      * @param forcedFrame the log is known to have been fsynced at least up to this frame; 0 if nothing is known
