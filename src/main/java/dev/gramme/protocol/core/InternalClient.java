@@ -1,0 +1,123 @@
+package dev.gramme.protocol.core;
+
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.codec.CommandCodec;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Sends the requests of a node's own work: transactions, streams, background deletes and the upkeep of tables. It calls
+ * back as a {@link LocalClient} does, and adds the rules that keep such work from feeding itself:
+ *
+ * <ul>
+ *   <li>The timeout of a write grows with its size, so a slow transfer is finished and not begun again.
+ *   <li>A retry begins only after its predecessor has ended and a pause has passed, and never after the deadline.
+ *   <li>Requests for many keys go through {@link FanOut}, which bounds the bytes in flight.
+ * </ul>
+ */
+public final class InternalClient {
+    /** 2 Mbit/s. A value crosses two links in turn, and shares them with others. */
+    private static final int SLOWEST_BYTES_PER_MILLI = 250;
+
+    private final LocalClient client;
+
+    public InternalClient(LocalClient client) {
+        this.client = client;
+    }
+
+    public void after(int millis, Consumer<Now> then) {
+        client.after(millis, then);
+    }
+
+    public void get(GetCommand command, BiConsumer<GetOutcome, Now> then) {
+        client.get(command, then);
+    }
+
+    /** Reads a key from a majority of its owners, whatever its bucket's default is. */
+    public void getFromMajority(Key key, Ring ring, BiConsumer<GetOutcome, Now> then) {
+        int majority = ring.owners(ring.partitionOf(key)).size() / 2 + 1;
+        get(
+                new GetCommand(key, new RequestOptions(majority, 0, true, RequestOptions.DEFAULT_TIMEOUT_MILLIS, null)),
+                then);
+    }
+
+    public void list(ListCommand command, BiConsumer<ListOutcome, Now> then) {
+        client.list(command, then);
+    }
+
+    /** @param command with the timeout that a small value would need */
+    public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
+        client.put(command.withTimeoutMillis(timeoutMillis(command)), then);
+    }
+
+    /**
+     * Repeats a write as the policy says. All attempts share one deadline.
+     *
+     * @param then receives the outcome of the last attempt. If the policy retries indeterminate writes, an earlier
+     *     attempt may have acted although the last one failed
+     */
+    public void put(PutCommand command, RetryPolicy policy, Now now, BiConsumer<PutOutcome, Now> then) {
+        new RetriedPut(command, policy, now, then).send(now);
+    }
+
+    /** Returns the size of the value or change that a command carries. */
+    public static int sizeBytes(Action action) {
+        return CommandCodec.contentOf(action).value().size();
+    }
+
+    private static int timeoutMillis(PutCommand command) {
+        int transferMillis = sizeBytes(command.action()) / SLOWEST_BYTES_PER_MILLI;
+        return Math.min(command.options().timeoutMillis() + transferMillis, RequestOptions.MAX_TIMEOUT_MILLIS);
+    }
+
+    private final class RetriedPut {
+        private final PutCommand command;
+        private final RetryPolicy policy;
+        private final BiConsumer<PutOutcome, Now> then;
+        private final Backoff backoff;
+        private final long deadlineNanos;
+        private int retries;
+
+        RetriedPut(PutCommand command, RetryPolicy policy, Now now, BiConsumer<PutOutcome, Now> then) {
+            this.command = command;
+            this.policy = policy;
+            this.then = then;
+            this.backoff = new Backoff(policy.firstPauseMillis(), policy.maxPauseMillis());
+            this.deadlineNanos = now.nanos() + timeoutMillis(command) * EventContext.NANOS_PER_MILLI;
+        }
+
+        void send(Now now) {
+            client.put(command.withTimeoutMillis((int) leftMillis(now)), this::ended);
+        }
+
+        private void ended(PutOutcome outcome, Now now) {
+            long pauseMillis = backoff.nextMillis();
+            if (!policy.isRetried().test(outcome) || retries == policy.maxRetries() || pauseMillis >= leftMillis(now)) {
+                then.accept(outcome, now);
+                return;
+            }
+            retries++;
+            client.after((int) pauseMillis, later -> {
+                if (leftMillis(later) > 0) {
+                    send(later);
+                } else {
+                    then.accept(outcome, later);
+                }
+            });
+        }
+
+        private long leftMillis(Now now) {
+            return (deadlineNanos - now.nanos()) / EventContext.NANOS_PER_MILLI;
+        }
+    }
+}
