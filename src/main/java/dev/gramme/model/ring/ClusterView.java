@@ -194,13 +194,13 @@ public final class ClusterView {
         return runIds.getOrDefault(node, 0L);
     }
 
-    /** Whether fewer members can be used than the default quorum needs, which is a majority of N. */
+    /** Whether fewer members can be used than a majority of a partition's owners. */
     private boolean isMinority(Predicate<Liveness> canBeUsed) {
         long usable = serving.stream()
                 .map(node -> liveness.getOrDefault(node, Liveness.DOWN))
                 .filter(canBeUsed)
                 .count();
-        return usable <= ring.replicas() / 2;
+        return usable < ring.majority();
     }
 
     /**

@@ -82,6 +82,6 @@ public record Sites(String zone, int roundTripMillis, SortedMap<NodeId, String> 
 
     /** Returns how many of these owners a local quorum needs: more than half of those in this site. */
     public int majorityOf(List<NodeId> owners) {
-        return near(owners).size() / 2 + 1;
+        return Ring.majorityOf(near(owners).size());
     }
 }

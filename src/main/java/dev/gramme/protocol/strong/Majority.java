@@ -3,6 +3,7 @@ package dev.gramme.protocol.strong;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Vote;
@@ -38,7 +39,7 @@ record Majority(Topology topology, int partition, List<List<NodeId>> quorums) {
 
     /** How many of the old owners are needed. */
     int size() {
-        return quorums.getFirst().size() / 2 + 1;
+        return Ring.majorityOf(quorums.getFirst().size());
     }
 
     boolean isReachedBy(Predicate<NodeId> agrees) {
