@@ -27,7 +27,13 @@ public final class NewKeyWatch implements AutoCloseable {
     }
 
     public void start() {
-        timer = vertx.setPeriodic(1, INTERVAL_MILLIS, ignored -> vertx.executeBlocking(Executors.callable(this::look)));
+        timer = vertx.setPeriodic(1, INTERVAL_MILLIS, ignored -> runBlocking(this::look));
+    }
+
+    private void runBlocking(Runnable task) {
+        vertx.executeBlocking(Executors.callable(task))
+                .onFailure(e ->
+                        LOG.error("can't install the access key that gramme key init left in the data directory", e));
     }
 
     private synchronized void look() {
@@ -44,9 +50,7 @@ public final class NewKeyWatch implements AutoCloseable {
         isInstalling = true;
         control.changeAccessKeys(
                 change,
-                done -> control.compareAccessKeys(
-                        true,
-                        compared -> vertx.executeBlocking(Executors.callable(() -> installed(change, compared)))));
+                done -> control.compareAccessKeys(true, compared -> runBlocking(() -> installed(change, compared))));
     }
 
     /** The node has persisted the key by now, so the file can be deleted. */

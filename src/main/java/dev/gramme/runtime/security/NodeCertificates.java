@@ -22,11 +22,14 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
+import org.jboss.logging.Logger;
 
 /** The certificates of this node: one for the other nodes, and one for clients, which may be the same. */
 @Singleton
 public class NodeCertificates {
     /** An operator is told this long before a certificate expires. */
+    private static final Logger LOG = Logger.getLogger("gramme");
+
     private static final Duration NOTICE = Duration.ofDays(14);
 
     private final Optional<WatchedCertificates<CertificateFiles, NodeTls>> forNodes;
@@ -101,7 +104,11 @@ public class NodeCertificates {
                 onNodesChange.run();
             }
         });
-        vertx.setPeriodic(WatchedCertificates.REREAD_MILLIS, timer -> vertx.executeBlocking(poll, false));
+        vertx.setPeriodic(
+                WatchedCertificates.REREAD_MILLIS,
+                timer -> vertx.executeBlocking(poll, false)
+                        .onFailure(e -> LOG.error(
+                                "can't reload the certificates; restart the node if you have renewed them", e)));
     }
 
     /** Reads the files again, and uses them if they have changed. Returns whether those between nodes have. */
