@@ -59,6 +59,7 @@ public class GrammeNode implements LocalNode {
         RunningNode started = RunningNode.start(
                 ServerSettings.of(config, http), http, certificates, vertx, metrics, loadMeters, this::stopBecause);
         certificates.watch(vertx, metrics, started::certificatesChanged);
+        started.tables.startUpkeep();
         onStarted(started);
         LOG.infof(
                 "node %s is up: %s (%d ms)",

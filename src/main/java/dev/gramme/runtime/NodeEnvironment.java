@@ -25,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,7 @@ public final class NodeEnvironment implements AutoCloseable {
     private final OperatorReports reports;
     private final SiteStatus.Tracker siteTracker = new SiteStatus.Tracker();
     private final SiteMetrics siteMetrics;
+    private volatile boolean isClosed;
     private volatile ClusterView view;
     private volatile Catalogue buckets = Catalogue.EMPTY;
     private volatile @Nullable AccessKeyTable accessKeys;
@@ -220,6 +222,18 @@ public final class NodeEnvironment implements AutoCloseable {
         onStop.accept(reason, cause);
     }
 
+    /**
+     * Returns a handler that stops the node if this work fails. Timers may still fire after the node has closed, and
+     * find its parts gone; that is no error.
+     */
+    public Consumer<Throwable> stopOnFailureOf(String work) {
+        return failure -> {
+            if (!isClosed) {
+                stop(work + " failed: " + failure, failure);
+            }
+        };
+    }
+
     /** The view that the control plane published last. */
     public ClusterView view() {
         return view;
@@ -243,6 +257,7 @@ public final class NodeEnvironment implements AutoCloseable {
     /** Waits until the last topology is on the disk. */
     @Override
     public void close() {
+        isClosed = true;
         topologyWriter.close();
     }
 }

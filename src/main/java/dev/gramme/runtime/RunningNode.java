@@ -29,6 +29,7 @@ import dev.gramme.runtime.loops.DataLoop;
 import dev.gramme.runtime.loops.DataLoops;
 import dev.gramme.runtime.loops.LoadReports;
 import dev.gramme.runtime.loops.MessageRouter;
+import dev.gramme.runtime.loops.TableLoop;
 import dev.gramme.runtime.loops.TransactionLoop;
 import dev.gramme.runtime.metrics.BackgroundMetrics;
 import dev.gramme.runtime.metrics.LoadMeters;
@@ -63,6 +64,7 @@ final class RunningNode {
     final DataLoops loops;
     final AntiEntropy antiEntropy;
     final BulkDeleteLoop bulkDeletes;
+    final TableLoop tables;
     final ChangesLoop changes;
     final LoadReports loadReports;
 
@@ -185,7 +187,13 @@ final class RunningNode {
         rebuildLog = new RebuildLog(antiEntropy, vertx);
         newKeyWatch = new NewKeyWatch(newKeys, control, vertx);
         bulkDeletes = new BulkDeleteLoop(
-                settings.self(), settings.partitions(), loops, background.of(BackgroundWork.DELETES), vertx);
+                settings.self(),
+                settings.partitions(),
+                loops,
+                background.of(BackgroundWork.DELETES),
+                vertx,
+                environment.stopOnFailureOf("a background delete or the upkeep of tables"));
+        tables = bulkDeletes.tables(settings.self(), control, environment);
     }
 
     /** The keys that the last run has saved, and those that the operator has put on this machine. */
@@ -221,7 +229,7 @@ final class RunningNode {
         peerBridge.setPeers(new Effect.PublishPeers(settings.initialMembership().bridges()));
         loops.start();
         control.start();
-        seeds.start();
+        seeds.start(environment.stopOnFailureOf("looking up the seeds"));
         rebuildLog.start();
         newKeyWatch.start();
         bulkDeletes.start();
@@ -273,7 +281,7 @@ final class RunningNode {
     }
 
     Buckets buckets() {
-        return new LocalBuckets(settings.replicas(), settings.partitions(), control, loops, environment);
+        return new LocalBuckets(settings.replicas(), settings.partitions(), control, tables, environment);
     }
 
     AccessKeys accessKeys() {

@@ -44,9 +44,17 @@ final class SeedResolver implements AutoCloseable {
                 Thread.ofPlatform().name("gramme-seeds").daemon().factory());
     }
 
-    void start() {
+    /** @param onFailure receives an unexpected exception, which the executor would hide */
+    void start(Consumer<Throwable> onFailure) {
         if (!configured.isEmpty()) {
-            thread.scheduleWithFixedDelay(this::resolve, 0, RESOLVE_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+            Runnable task = () -> {
+                try {
+                    resolve();
+                } catch (RuntimeException | Error e) {
+                    onFailure.accept(e);
+                }
+            };
+            thread.scheduleWithFixedDelay(task, 0, RESOLVE_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

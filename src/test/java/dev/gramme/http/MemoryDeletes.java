@@ -40,7 +40,10 @@ public class MemoryDeletes implements BulkDeletes {
                     node.view().ring().partitions(),
                     untilReset,
                     new BackgroundController(BackgroundPace.UNLIMITED).of(BackgroundWork.DELETES),
-                    vertx);
+                    vertx,
+                    failure -> {
+                        throw new AssertionError("this would stop the node", failure);
+                    });
         });
     }
 

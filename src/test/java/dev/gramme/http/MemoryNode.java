@@ -670,11 +670,6 @@ public class MemoryNode
         return Uni.createFrom().item(new TableAgreement.Agreed(before, after));
     }
 
-    @Override
-    public Uni<?> emptied(BucketProperties retired) {
-        return set(TableAgreement.emptied(retired));
-    }
-
     public synchronized Uni<BucketProperties> set(BucketProperties properties) {
         if (failure != null) {
             return Uni.createFrom().failure(failure);

@@ -78,6 +78,7 @@ final class ArchitectureRules {
         STATE_MACHINES.forEach(name -> rules.add(stateMachineUses(name)));
         rules.add(stateMachineUses("transfer", "hints"));
         rules.add(stateMachineUses("transaction", "strong"));
+        rules.add(stateMachineUses("table", "catalogue", "deletion"));
         rules.add(stateMachineUses("strong", "coordinator", "replica"));
         PURE.forEach(name -> rules.addAll(List.of(decidesOnly(name), needsNoLock(name))));
         JSON_READERS.forEach(name -> rules.add(decidesOnly(name)));

@@ -20,6 +20,7 @@ import dev.gramme.runtime.security.NodeCertificates;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.Settings;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.smallrye.mutiny.Uni;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.List;
@@ -83,6 +84,11 @@ public final class InProcessNode implements LocalNode, AutoCloseable {
 
     public TransactionCoordinator transactions() {
         return node.transactions();
+    }
+
+    /** No timer runs the upkeep of tables in this node. */
+    public Uni<?> runTableUpkeep() {
+        return node.tables.runUpkeepOnce();
     }
 
     public BulkDeletes bulkDeletes() {

@@ -164,6 +164,18 @@ final class FeatureScenarios {
                     .with(Workload.LISTED),
             of("records beside crashes", Fault.CRASH, Fault.STALL_AND_CRASH, Fault.DROP, Fault.REORDER)
                     .with(Workload.RECORDS),
+            of("items expire", Fault.DUPLICATE, Fault.REORDER).with(Workload.TABLES),
+            of("items expire during crashes", Fault.CRASH, Fault.CRASH_ALL, Fault.PAUSE, Fault.DELAY)
+                    .with(Workload.TABLES),
+            of(
+                            "items expire during network partitions, with skewed clocks",
+                            Fault.SPLIT,
+                            Fault.ISOLATE_ONE,
+                            Fault.DROP,
+                            Fault.CLOCK_SKEW)
+                    .with(Workload.TABLES),
+            changing("items expire while nodes join and leave", Fault.JOIN, Fault.LEAVE, Fault.ISOLATE_ONE)
+                    .with(Workload.TABLES),
             of("the catalogue during network partitions", Fault.SPLIT, Fault.ISOLATE_ONE, Fault.DROP, Fault.DELAY)
                     .with(Workload.CATALOGUE),
             of(

@@ -42,6 +42,8 @@ import dev.gramme.sim.history.History;
 import dev.gramme.sim.history.PurgedStates;
 import dev.gramme.sim.history.Read;
 import dev.gramme.sim.history.Write;
+import dev.gramme.sim.tables.OnlyDueItemsVanish;
+import dev.gramme.sim.tables.SessionTables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -166,6 +168,8 @@ public final class Simulation {
         bank.begin();
         List<IndexedBucket> indexed = IndexedBucket.of(cluster);
         indexed.forEach(IndexedBucket::begin);
+        List<SessionTables> tables = SessionTables.of(cluster);
+        tables.forEach(SessionTables::begin);
         List<CatalogueClient> catalogueClients = CatalogueClient.of(cluster);
         catalogueClients.forEach(CatalogueClient::begin);
         streamed.forEach(StreamedBucket::begin);
@@ -182,10 +186,12 @@ public final class Simulation {
         strongClients.forEach(StrongClient::finish);
         itemClients.forEach(ItemClient::finish);
         bank.finish();
+        tables.forEach(SessionTables::finish);
         indexed.forEach(IndexedBucket::finish);
         catalogueClients.forEach(CatalogueClient::finish);
         streamed.forEach(StreamedBucket::finish);
         advance(DRAIN_NANOS);
+        tables.forEach(each -> report(OnlyDueItemsVanish.class, each.awaitUpkeep()));
         BulkDeletion endless = deleter == null ? null : deleter.finish();
         if (endless != null) {
             report(ClusterConverges.class, List.of("without faults, " + endless + " does not end"));
@@ -196,6 +202,7 @@ public final class Simulation {
         report(TransactionsAreSerializable.class, bank.auditAndCheck());
         report(IndexesEqualTheirValues.class, new IndexesEqualTheirValues(cluster, indexed).await());
         catalogueClients.forEach(client -> report(CatalogueKeepsChanges.class, client.settleAndCheck()));
+        tables.forEach(each -> report(OnlyDueItemsVanish.class, each.lostItems()));
         cluster.ringChangeRules().ringSettled();
         cluster.readability().hintsDelivered();
         report(RepeatsChangeNothing.class, new RepeatsChangeNothing(cluster).check(restClients));

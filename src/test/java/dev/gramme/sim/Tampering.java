@@ -2,7 +2,6 @@ package dev.gramme.sim;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.antientropy.MerkleTrees;
-import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.core.OutboxStore;
@@ -76,9 +75,14 @@ public interface Tampering {
         return client;
     }
 
-    /** The node as a change of a table sees it. */
-    default TableAgreement.Node tables(TableAgreement.Node node) {
-        return node;
+    /** The client with which a node changes tables. */
+    default LocalClient tables(LocalClient client) {
+        return client;
+    }
+
+    /** The client with which a node removes expired items and those of deleted tables. */
+    default LocalClient upkeep(LocalClient client) {
+        return client;
     }
 
     /** Changes an event before a plane handles it. */

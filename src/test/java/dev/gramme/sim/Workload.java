@@ -100,6 +100,9 @@ public record Workload(
     /** Mostly changes of buckets and tables ({@link dev.gramme.sim.clients.CatalogueClient}). */
     public static final Workload CATALOGUE = new Workload(1, 1, 2, 700, 0.6, 0, 0.6, 0, 1);
 
+    /** Mostly tables whose items expire ({@link dev.gramme.sim.tables.SessionTables}). */
+    public static final Workload TABLES = new Workload(1, 1, 3, 700, 0.6, 0, 0.6, 0, 1);
+
     /** Mostly buckets with streams of keys ({@link dev.gramme.sim.changes.StreamedBucket}). */
     public static final Workload CHANGED_KEYS = new Workload(1, 1, 2, 800, 0.6, 0, 0.6, 0, 1);
     /** Mostly a strong bucket with a history. */

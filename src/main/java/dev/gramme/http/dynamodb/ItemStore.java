@@ -5,25 +5,20 @@ import dev.gramme.http.ProblemException;
 import dev.gramme.http.listing.KeyListing;
 import dev.gramme.http.listing.ListPosition;
 import dev.gramme.model.document.RefusedChangeException;
-import dev.gramme.model.expression.Condition;
 import dev.gramme.model.item.ItemCall;
-import dev.gramme.model.item.ItemExpiry;
 import dev.gramme.model.item.ItemResult;
 import dev.gramme.model.item.ItemStep;
 import dev.gramme.model.item.ItemWrite;
 import dev.gramme.model.item.MergedItemWrite;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
-import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.StoredItems;
-import dev.gramme.model.version.Bytes;
-import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.table.ItemRouting;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.beans.RingAdmin;
 import io.smallrye.mutiny.Uni;
@@ -35,8 +30,6 @@ import java.util.function.Consumer;
 /** Reads and writes single items, in tables of either kind. */
 @Singleton
 class ItemStore {
-    private static final RequestOptions STRICT =
-            new RequestOptions(0, 0, true, RequestOptions.DEFAULT_TIMEOUT_MILLIS, null);
 
     /** A write that was carried out never fails for lack of memory for so short an answer. */
     private static final int UNCOUNTED_BYTES = 64 << 10;
@@ -80,16 +73,11 @@ class ItemStore {
     }
 
     private RequestOptions consistent(StoredTable stored) {
-        if (stored.table().isAlwaysWritable()) {
-            return inSite(STRICT);
-        }
-        // Index entries lie on a majority too, so queries need no more owners than the items do.
-        return new RequestOptions(ring.view().ring().majority(), 0, true, STRICT.timeoutMillis(), null);
+        return ItemRouting.consistent(stored.table(), ring.view());
     }
 
-    /** With several sites, the majority that a table asks for by default is that of this site's owners. */
     private RequestOptions inSite(RequestOptions options) {
-        return options.r() == 0 && ring.view().sites().areApart() ? options.withQuorum(Quorum.LOCAL) : options;
+        return ItemRouting.inSite(options, ring.view());
     }
 
     /** Reads a page of a listing. One of an always-writable table asks a single owner if it must. */
@@ -139,17 +127,10 @@ class ItemStore {
                         + " only to keys with the read permission");
     }
 
-    /** Removes the item with this key if it still meets the condition of its expiry. */
-    Uni<?> expire(StoredTable stored, Item key, Condition expired, Bytes idempotencyKey) {
-        ItemWrite delete = new ItemWrite(stored.table(), key, true, null, expired, ItemWrite.Shown.NOTHING);
-        ItemCall call = new ItemCall(stored.keyOf(key), delete, ItemExpiry.marked(idempotencyKey), false);
-        return run(ItemExpiry.begin(call, hasOlderOwners(call.key())), read -> {});
-    }
-
     /** @param found is given each read before its item is decoded, and may throw */
     private Uni<ItemResult> write(StoredTable stored, ItemCall call, Consumer<GetOutcome.Read> found) {
         return Uni.createFrom()
-                .deferred(() -> run(call.begin(hasOlderOwners(call.key())), found))
+                .deferred(() -> run(call.begin(ItemRouting.hasOlderOwners(call.key(), ring.view())), found))
                 .invoke(result -> noteEntries(stored, result));
     }
 
@@ -157,12 +138,6 @@ class ItemStore {
         if (!result.indexed().attributes().isEmpty()) {
             stored.entriesOf(result.indexed(), stored.bucket().indexes().all()).forEach(recentEntries::add);
         }
-    }
-
-    private boolean hasOlderOwners(Key key) {
-        ClusterView view = ring.view();
-        return view.topology().owners(view.ring().partitionOf(key)).stream()
-                .anyMatch(owner -> !view.understands(owner, Formats.ITEM_CHANGES));
     }
 
     private Uni<ItemResult> run(ItemStep step, Consumer<GetOutcome.Read> found) {

@@ -45,6 +45,8 @@ class Tables {
     /** By the name of the bucket, so that no request parses a definition. */
     private final Map<String, StoredTable> parsed = new ConcurrentHashMap<>();
 
+    private volatile int parsedAndCurrent;
+
     Tables(Buckets buckets, AccessKeys keys, AuditLog auditLog) {
         this.buckets = buckets;
         this.keys = keys;
@@ -158,11 +160,15 @@ class Tables {
         });
     }
 
-    /** Frees the parsed definitions of tables that have been changed or deleted. */
-    void forgetOutdated() {
-        Catalogue all = buckets.catalogue();
-        parsed.values()
-                .removeIf(known -> !known.bucket().equals(all.get(known.bucket().bucket())));
+    /** Frees the definitions of changed and deleted tables, whenever the number of parsed ones has doubled. */
+    private void forgetOutdated() {
+        if (parsed.size() > 2 * parsedAndCurrent) {
+            Catalogue all = buckets.catalogue();
+            parsed.values()
+                    .removeIf(known ->
+                            !known.bucket().equals(all.get(known.bucket().bucket())));
+            parsedAndCurrent = parsed.size();
+        }
     }
 
     private @Nullable StoredTable in(@Nullable BucketProperties bucket) {
@@ -170,6 +176,7 @@ class Tables {
         if (bucket == null || definition == null || definition.isDeleted()) {
             return null;
         }
+        forgetOutdated();
         return parsed.compute(bucket.bucket(), (name, known) -> {
             if (known != null && known.bucket().equals(bucket)) {
                 return known;
@@ -263,7 +270,7 @@ class Tables {
     }
 
     /**
-     * Deletes a table, and returns it if there was one. {@link TableUpkeep} deletes the items.
+     * Deletes a table, and returns it if there was one. Its items are deleted in the background.
      *
      * @param check may refuse the deletion by an exception
      */

@@ -85,7 +85,7 @@ public final class Ring {
         return replicas;
     }
 
-    /** Returns how many owners each partition has. Whatever counts owners starts from this, and not from N. */
+    /** Returns how many owners each partition has. Count owners from this, and not from N. */
     public int ownersPerPartition() {
         return Math.min(replicas, members.size());
     }

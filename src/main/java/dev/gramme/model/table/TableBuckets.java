@@ -6,6 +6,7 @@ import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.request.Action;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
@@ -36,6 +37,10 @@ public final class TableBuckets {
     private static final int RADIX = 36;
     private static final int DIGITS = 6;
     private static final ChangeStream STREAM = new ChangeStream(true, 4, 0);
+
+    private static final String EMPTYING = "table-";
+    private static final Pattern ID_OF_EMPTYING = Pattern.compile(EMPTYING + "[0-9a-f]+");
+    private static final Pattern KEY_OF_EMPTYING = Pattern.compile(ID_OF_EMPTYING.pattern() + "/[0-9a-f]{32}");
 
     private TableBuckets() {}
 
@@ -133,6 +138,23 @@ public final class TableBuckets {
             }
         }
         return bucket;
+    }
+
+    /** Names the background delete of a deleted table's items. Two tables may have been deleted at the same time. */
+    public static String idOfEmptying(BucketProperties retired) {
+        return EMPTYING + Long.toHexString(retired.time()) + hash(retired.bucket());
+    }
+
+    /** Whether a background delete has such an id. Those of clients are hashes. */
+    public static boolean isIdOfEmptying(String id) {
+        return ID_OF_EMPTYING.matcher(id).matches();
+    }
+
+    /** Whether a write belongs to such a delete, whose idempotency keys begin with its id. */
+    public static boolean isOfEmptying(Action action) {
+        return action instanceof Action.Put put
+                && put.content().tombstone()
+                && KEY_OF_EMPTYING.matcher(put.idempotencyKey().text()).matches();
     }
 
     static String hash(String name) {

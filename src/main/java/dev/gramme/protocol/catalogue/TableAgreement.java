@@ -3,6 +3,7 @@ package dev.gramme.protocol.catalogue;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -18,6 +19,7 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,13 +41,9 @@ public final class TableAgreement {
     /** Each failed attempt means that another change of the table has succeeded. */
     private static final int MAX_ATTEMPTS = 32;
 
-    /** Port: the node that carries out the change. It calls back once for each request. */
+    /** Port: the catalogue of this node. It calls back as a {@link LocalClient} does. */
     public interface Node {
         Catalogue catalogue();
-
-        void get(GetCommand command, Consumer<GetOutcome> then);
-
-        void put(PutCommand command, Consumer<PutOutcome> then);
 
         /**
          * Checks a bucket against the limits of the cluster and gives it a time after its own, without storing it.
@@ -82,6 +80,7 @@ public final class TableAgreement {
     public record Failed(Failure failure, String detail, boolean mayHaveActed) implements Outcome {}
 
     private final Node node;
+    private final LocalClient client;
     private final String prefix;
     private final Key key;
     private final String id;
@@ -93,13 +92,20 @@ public final class TableAgreement {
      * @param prefix the {@linkplain TableBuckets#prefix beginning} of the names of the table's buckets
      * @param id of this change and no other
      */
-    public TableAgreement(Node node, String prefix, String id, Change change, Consumer<Outcome> done) {
+    public TableAgreement(
+            Node node, LocalClient client, String prefix, String id, Change change, Consumer<Outcome> done) {
         this.node = node;
+        this.client = client;
         this.prefix = prefix;
         this.key = Key.of(Catalogue.AGREEMENTS, prefix);
         this.id = id;
         this.change = change;
         this.done = done;
+    }
+
+    /** Brings this node's catalogue up to date about the table in a bucket, if the outcome is {@link Agreed}. */
+    public static void refresh(Node node, LocalClient client, String bucket, Consumer<Outcome> done) {
+        new TableAgreement(node, client, TableBuckets.prefixOf(bucket), "", present -> null, done).begin();
     }
 
     public void begin() {
@@ -122,7 +128,7 @@ public final class TableAgreement {
             done.accept(new Failed(Failure.OVERLOADED, "too many concurrent changes to this table: try again", false));
             return;
         }
-        node.get(new GetCommand(key, RequestOptions.DEFAULT), outcome -> {
+        client.get(new GetCommand(key, RequestOptions.DEFAULT), (outcome, now) -> {
             switch (outcome) {
                 case GetOutcome.Read read -> found(read.visible().latestValue());
                 case GetOutcome.Failed failed -> fail(failed.failure(), failed.detail(), false);
@@ -135,11 +141,23 @@ public final class TableAgreement {
             decide(null, Terms.replacing(null));
             return;
         }
-        BucketProperties agreed = ((Message.BucketTable)
-                        MessageCodec.decode(last.content().value()))
-                .buckets()
-                .getFirst();
+        BucketProperties agreed = bucketIn(last);
+        if (agreed == null) {
+            fail(Failure.UNAVAILABLE, "this version can't read its last change: upgrade this node", false);
+            return;
+        }
         spread(agreed, () -> decide(agreed, Terms.replacing(last.dot())));
+    }
+
+    private static @Nullable BucketProperties bucketIn(Version change) {
+        try {
+            return MessageCodec.decode(change.content().value()) instanceof Message.BucketTable table
+                            && !table.buckets().isEmpty()
+                    ? table.buckets().getFirst()
+                    : null;
+        } catch (MalformedException ofNewerVersion) {
+            return null;
+        }
     }
 
     private void decide(@Nullable BucketProperties agreed, Terms unchanged) {
@@ -167,7 +185,7 @@ public final class TableAgreement {
                         MessageCodec.encode(new Message.BucketTable(List.of(after))), "application/octet-stream")
                 .withIdempotencyKey(Bytes.utf8(id + '/' + attempts));
         PutCommand put = new PutCommand(key, CausalContext.EMPTY, 0, content, RequestOptions.DEFAULT);
-        node.put(put.withMode(unchanged), outcome -> {
+        client.put(put.withMode(unchanged), (outcome, now) -> {
             switch (outcome) {
                 case PutOutcome.Written written -> spread(after, () -> done.accept(new Agreed(before, after)));
                 case PutOutcome.Failed failed when failed.failure() == Failure.CONDITION_FAILED -> attempt();

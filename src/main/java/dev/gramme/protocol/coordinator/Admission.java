@@ -1,5 +1,6 @@
 package dev.gramme.protocol.coordinator;
 
+import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;
@@ -10,6 +11,7 @@ import dev.gramme.model.request.Renewal;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.PreferenceList;
+import dev.gramme.model.table.TableBuckets;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.coordinator.put.WritePlan;
 import dev.gramme.protocol.core.ClusterState;
@@ -82,10 +84,22 @@ public final class Admission {
         if (!objection.isEmpty()) {
             return failed(Failure.UNAVAILABLE, objection);
         }
+        if (emptiesLiveTable(request, cluster)) {
+            return failed(Failure.UNAVAILABLE, "an owner has not heard yet that the table was deleted: try again");
+        }
         int replicas = cluster.view().ring().replicas();
         return QuorumRules.isPossible(request.needed(), replicas)
                 ? null
                 : failed(Failure.IMPOSSIBLE_QUORUM, impossible("w", request.needed(), replicas));
+    }
+
+    /** A node that has not heard of a table's deletion would add the deletes of its items to the table's stream. */
+    private static boolean emptiesLiveTable(PutRequest request, ClusterState cluster) {
+        if (!(request.write() instanceof PutCommand put && TableBuckets.isOfEmptying(put.action()))) {
+            return false;
+        }
+        BucketProperties bucket = cluster.bucket(put.key().bucket());
+        return bucket.table() != null && !bucket.isRetired();
     }
 
     /**

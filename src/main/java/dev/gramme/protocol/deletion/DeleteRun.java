@@ -10,6 +10,7 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
@@ -131,8 +132,10 @@ final class DeleteRun {
     /** Returns the delete of all versions from before the beginning; null if the key has no value of that time. */
     private @Nullable PutCommand deleteOf(FullName name, GetOutcome.Read found, Now now) {
         VersionSet versions = found.versions();
-        List<Version> earlier =
-                versions.siblings().stream().filter(delete.began()::isAfter).toList();
+        // A deleted table has no later writes to spare, although a wrong clock can make some look later.
+        List<Version> earlier = TableBuckets.isIdOfEmptying(delete.id())
+                ? versions.siblings()
+                : versions.siblings().stream().filter(delete.began()::isAfter).toList();
         if (earlier.stream().allMatch(version -> version.content().tombstone())) {
             return null;
         }

@@ -51,9 +51,6 @@ public interface Buckets {
      */
     Uni<TableAgreement.Outcome> changeTable(String prefix, TableAgreement.Change change);
 
-    /** Tells all members that the items of a deleted table are deleted too. */
-    Uni<?> emptied(BucketProperties retired);
-
     /** Tells all members that an index is built, so that none has to ask the partitions again. */
     void built(String bucket, Index index);
 }

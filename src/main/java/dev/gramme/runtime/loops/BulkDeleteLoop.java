@@ -6,10 +6,12 @@ import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.protocol.deletion.DeleteAnswer;
 import dev.gramme.protocol.deletion.DeletionSettings;
+import dev.gramme.runtime.NodeEnvironment;
 import dev.gramme.runtime.beans.BulkDeletes;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.Vertx;
+import java.util.function.Consumer;
 
 /** Runs the background deletes of this node on an event loop. */
 public final class BulkDeleteLoop implements BulkDeletes {
@@ -18,9 +20,19 @@ public final class BulkDeleteLoop implements BulkDeletes {
 
     /** @param partitions Q */
     public BulkDeleteLoop(
-            NodeId self, int partitions, RequestCoordinator coordinator, BackgroundBudget budget, Vertx vertx) {
-        this.loop = new LoopClient(coordinator, vertx);
+            NodeId self,
+            int partitions,
+            RequestCoordinator coordinator,
+            BackgroundBudget budget,
+            Vertx vertx,
+            Consumer<Throwable> onFailure) {
+        this.loop = new LoopClient(coordinator, vertx, onFailure);
         this.deletes = new BackgroundDeletes(self, partitions, DeletionSettings.DEFAULT, loop, budget);
+    }
+
+    /** Returns the work for tables. It shares this loop, because it begins background deletes. */
+    public TableLoop tables(NodeId self, ControlLoop control, NodeEnvironment environment) {
+        return new TableLoop(self, loop, deletes, control, environment);
     }
 
     public void start() {

@@ -28,7 +28,7 @@ public final class ChangesLoop implements Changes {
             ControlLoop control,
             NodeEnvironment environment,
             Vertx vertx) {
-        this.loop = new LoopClient(coordinator, vertx);
+        this.loop = new LoopClient(coordinator, vertx, environment.stopOnFailureOf("a change stream"));
         this.streams = new ChangeStreams(
                 self,
                 new ThisNode(environment, control),

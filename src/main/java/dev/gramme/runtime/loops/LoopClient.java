@@ -9,6 +9,7 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.runtime.beans.NotReadyException;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.Context;
@@ -20,21 +21,39 @@ import java.util.function.Function;
 
 /**
  * Runs a state machine on an event loop of its own. Its requests go the same way as those of clients, so they fail when
- * the node stops.
+ * the node stops. If a task throws, no later one runs, because the state may be half changed.
  */
 final class LoopClient implements LocalClient {
     private final RequestCoordinator coordinator;
     private final Vertx vertx;
     private final Context loop;
+    private final Consumer<Throwable> onFailure;
 
-    LoopClient(RequestCoordinator coordinator, Vertx vertx) {
+    private boolean hasFailed;
+
+    /** @param onFailure receives the exception of a task, and must stop the node */
+    LoopClient(RequestCoordinator coordinator, Vertx vertx, Consumer<Throwable> onFailure) {
+        this.onFailure = onFailure;
         this.coordinator = coordinator;
         this.vertx = vertx;
         this.loop = ((VertxInternal) vertx).createEventLoopContext();
     }
 
     void run(Runnable task) {
-        loop.runOnContext(ignored -> task.run());
+        loop.runOnContext(ignored -> {
+            try {
+                if (!hasFailed) {
+                    task.run();
+                }
+            } catch (RuntimeException | Error e) {
+                fail(e);
+            }
+        });
+    }
+
+    private void fail(Throwable failure) {
+        hasFailed = true;
+        onFailure.accept(failure);
     }
 
     @Override
@@ -57,12 +76,19 @@ final class LoopClient implements LocalClient {
         request.subscribe()
                 .with(
                         outcome -> run(() -> then.accept(outcome, now())),
-                        failure -> run(() -> then.accept(refusal.apply(String.valueOf(failure.getMessage())), now())));
+                        failure -> run(() -> {
+                            // After any other failure, nobody knows whether the request has had an effect.
+                            if (failure instanceof NotReadyException) {
+                                then.accept(refusal.apply(String.valueOf(failure.getMessage())), now());
+                            } else {
+                                fail(failure);
+                            }
+                        }));
     }
 
     @Override
     public void after(int millis, Consumer<Now> then) {
-        vertx.setTimer(millis, ignored -> run(() -> then.accept(now())));
+        vertx.setTimer(Math.max(1, millis), ignored -> run(() -> then.accept(now())));
     }
 
     static Now now() {

@@ -22,7 +22,7 @@ public final class TransactionLoop implements TransactionCoordinator {
 
     public TransactionLoop(NodeId self, RequestCoordinator coordinator, NodeEnvironment environment, Vertx vertx) {
         this.environment = environment;
-        this.client = new LoopClient(coordinator, vertx);
+        this.client = new LoopClient(coordinator, vertx, environment.stopOnFailureOf("a transaction"));
         this.transactions =
                 new Transactions(self, new SecureRandom().nextLong(), client, event -> environment.observed(event, 1));
     }

@@ -78,7 +78,7 @@ import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
  *
  * <p>Expected answers come from AWS's documentation; they were not recorded from DynamoDB.
  *
- * <p>No timer runs {@link TableUpkeep}. A test calls {@link #runUpkeep} instead.
+ * <p>No timer runs the upkeep of tables. A test calls {@link #runUpkeep} instead.
  */
 final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -92,7 +92,6 @@ final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, Afte
     private Vertx vertx;
     private InProcessNode node;
     private Tables tables;
-    private TableUpkeep upkeep;
     private RawClient client;
     private DynamoDbClient sdk;
 
@@ -181,8 +180,6 @@ final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, Afte
         ItemStore items = new ItemStore(node.coordinator(), node.ring());
         IndexBuilds builds = new IndexBuilds(node.coordinator(), node.buckets());
         tables = new Tables(node.buckets(), new KeysWithSilentMembers(), auditLog);
-        upkeep = new TableUpkeep(
-                vertx, node.buckets(), tables, items, node.bulkDeletes(), node.ring(), node, idempotencyKeys);
         return new Endpoint(
                 config,
                 node.accessKeys(),
@@ -283,11 +280,7 @@ final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, Afte
 
     /** Deletes the items that have expired, and starts or finishes the background deletes of deleted tables. */
     void runUpkeep() {
-        // On an event loop, as its timer would: writes take their turns there.
-        await(Uni.createFrom()
-                .deferred(() ->
-                        upkeep.deleteExpiredItems().chain(upkeep::finishChanges).chain(upkeep::emptyDeletedTables))
-                .runSubscriptionOn(task -> vertx.runOnContext(ignored -> task.run())));
+        await(node.runTableUpkeep());
     }
 
     StoredTable stored(String table) {

@@ -11,6 +11,7 @@ import dev.gramme.model.document.Change;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Terms;
@@ -21,9 +22,13 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.deletion.BackgroundDelete;
+import dev.gramme.protocol.deletion.DeleteAnswer;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.runtime.beans.BulkDeletes;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -132,17 +137,7 @@ class TableUpkeepTest {
     void a_deletion_that_was_agreed_by_a_node_that_then_stopped_is_finished() {
         dynamo.create(table("doomed", "id:S"));
         BucketProperties bucket = dynamo.stored("doomed").bucket();
-        Bytes deleted = MessageCodec.encode(
-                new Message.BucketTable(List.of(bucket.retired().at(bucket.time() + 2))));
-        DynamoDbServer.await(dynamo.node()
-                .coordinator()
-                .put(new PutCommand(
-                                Key.of(Catalogue.AGREEMENTS, TableBuckets.prefix("doomed")),
-                                CausalContext.EMPTY,
-                                0,
-                                Content.value(deleted, "").withIdempotencyKey(Bytes.utf8("stopped")),
-                                RequestOptions.DEFAULT)
-                        .withMode(Terms.NONE)));
+        agreeWithoutTelling(bucket.retired().at(bucket.time() + 2));
         dynamo.send("DescribeTable", "{TableName:'doomed'}").isOk();
 
         dynamo.runUpkeep();
@@ -151,9 +146,66 @@ class TableUpkeepTest {
     }
 
     @Test
-    void a_search_that_has_only_waited_does_not_delay_the_next() {
-        assertThat(TableUpkeep.restMillis(12_000, 256 + 24)).isEqualTo(5_000);
-        assertThat(TableUpkeep.restMillis(12_000, 1_000_000)).isEqualTo(240_000);
+    void two_tables_that_were_deleted_at_the_same_time_are_both_emptied() {
+        List<String> names = List.of("first", "second");
+        names.forEach(name -> dynamo.create(table(name, "id:S")));
+        List<BucketProperties> buckets =
+                names.stream().map(name -> dynamo.stored(name).bucket()).toList();
+        buckets.forEach(bucket ->
+                agreeWithoutTelling(bucket.retired().at(buckets.getLast().time() + 2)));
+
+        eventually(() -> {
+            dynamo.runUpkeep();
+            assertThat(buckets)
+                    .map(bucket ->
+                            dynamo.node().buckets().properties(bucket.bucket()).table())
+                    .containsOnly(TableDefinition.DELETED);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_node_that_has_missed_the_end_of_expiry_removes_nothing(TableKind kind) {
+        dynamo.create(table("sessions", "id:S").kind(kind));
+        BucketProperties withoutExpiry = dynamo.stored("sessions").bucket();
+        setTimeToLive(true, "ends").isOk();
+        agreeWithoutTelling(withoutExpiry.at(dynamo.stored("sessions").bucket().time() + 2));
+        dynamo.put("sessions", "{id:{S:'ann'}, ends:{N:'%d'}}".formatted(System.currentTimeMillis() / 1_000 - 9));
+
+        dynamo.runUpkeep();
+
+        assertThat(ids()).containsExactly("ann");
+    }
+
+    @Test
+    void an_owner_that_has_missed_the_deletion_of_a_table_keeps_its_emptying_out_of_the_stream() {
+        dynamo.create(table("sessions", "id:S"));
+        dynamo.send(
+                        "UpdateTable",
+                        "{TableName:'sessions', StreamSpecification:{StreamEnabled:true, StreamViewType:'KEYS_ONLY'}}")
+                .isOk();
+        dynamo.put("sessions", "{id:{S:'ann'}}");
+        BucketProperties bucket = dynamo.stored("sessions").bucket();
+        String id = TableBuckets.idOfEmptying(bucket.retired());
+        BulkDeletes deletes = dynamo.node().bulkDeletes();
+        Supplier<BackgroundDelete> progress =
+                () -> ((DeleteAnswer.Found) DynamoDbServer.await(deletes.find(id))).delete();
+
+        DynamoDbServer.await(deletes.begin(id, KeyRange.all(bucket.bucket()).in(bucket), 1));
+
+        eventually(() -> assertThat(progress.get().problem()).contains("has not heard yet"));
+        assertThat(ids()).containsExactly("ann");
+        dynamo.send("DeleteTable", "{TableName:'sessions'}").isOk();
+        eventually(() -> assertThat(progress.get().deleted()).isOne());
+    }
+
+    /** Writes a change into the table's strong key, as a node does before it tells the others. */
+    private static void agreeWithoutTelling(BucketProperties bucket) {
+        Bytes change = MessageCodec.encode(new Message.BucketTable(List.of(bucket)));
+        Key key = Key.of(Catalogue.AGREEMENTS, TableBuckets.prefixOf(bucket.bucket()));
+        Content content = Content.value(change, "").withIdempotencyKey(change.sha256());
+        PutCommand put = new PutCommand(key, CausalContext.EMPTY, 0, content, RequestOptions.DEFAULT);
+        DynamoDbServer.await(dynamo.node().coordinator().put(put.withMode(Terms.NONE)));
     }
 
     private static Answer setTimeToLive(boolean isEnabled, String attribute) {

@@ -6,9 +6,13 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.core.LocalClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -20,20 +24,30 @@ class TableAgreementTest {
     private static final String PREFIX = TableBuckets.prefix("orders");
     private static final String OBJECTION = "n2 does not support consistency strong";
 
-    private static final class BesideOlderMember implements TableAgreement.Node {
+    private static final class BesideOlderMember implements TableAgreement.Node, LocalClient {
         @Override
         public Catalogue catalogue() {
             return Catalogue.EMPTY;
         }
 
         @Override
-        public void get(GetCommand command, Consumer<GetOutcome> then) {
+        public void get(GetCommand command, BiConsumer<GetOutcome, Now> then) {
             throw new AssertionError("reads " + command.key());
         }
 
         @Override
-        public void put(PutCommand command, Consumer<PutOutcome> then) {
+        public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
             throw new AssertionError("writes " + command.key());
+        }
+
+        @Override
+        public void list(ListCommand command, BiConsumer<ListOutcome, Now> then) {
+            throw new AssertionError("lists " + command);
+        }
+
+        @Override
+        public void after(int millis, Consumer<Now> then) {
+            throw new AssertionError("waits");
         }
 
         @Override
@@ -50,10 +64,11 @@ class TableAgreementTest {
     @Test
     void no_strong_key_is_touched_while_a_member_does_not_know_strong_keys() {
         BucketProperties table = BucketProperties.defaults(PREFIX + "000001s", 3);
+        BesideOlderMember node = new BesideOlderMember();
         List<TableAgreement.Outcome> outcomes = new ArrayList<>();
 
-        new TableAgreement(new BesideOlderMember(), PREFIX, "create", present -> table, outcomes::add).begin();
-        new TableAgreement(new BesideOlderMember(), PREFIX, "delete", present -> null, outcomes::add).begin();
+        new TableAgreement(node, node, PREFIX, "create", present -> table, outcomes::add).begin();
+        new TableAgreement(node, node, PREFIX, "delete", present -> null, outcomes::add).begin();
 
         assertThat(outcomes)
                 .containsExactly(new TableAgreement.Refused(OBJECTION), new TableAgreement.Agreed(null, null));

@@ -6,10 +6,6 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.bucket.TableDefinition;
-import dev.gramme.model.request.GetCommand;
-import dev.gramme.model.request.GetOutcome;
-import dev.gramme.model.request.PutCommand;
-import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.catalogue.TableAgreement;
@@ -20,10 +16,10 @@ import dev.gramme.sim.Workload;
 import dev.gramme.sim.checks.CatalogueKeepsChanges;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.tables.TablesOfProcess;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -147,8 +143,7 @@ public final class CatalogueClient {
             String id,
             TableAgreement.Change change,
             Consumer<TableAgreement.Outcome> done) {
-        TableAgreement.Node node = cluster.tampering().tables(new Requests(process));
-        new TableAgreement(node, TableBuckets.prefix(table), id, change, done).begin();
+        new TablesOfProcess(cluster, process).change(table, id, change, done);
     }
 
     /** Compares each table with its strong key, as the upkeep of tables does, and returns the findings. */
@@ -161,40 +156,5 @@ public final class CatalogueClient {
 
     private Catalogue catalogueOf(NodeProcess process) {
         return Catalogue.of(cluster.node(process.node()).buckets());
-    }
-
-    private final class Requests implements TableAgreement.Node {
-        private final NodeProcess process;
-
-        Requests(NodeProcess process) {
-            this.process = process;
-        }
-
-        @Override
-        public Catalogue catalogue() {
-            return catalogueOf(process);
-        }
-
-        @Override
-        public void get(GetCommand command, Consumer<GetOutcome> then) {
-            process.get(command, then);
-        }
-
-        @Override
-        public void put(PutCommand command, Consumer<PutOutcome> then) {
-            process.put(command, then);
-        }
-
-        @Override
-        public void draft(BucketProperties bucket, BiConsumer<BucketProperties, String> then) {
-            process.changeBuckets(
-                    request -> new Event.DraftBucket(request, bucket),
-                    set -> then.accept(set.properties(), set.error()));
-        }
-
-        @Override
-        public void learn(List<BucketProperties> buckets, Runnable then) {
-            process.changeBuckets(request -> new Event.LearnBuckets(request, buckets), set -> then.run());
-        }
     }
 }

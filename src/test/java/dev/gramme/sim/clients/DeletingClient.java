@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * Carries the requests of background deletes from a process to itself. The history gets their writes like those of all
  * clients, so that all checkers judge them.
  */
-final class DeletingClient implements LocalClient {
+public final class DeletingClient implements LocalClient {
     private static final long GRACE_NANOS = 300 * Timeline.MILLI;
 
     private final SimNode node;
@@ -34,7 +34,7 @@ final class DeletingClient implements LocalClient {
     private final SortedMap<String, Write> writes;
 
     /** @param writes by key and idempotency key; all nodes share them, because one may repeat what another one began */
-    DeletingClient(SimNode node, NodeProcess process, SortedMap<String, Write> writes) {
+    public DeletingClient(SimNode node, NodeProcess process, SortedMap<String, Write> writes) {
         this.node = node;
         this.process = process;
         this.cluster = node.cluster();
@@ -43,7 +43,7 @@ final class DeletingClient implements LocalClient {
 
     private void run(Runnable task) {
         BulkDeleter deleter = cluster.bulkDeleter();
-        if (deleter != null && !deleter.isStopped()) {
+        if (deleter == null || !deleter.isStopped()) {
             node.run(process, task);
         }
     }

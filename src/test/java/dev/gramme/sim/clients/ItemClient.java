@@ -212,6 +212,15 @@ public final class ItemClient {
         return returned == Returned.NONE ? null : names;
     }
 
+    /** Makes a single attempt, which no history records. */
+    public static void writeOnce(NodeProcess process, ItemCall call, Runnable ifAcknowledged) {
+        run(process, () -> call.begin(false), answer -> {
+            if (answer.result == Result.DONE) {
+                ifAcknowledged.run();
+            }
+        });
+    }
+
     /** Carries out the steps as the HTTP front end does. */
     private static void run(NodeProcess process, Supplier<ItemStep> next, Consumer<Answer> answer) {
         ItemStep step;

@@ -174,11 +174,6 @@ final class RestCoordinator implements RequestCoordinator, Buckets, CausalContex
     }
 
     @Override
-    public Uni<?> emptied(BucketProperties retired) {
-        throw new UnsupportedOperationException("writes change no table");
-    }
-
-    @Override
     public String encode(Key key, ClientContext context) {
         return TOKENS.encode(key, context);
     }

@@ -3,6 +3,7 @@ package dev.gramme.sim.history;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.index.Entries;
 
@@ -32,14 +33,18 @@ public final class Bucket {
         return STREAMED + policy.text();
     }
 
-    /** Whether this is an indexed or streamed value, or belongs to an index or a stream. */
+    /** Whether this is an indexed or streamed value, an item of a table, or belongs to an index or a stream. */
     public static boolean isAboutIndexes(Key key) {
-        return key.bucket().startsWith(INDEXED) || key.bucket().startsWith(STREAMED) || Entries.isHidden(key.bucket());
+        return key.bucket().startsWith(INDEXED)
+                || key.bucket().startsWith(STREAMED)
+                || Entries.isHidden(key.bucket())
+                || key.bucket().startsWith(TableBuckets.PREFIX);
     }
 
     public static boolean isStrong(Key key) {
         return key.bucket().equals(STRONG)
                 || key.bucket().equals(Catalogue.AGREEMENTS)
+                || (key.bucket().startsWith(TableBuckets.PREFIX) && key.bucket().endsWith("s"))
                 || key.bucket().equals(ChangeStream.PAGES)
                 || key.bucket().equals(streamed(ConflictPolicy.STRONG))
                 || key.bucket().equals(Catalogue.TRANSACTIONS)

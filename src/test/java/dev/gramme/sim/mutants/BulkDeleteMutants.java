@@ -1,9 +1,6 @@
 package dev.gramme.sim.mutants;
 
 import dev.gramme.model.request.Actions;
-import dev.gramme.model.request.GetCommand;
-import dev.gramme.model.request.GetOutcome;
-import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -17,10 +14,10 @@ import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.Tampering;
+import dev.gramme.sim.clients.ForwardingClient;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** Mutants whose background deletes remove later writes, or go on when they are cancelled. */
@@ -31,7 +28,7 @@ final class BulkDeleteMutants {
     static final class NamesAllRecordsAlike implements Tampering {
         @Override
         public LocalClient deletes(LocalClient client) {
-            return new ChangedPuts(client) {
+            return new ForwardingClient(client) {
                 @Override
                 public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
                     String name = command.action().idempotencyKey().text();
@@ -56,7 +53,7 @@ final class BulkDeleteMutants {
     static final class ForgetsCancellations implements Tampering {
         @Override
         public LocalClient deletes(LocalClient client) {
-            return new ChangedPuts(client) {
+            return new ForwardingClient(client) {
                 private boolean isCancelling;
 
                 @Override
@@ -74,29 +71,6 @@ final class BulkDeleteMutants {
                     }
                 }
             };
-        }
-    }
-
-    private abstract static class ChangedPuts implements LocalClient {
-        private final LocalClient client;
-
-        ChangedPuts(LocalClient client) {
-            this.client = client;
-        }
-
-        @Override
-        public void get(GetCommand command, BiConsumer<GetOutcome, Now> then) {
-            client.get(command, then);
-        }
-
-        @Override
-        public void list(ListCommand command, BiConsumer<ListOutcome, Now> then) {
-            client.list(command, then);
-        }
-
-        @Override
-        public void after(int millis, Consumer<Now> then) {
-            client.after(millis, then);
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.gramme.sim.mutants;
 
-import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -8,16 +7,17 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.strong.Decision;
 import dev.gramme.sim.Tampering;
+import dev.gramme.sim.clients.ForwardingClient;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 
 /** Mutants that lose changes of buckets and tables, or spread them at great cost. */
 final class CatalogueMutants {
@@ -34,31 +34,19 @@ final class CatalogueMutants {
     /** A node changes a table in its own catalogue, and asks no other node. */
     static final class ChangesTablesAlone implements Tampering {
         @Override
-        public TableAgreement.Node tables(TableAgreement.Node node) {
-            return new TableAgreement.Node() {
+        public LocalClient tables(LocalClient client) {
+            return new ForwardingClient(client) {
                 @Override
-                public Catalogue catalogue() {
-                    return node.catalogue();
+                public void get(GetCommand command, BiConsumer<GetOutcome, Now> then) {
+                    after(
+                            0,
+                            now -> then.accept(
+                                    GetOutcome.Read.ofStrongKey(Decision.versionOf(VersionSet.EMPTY), 1), now));
                 }
 
                 @Override
-                public void get(GetCommand command, Consumer<GetOutcome> then) {
-                    then.accept(GetOutcome.Read.ofStrongKey(Decision.versionOf(VersionSet.EMPTY), 1));
-                }
-
-                @Override
-                public void put(PutCommand command, Consumer<PutOutcome> then) {
-                    then.accept(Decision.found(VersionSet.EMPTY, new NodeId("any"), 1));
-                }
-
-                @Override
-                public void draft(BucketProperties bucket, BiConsumer<BucketProperties, String> then) {
-                    node.draft(bucket, then);
-                }
-
-                @Override
-                public void learn(List<BucketProperties> buckets, Runnable then) {
-                    node.learn(buckets, then);
+                public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
+                    after(0, now -> then.accept(Decision.found(VersionSet.EMPTY, new NodeId("any"), 1), now));
                 }
             };
         }

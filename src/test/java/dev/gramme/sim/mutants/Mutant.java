@@ -45,6 +45,7 @@ import dev.gramme.sim.checks.history.StrongKeysAreLinearizable;
 import dev.gramme.sim.checks.history.ValuesAreAsWritten;
 import dev.gramme.sim.checks.history.ValuesExpireOnTime;
 import dev.gramme.sim.checks.history.WritersSeeTheirWrites;
+import dev.gramme.sim.tables.OnlyDueItemsVanish;
 import java.util.function.Supplier;
 
 /** The mutants. Each is a node that breaks one rule. In its scenario the named checker must notice. */
@@ -276,6 +277,12 @@ enum Mutant {
             StrongMutants.OverlooksLongPauses::new),
     DECIDES_ITEMS_AT_ANY_NODE(
             "items during crashes", StrongKeysAreLinearizable.class, StrongMutants.DecidesItemsAtAnyNode::new),
+    DELETES_RENEWED_ITEMS("items expire", OnlyDueItemsVanish.class, () -> new UpkeepMutants.DeletesPlainly(true)),
+    TEARS_RENEWED_ITEMS("items expire", OnlyDueItemsVanish.class, () -> new UpkeepMutants.DeletesPlainly(false)),
+    EXPIRES_BY_OLD_DEFINITIONS("items expire", OnlyDueItemsVanish.class, UpkeepMutants.TrustsItsCatalogue::new),
+    EXPIRES_ITEMS_EARLY("items expire", OnlyDueItemsVanish.class, UpkeepMutants.ExpiresEarly::new),
+    MISSES_EXPIRED_ITEMS("items expire", OnlyDueItemsVanish.class, UpkeepMutants.SkipsPartitions::new),
+    LEAVES_DELETED_TABLES("items expire", OnlyDueItemsVanish.class, UpkeepMutants.LeavesDeletedTables::new),
     READS_ONE_OWNER(
             "strong keys beside isolated nodes", StrongKeysAreLinearizable.class, StrongMutants.ReadsOneOwner::new),
     IGNORES_ACCEPTED_STATES(

@@ -29,6 +29,7 @@ class MutantsTest {
             Map.entry(Mutant.DISCARDS_NEWER_WRITES, 9L),
             Map.entry(Mutant.TRUSTS_THE_FIRST_OWNER, 16L),
             Map.entry(Mutant.FORGETS_BALLOTS, 10L),
+            Map.entry(Mutant.EXPIRES_BY_OLD_DEFINITIONS, 5L),
             Map.entry(Mutant.REMOVES_SITE_WITHOUT_MERGING, 4L),
             Map.entry(Mutant.PURGES_TOMBSTONES_AT_ONCE, 4L),
             Map.entry(Mutant.RESTORES_OUTDATED_BACKUPS, 6L),

@@ -43,11 +43,6 @@ record FixedBuckets(int replicas, int partitions) implements Buckets {
     }
 
     @Override
-    public Uni<?> emptied(BucketProperties retired) {
-        throw new UnsupportedOperationException("these buckets hold no tables");
-    }
-
-    @Override
     public void built(String bucket, Index index) {
         throw new UnsupportedOperationException("these buckets have no indexes");
     }

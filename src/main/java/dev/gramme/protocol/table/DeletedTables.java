@@ -1,0 +1,60 @@
+package dev.gramme.protocol.table;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.table.TableBuckets;
+import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.deletion.BackgroundDeletes;
+import dev.gramme.protocol.deletion.DeleteAnswer;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Deletes the items of deleted tables, and then notes in the catalogue that they are gone. */
+final class DeletedTables {
+    /** Leaves room among the background deletes for those of clients. */
+    private static final int MAX_DELETES = 4;
+
+    private final TableAgreement.Node node;
+    private final Supplier<ClusterView> view;
+    private final BackgroundDeletes deletes;
+
+    private List<BucketProperties> emptying = List.of();
+
+    DeletedTables(TableAgreement.Node node, Supplier<ClusterView> view, BackgroundDeletes deletes) {
+        this.node = node;
+        this.view = view;
+        this.deletes = deletes;
+    }
+
+    /** Begins the next background deletes, or looks whether those that were begun before are over. */
+    void empty(Runnable done) {
+        emptying = emptying.stream().filter(this::isUnchanged).toList();
+        if (emptying.isEmpty()) {
+            emptying = node.catalogue().list(Catalogue.Kind.TO_EMPTY, "", MAX_DELETES);
+        }
+        empty(emptying.iterator(), done);
+    }
+
+    private void empty(Iterator<BucketProperties> buckets, Runnable done) {
+        if (!buckets.hasNext()) {
+            done.run();
+            return;
+        }
+        BucketProperties bucket = buckets.next();
+        KeyRange items = KeyRange.all(bucket.bucket()).in(bucket);
+        deletes.begin(TableBuckets.idOfEmptying(bucket), items, bucket.ownersToMeetWrites(view.get()), answer -> {
+            if (answer instanceof DeleteAnswer.Found found && found.delete().isOver() && isUnchanged(bucket)) {
+                node.learn(List.of(TableAgreement.emptied(bucket)), () -> empty(buckets, done));
+            } else {
+                empty(buckets, done);
+            }
+        });
+    }
+
+    private boolean isUnchanged(BucketProperties bucket) {
+        return bucket.equals(node.catalogue().get(bucket.bucket()));
+    }
+}

@@ -1,0 +1,216 @@
+package dev.gramme.protocol.table;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.expression.Condition;
+import dev.gramme.model.item.ItemCall;
+import dev.gramme.model.item.ItemExpiry;
+import dev.gramme.model.item.ItemStep;
+import dev.gramme.model.item.ItemWrite;
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.core.LocalClient;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One search for expired items, through this node's partitions of all tables. It sends one request at a time, and
+ * leaves whatever fails to the next search.
+ */
+final class ExpiryScan {
+    private static final int PAGE_ITEMS = 1_000;
+
+    private final String id;
+    private final TableAgreement.Node node;
+    private final Supplier<ClusterView> view;
+    private final LocalClient client;
+    private final LongConsumer done;
+    private final List<Integer> partitions;
+    private final Iterator<BucketProperties> buckets;
+
+    private long reads;
+
+    /**
+     * @param id of this search and no other
+     * @param done receives the number of pages and items that were read
+     */
+    ExpiryScan(
+            NodeId self,
+            String id,
+            TableAgreement.Node node,
+            Supplier<ClusterView> view,
+            LocalClient client,
+            LongConsumer done) {
+        this.id = id;
+        this.node = node;
+        this.view = view;
+        this.client = client;
+        this.done = done;
+        ClusterView atStart = view.get();
+        this.partitions = IntStream.range(0, atStart.ring().partitions())
+                .filter(partition -> self.equals(atStart.firstWritableOwner(partition)))
+                .boxed()
+                .toList();
+        this.buckets = node.catalogue()
+                .list(Catalogue.Kind.USED, TableBuckets.PREFIX, Integer.MAX_VALUE)
+                .iterator();
+    }
+
+    void nextTable() {
+        while (buckets.hasNext() && !partitions.isEmpty()) {
+            BucketProperties bucket = node.catalogue().get(buckets.next().bucket());
+            Table table = expiringTableIn(bucket);
+            if (bucket != null && table != null) {
+                new TableScan(bucket, table).nextPartition();
+                return;
+            }
+        }
+        done.accept(reads);
+    }
+
+    /** Returns null unless the bucket holds a table with a time to live. Most others are not even parsed. */
+    private static @Nullable Table expiringTableIn(@Nullable BucketProperties bucket) {
+        if (bucket == null
+                || bucket.table() == null
+                || bucket.isRetired()
+                || !bucket.table().text().contains(Table.TIME_TO_LIVE)) {
+            return null;
+        }
+        Table table = Table.parse(bucket.bucket(), bucket.table().text());
+        return table == null || table.timeToLive() == null ? null : table;
+    }
+
+    /** Carries out the steps of a removal. Its first step is always a request. */
+    private void run(Supplier<ItemStep> next, Runnable then) {
+        ItemStep step;
+        try {
+            step = next.get();
+        } catch (Refusal renewedOrUnavailable) {
+            then.run();
+            return;
+        }
+        switch (step) {
+            case ItemStep.Get get ->
+                client.get(
+                        new GetCommand(get.command().key(), inSite(get.command().options())),
+                        (outcome, now) -> run(() -> get.then().apply(outcome), then));
+            case ItemStep.Put put ->
+                client.put(
+                        put.command().withOptions(inSite(put.command().options())),
+                        (outcome, now) -> run(() -> put.then().apply(outcome), then));
+            case ItemStep.Done removed -> then.run();
+        }
+    }
+
+    private RequestOptions inSite(RequestOptions options) {
+        return ItemRouting.inSite(options, view.get());
+    }
+
+    /** The search in one table. */
+    private final class TableScan {
+        private final BucketProperties bucket;
+        private final Table table;
+        private final String attribute;
+        private final Iterator<Integer> partitionsLeft = partitions.iterator();
+
+        TableScan(BucketProperties bucket, Table table) {
+            this.bucket = bucket;
+            this.table = table;
+            this.attribute = Objects.requireNonNull(table.timeToLive());
+        }
+
+        void nextPartition() {
+            if (partitionsLeft.hasNext()) {
+                list(partitionsLeft.next(), KeyRange.all(bucket.bucket()).in(bucket));
+            } else {
+                nextTable();
+            }
+        }
+
+        private void list(int partition, KeyRange range) {
+            RequestOptions options = ItemRouting.consistent(table, view.get());
+            client.list(new ListCommand.Keys(partition, range, PAGE_ITEMS, true, options), (outcome, now) -> {
+                if (outcome instanceof ListOutcome.Keys page) {
+                    reads += 1 + page.entries().size();
+                    FullName last = page.last();
+                    Runnable nextPage = last == null ? this::nextPartition : () -> list(partition, range.behind(last));
+                    confirmAndRemove(removalsFor(page, now), nextPage);
+                } else {
+                    nextPartition();
+                }
+            });
+        }
+
+        private List<ItemCall> removalsFor(ListOutcome.Keys page, Now now) {
+            Condition expired = ItemExpiry.condition(attribute, now.wallMillis());
+            // One serves all items, because a search comes to each key only once.
+            Bytes idempotencyKey = ItemExpiry.marked(
+                    Bytes.of(Arrays.copyOf(Bytes.utf8(id).sha256().array(), 16)));
+            List<ItemCall> removals = new ArrayList<>();
+            for (ListOutcome.Entry entry : page.entries()) {
+                Item item = table.itemIn(Objects.requireNonNull(entry.value()).latestValue());
+                if (item != null && expired.holdsFor(item)) {
+                    Key key = Key.of(
+                            bucket.bucket(), entry.name(), view.get().ring().partitions());
+                    ItemWrite delete = new ItemWrite(
+                            table, item.only(table.key().names()), true, null, expired, ItemWrite.Shown.NOTHING);
+                    removals.add(new ItemCall(key, delete, idempotencyKey, false));
+                }
+            }
+            return removals;
+        }
+
+        private void confirmAndRemove(List<ItemCall> removals, Runnable nextPage) {
+            if (removals.isEmpty()) {
+                remove(removals.iterator(), nextPage);
+                return;
+            }
+            TableAgreement.refresh(node, client, bucket.bucket(), outcome -> {
+                if (outcome instanceof TableAgreement.Agreed) {
+                    remove(removals.iterator(), nextPage);
+                } else {
+                    nextTable();
+                }
+            });
+        }
+
+        private void remove(Iterator<ItemCall> removals, Runnable nextPage) {
+            if (!isStillExpiring()) {
+                nextTable();
+            } else if (removals.hasNext()) {
+                ItemCall removal = removals.next();
+                boolean hasOlderOwners = ItemRouting.hasOlderOwners(removal.key(), view.get());
+                run(() -> ItemExpiry.begin(removal, hasOlderOwners), () -> remove(removals, nextPage));
+            } else {
+                nextPage.run();
+            }
+        }
+
+        private boolean isStillExpiring() {
+            BucketProperties current = node.catalogue().get(bucket.bucket());
+            return bucket.equals(current)
+                    || (expiringTableIn(current) instanceof Table changed && attribute.equals(changed.timeToLive()));
+        }
+    }
+}

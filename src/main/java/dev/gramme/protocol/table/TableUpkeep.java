@@ -1,0 +1,125 @@
+package dev.gramme.protocol.table;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.deletion.BackgroundDeletes;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+
+/** Repeats the three tasks of table maintenance, each at its own pace. Not thread-safe. */
+public final class TableUpkeep {
+    public static final int DEFAULT_PAUSE_MILLIS = 5_000;
+
+    /** The search for expired items rests so many times as long as it works. */
+    private static final int REST_FACTOR = 20;
+
+    /** The time of a search includes waiting, so its rest is also limited by the pages and items that it has read. */
+    private static final int MAX_REST_MILLIS_PER_READ = 5;
+
+    private static final int COMPARED_AT_ONCE = 16;
+
+    private final NodeId self;
+    private final TableAgreement.Node node;
+    private final Supplier<ClusterView> view;
+    private final LocalClient client;
+    private final DeletedTables deletedTables;
+    private final long runId;
+
+    private long scans;
+    private String comparedUpTo = "";
+
+    /**
+     * @param runId differs from that of this node's other runs
+     * @param deletes must call back in turn with {@code client}
+     */
+    public TableUpkeep(
+            NodeId self,
+            long runId,
+            TableAgreement.Node node,
+            Supplier<ClusterView> view,
+            LocalClient client,
+            BackgroundDeletes deletes) {
+        this.self = self;
+        this.runId = runId;
+        this.node = node;
+        this.view = view;
+        this.client = client;
+        this.deletedTables = new DeletedTables(node, view, deletes);
+    }
+
+    /** @param pauseMillis the least time between two runs of a task */
+    public void start(int pauseMillis) {
+        repeat(this::finishChanges, pauseMillis);
+        repeat(this::emptyDeletedTables, pauseMillis);
+        client.after(pauseMillis, now -> repeatScans(now, pauseMillis));
+    }
+
+    /** Runs each task once, in place of {@link #start}. */
+    public void runOnce(Runnable done) {
+        scan(reads -> finishChanges(() -> emptyDeletedTables(done)));
+    }
+
+    private void repeat(Consumer<Runnable> task, int pauseMillis) {
+        client.after(pauseMillis, now -> task.accept(() -> repeat(task, pauseMillis)));
+    }
+
+    private void repeatScans(Now began, int pauseMillis) {
+        scan(reads -> client.after(pauseMillis, paused -> {
+            long tookMillis = TimeUnit.NANOSECONDS.toMillis(paused.nanos() - began.nanos()) - pauseMillis;
+            int leftMillis = Math.clamp(restMillis(tookMillis, reads) - pauseMillis, 0, Integer.MAX_VALUE);
+            client.after(leftMillis, rested -> repeatScans(rested, pauseMillis));
+        }));
+    }
+
+    static long restMillis(long tookMillis, long reads) {
+        return Math.min(REST_FACTOR * tookMillis, MAX_REST_MILLIS_PER_READ * reads);
+    }
+
+    private void scan(LongConsumer done) {
+        String id = self.name() + '/' + runId + '/' + ++scans;
+        new ExpiryScan(self, id, node, view, client, done).nextTable();
+    }
+
+    /** Whether this node does the tasks for which one node is enough. */
+    private boolean isFirst() {
+        return self.equals(view.get().firstWritableOwner(0));
+    }
+
+    private void emptyDeletedTables(Runnable done) {
+        if (isFirst()) {
+            deletedTables.empty(done);
+        } else {
+            done.run();
+        }
+    }
+
+    /**
+     * Compares a few tables with their strong keys. That finishes a change whose node stopped before it could tell the
+     * others.
+     */
+    private void finishChanges(Runnable done) {
+        List<BucketProperties> next = node.catalogue()
+                .tailMap(comparedUpTo + '\0')
+                .list(Catalogue.Kind.USED, TableBuckets.PREFIX, isFirst() ? COMPARED_AT_ONCE : 0);
+        comparedUpTo = next.size() < COMPARED_AT_ONCE ? "" : next.getLast().bucket();
+        compare(next.stream().filter(bucket -> bucket.table() != null).iterator(), done);
+    }
+
+    private void compare(Iterator<BucketProperties> tables, Runnable done) {
+        if (tables.hasNext()) {
+            TableAgreement.refresh(node, client, tables.next().bucket(), outcome -> compare(tables, done));
+        } else {
+            done.run();
+        }
+    }
+}

@@ -1,0 +1,28 @@
+/**
+ * The background work for DynamoDB's tables. {@link TableUpkeep} runs it on every node, whether or not that serves the
+ * API, and sends its requests as a client would. It stores nothing, so after a crash it simply begins again.
+ *
+ * <h2>Expiry</h2>
+ *
+ * <p>A node lists the partitions of which it is the first owner that is up ({@link ExpiryScan}). Two rules keep it from
+ * removing an item that should stay:
+ *
+ * <ol>
+ *   <li>The listing may be outdated, so each removal is conditional ({@link dev.gramme.model.item.ItemExpiry}). An
+ *       update that extends or removes the time to live either keeps the whole item, or finds it gone.
+ *   <li>The node's catalogue may be outdated too. So between a listing and its removals, the node reads the table's
+ *       definition from a majority. An item that was created after expiry was disabled is never removed.
+ * </ol>
+ *
+ * <p>The scanning node's clock decides what has expired. If it is ahead, items expire early by that much.
+ *
+ * <h2>Deleted tables</h2>
+ *
+ * <p>One node begins a background delete for the bucket of each deleted table ({@link DeletedTables}). A new table of
+ * the same name has another bucket, so the delete can't reach its items. Nor does the table's stream show the delete:
+ * a proposer that has not heard of the table's deletion refuses it.
+ */
+@NullMarked
+package dev.gramme.protocol.table;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,95 @@
+package dev.gramme.runtime.loops;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.deletion.BackgroundDeletes;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.table.TableUpkeep;
+import dev.gramme.runtime.NodeEnvironment;
+import dev.gramme.runtime.beans.NotReadyException;
+import io.smallrye.mutiny.Uni;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Runs this node's changes of tables, and their upkeep, on an event loop. */
+public final class TableLoop {
+    private static final int RETRY_MILLIS = 100;
+
+    private final LoopClient loop;
+    private final ControlLoop control;
+    private final NodeEnvironment environment;
+    private final TableAgreement.Node node = new ThisNode();
+    private final TableUpkeep upkeep;
+
+    TableLoop(
+            NodeId self, LoopClient loop, BackgroundDeletes deletes, ControlLoop control, NodeEnvironment environment) {
+        this.loop = loop;
+        this.control = control;
+        this.environment = environment;
+        this.upkeep = new TableUpkeep(self, new SecureRandom().nextLong(), node, environment::view, loop, deletes);
+    }
+
+    public void startUpkeep() {
+        loop.run(() -> upkeep.start(TableUpkeep.DEFAULT_PAUSE_MILLIS));
+    }
+
+    /** For a node whose upkeep was not started. */
+    public Uni<?> runUpkeepOnce() {
+        return LoopRequest.ask(done -> loop.run(() -> upkeep.runOnce(() -> done.accept(true))));
+    }
+
+    /** A change refuses by throwing. That fails its own request and changes nothing, so the loop goes on. */
+    public Uni<TableAgreement.Outcome> change(String prefix, TableAgreement.Change change) {
+        AtomicReference<@Nullable RuntimeException> refusal = new AtomicReference<>();
+        TableAgreement.Change guarded = present -> {
+            try {
+                return change.applyTo(present);
+            } catch (RuntimeException e) {
+                refusal.set(e);
+                return null;
+            }
+        };
+        String id = UUID.randomUUID().toString();
+        Uni<TableAgreement.Outcome> outcome =
+                LoopRequest.ask(done -> loop.run(new TableAgreement(node, loop, prefix, id, guarded, done)::begin));
+        return outcome.invoke(() -> {
+            if (refusal.get() instanceof RuntimeException refused) {
+                throw refused;
+            }
+        });
+    }
+
+    private final class ThisNode implements TableAgreement.Node {
+        @Override
+        public Catalogue catalogue() {
+            return environment.buckets();
+        }
+
+        @Override
+        public void draft(BucketProperties bucket, BiConsumer<BucketProperties, String> then) {
+            ask(request -> new Event.DraftBucket(request, bucket), set -> then.accept(set.properties(), set.error()));
+        }
+
+        @Override
+        public void learn(List<BucketProperties> buckets, Runnable then) {
+            ask(request -> new Event.LearnBuckets(request, buckets), set -> then.run());
+        }
+
+        private void ask(LongFunction<Event> event, Consumer<Effect.BucketSet> then) {
+            try {
+                control.changeBuckets(event, set -> loop.run(() -> then.accept(set)));
+            } catch (NotReadyException overloaded) {
+                loop.after(RETRY_MILLIS, now -> ask(event, then));
+            }
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package dev.gramme.sim.tables;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.deletion.BackgroundDeletes;
+import dev.gramme.protocol.deletion.DeletionSettings;
+import dev.gramme.protocol.node.background.BackgroundController;
+import dev.gramme.protocol.node.background.BackgroundPace;
+import dev.gramme.protocol.table.TableUpkeep;
+import dev.gramme.sim.NodeProcess;
+import dev.gramme.sim.SimCluster;
+import dev.gramme.sim.clients.DeletingClient;
+import dev.gramme.sim.engine.Randomness;
+import dev.gramme.sim.history.Write;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * Runs the production upkeep in a process. It hears late of changes to tables, and holds some writes back, so that
+ * clients get in between. Faults of the network do that too, but too rarely.
+ */
+final class SlowUpkeep extends TablesOfProcess {
+    private static final int PAUSE_MILLIS = 500;
+    private static final DeletionSettings DELETES = new DeletionSettings(8, 1_500, 200, 300, 700, 2_500);
+
+    private final Randomness random;
+    private final LocalClient recorded;
+    private final Consumer<Key> beforeRemoval;
+
+    private Catalogue known = Catalogue.EMPTY;
+    private boolean isStopped;
+
+    /**
+     * @param writes of the records of background deletes, which the history judges like all plain writes
+     * @param beforeRemoval is told of each item that is about to be removed
+     */
+    SlowUpkeep(
+            SimCluster cluster,
+            NodeProcess process,
+            Randomness random,
+            SortedMap<String, Write> writes,
+            Consumer<Key> beforeRemoval) {
+        super(cluster, process);
+        this.random = random;
+        this.beforeRemoval = beforeRemoval;
+        this.recorded = new DeletingClient(cluster.node(process.node()), process, writes);
+        LocalClient client = cluster.tampering().upkeep(this);
+        BackgroundBudget budget = new BackgroundController(BackgroundPace.UNLIMITED).of(BackgroundWork.DELETES);
+        BackgroundDeletes deletes =
+                new BackgroundDeletes(process.node(), cluster.partitions(), DELETES, client, budget);
+        deletes.start();
+        new TableUpkeep(process.node(), random.next(), this, process::view, client, deletes).start(PAUSE_MILLIS);
+        hearNowAndThen();
+    }
+
+    /** Lets the cluster become quiet. */
+    void stop() {
+        isStopped = true;
+    }
+
+    private void hearNowAndThen() {
+        known = super.catalogue();
+        after(random.below(3_000), now -> hearNowAndThen());
+    }
+
+    @Override
+    public Catalogue catalogue() {
+        return known;
+    }
+
+    @Override
+    public void learn(List<BucketProperties> buckets, Runnable then) {
+        super.learn(buckets, () -> {
+            known = super.catalogue();
+            then.run();
+        });
+    }
+
+    @Override
+    public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
+        if (command.key().bucket().equals(BackgroundDeletes.RECORDS.bucket())) {
+            recorded.put(command, then);
+        } else {
+            beforeRemoval.accept(command.key());
+            after(random.below(random.chance(0.1) ? 400 : 10), now -> super.put(command, then));
+        }
+    }
+
+    @Override
+    public void after(int millis, Consumer<Now> then) {
+        if (!isStopped) {
+            super.after(millis, then);
+        }
+    }
+}
