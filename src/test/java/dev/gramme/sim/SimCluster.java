@@ -66,6 +66,9 @@ public final class SimCluster {
     /** Limits that a node reaches while another one is briefly away. */
     private static final HintLimits TIGHT_HINT_LIMITS = new HintLimits(2_048, 1_500);
 
+    /** The scenario whose writes are not in the history. */
+    private static final String COSTS = "costs";
+
     private final Scenario scenario;
     private final Tampering tampering;
     private final Randomness random;
@@ -151,6 +154,17 @@ public final class SimCluster {
         return LongStream.generate(dice::next)
                 .mapToObj(seed -> new SimCluster(scenario, seed, Tampering.NONE, new Trace(null)))
                 .filter(cluster -> !cluster.purging && cluster.hintLimits.equals(HintLimits.DEFAULT))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Returns a cluster of four nodes with 16 partitions, not yet started, that is like {@link #withoutPurges}. */
+    public static SimCluster forCosts(Randomness dice, Tampering tampering, Trace trace) {
+        Scenario scenario = Scenario.of(COSTS).withNodes(4, 4);
+        return LongStream.generate(dice::next)
+                .mapToObj(seed -> new SimCluster(scenario, seed, tampering, trace))
+                .filter(cluster ->
+                        !cluster.purging && cluster.hintLimits.equals(HintLimits.DEFAULT) && cluster.partitions() == 16)
                 .findFirst()
                 .orElseThrow();
     }
@@ -444,6 +458,7 @@ public final class SimCluster {
 
     private void recordStored(NodeId node, Key key, VersionSet state, long nowNanos, long aheadMillis) {
         if (state.register() == null
+                && !scenario.name().equals(COSTS)
                 && !Bucket.hasDocuments(key)
                 && !Bucket.isStrong(key)
                 && !Bucket.isAboutIndexes(key)) {

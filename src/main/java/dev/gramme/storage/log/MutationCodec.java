@@ -44,7 +44,7 @@ public final class MutationCodec {
     }
 
     /** Estimates how many bytes {@code mutations} take. */
-    static int sizeHint(List<Mutation> mutations) {
+    public static int sizeHint(List<Mutation> mutations) {
         int size = 0;
         for (Mutation mutation : mutations) {
             size += 64 + stateSize(mutation);

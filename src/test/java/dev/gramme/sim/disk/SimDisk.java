@@ -3,6 +3,7 @@ package dev.gramme.sim.disk;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.storage.log.MutationCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -50,6 +51,8 @@ public final class SimDisk {
     private long slowdown = 1;
     private long stalledUntilNanos;
     private int runId;
+    private long bytesPerSecond;
+    private long writtenBytes;
 
     /**
      * @param intervalNanos time between forces at durability {@code interval}; 0 at {@code sync}
@@ -169,6 +172,25 @@ public final class SimDisk {
         return slowdown > 1 || stalledUntilNanos > timeline.nowNanos();
     }
 
+    /** Limits how fast the log is written, for the rest of the run. */
+    public void limitBandwidth(long bytesPerSecond) {
+        this.bytesPerSecond = bytesPerSecond;
+    }
+
+    /** Returns the size of the records that were forced since the bandwidth was limited. */
+    public long writtenBytes() {
+        return writtenBytes;
+    }
+
+    /** Returns the size of the records that wait for a disk with a limited bandwidth. */
+    public long queuedBytes() {
+        return bytesPerSecond == 0
+                ? 0
+                : unforced.stream()
+                        .mapToLong(record -> MutationCodec.sizeHint(record.mutations()))
+                        .sum();
+    }
+
     public void slowdown(long factor) {
         slowdown = factor;
     }
@@ -237,7 +259,9 @@ public final class SimDisk {
     /** Forces all records that were appended before the force began, as one group. */
     private void force() {
         int covered = unforced.size();
-        inThisRun(forceNanos(random), () -> {
+        long bytes = queuedBytes();
+        writtenBytes += bytes;
+        inThisRun(forceNanos(random) + (bytes == 0 ? 0 : bytes * Timeline.SECOND / bytesPerSecond), () -> {
             List<Appended> batch = new ArrayList<>();
             for (int i = 0; i < covered; i++) {
                 batch.add(unforced.remove());

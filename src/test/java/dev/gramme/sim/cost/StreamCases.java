@@ -1,0 +1,66 @@
+package dev.gramme.sim.cost;
+
+import static dev.gramme.sim.cost.HeavyClient.MEGABYTE;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Content;
+import dev.gramme.protocol.changes.ChangeStreams;
+import dev.gramme.protocol.changes.ChangesOutcome;
+import dev.gramme.protocol.changes.Position;
+import dev.gramme.protocol.message.Shard;
+
+/** Change streams with large values, and with a busy key. */
+final class StreamCases {
+    private StreamCases() {}
+
+    private static HeavyClient withHistory(CostSimulation run) {
+        return new HeavyClient(run, HeavyClient.bucket(ConflictPolicy.STRONG).withStream(new ChangeStream(true, 1, 0)));
+    }
+
+    private static void awaitPublished(CostSimulation run) {
+        run.await(
+                "the publishing",
+                () -> run.cluster.nodes().stream()
+                        .allMatch(node -> node.disk().visible().pendingUpdateCount() == 0));
+    }
+
+    static void oneBusyKey(CostSimulation run) {
+        HeavyClient client = withHistory(run);
+        run.measureFromHere();
+        client.write(320, 16, number -> client.put(client.key(0), client.value(20_000)));
+    }
+
+    /** The deleted values count as volume, because the history has to carry them. */
+    static void deletes(CostSimulation run) {
+        HeavyClient client = withHistory(run);
+        client.write(100, 4, number -> client.put(client.key(number), client.value(number % 4 == 0 ? 400_000 : 100)));
+        awaitPublished(run);
+        run.measureFromHere();
+        run.addVolume(25 * 400_000);
+        client.write(100, 100, number -> client.put(client.key(number), Content.delete()));
+    }
+
+    /** One page of a stream of keys in which many large values follow some small ones. */
+    static void reader(CostSimulation run) {
+        BucketProperties bucket =
+                HeavyClient.bucket(ConflictPolicy.LAST_WRITE_WINS).withStream(new ChangeStream(false, 1, 0));
+        HeavyClient client = new HeavyClient(run, bucket);
+        client.write(88, 1, number -> client.put(client.key(number), client.value(number < 8 ? 100 : MEGABYTE)));
+        awaitPublished(run);
+        run.measureFromHere();
+        Shard shard = new Shard(
+                bucket.bucket(),
+                run.first().buckets().get(bucket.bucket()).stream().id(),
+                0);
+        ChangeStreams.Query query = new ChangeStreams.Query(Position.first(shard), ChangeStreams.MAX_LIMIT, 0, true);
+        client.run(
+                1,
+                1,
+                (number, succeeded) -> client.process().streams().read(query, outcome -> {
+                    client.received(outcome);
+                    succeeded.accept(outcome instanceof ChangesOutcome.Found);
+                }));
+    }
+}
