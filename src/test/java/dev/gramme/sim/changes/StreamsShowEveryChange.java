@@ -48,6 +48,9 @@ import java.util.TreeMap;
 public final class StreamsShowEveryChange {
     private static final long LIMIT_NANOS = 40 * Timeline.SECOND;
 
+    /** Nodes may serve a lost head for some seconds, but then a reader that begins again must get through. */
+    private static final int MAX_REFUSALS = 20;
+
     private record Acknowledged(Dot dot, Bytes name, boolean isStrict, boolean isDelete, long sentNanos, long nanos) {}
 
     private record Seen(Key key, Object change) {}
@@ -67,7 +70,7 @@ public final class StreamsShowEveryChange {
     private int shardsToClose;
     private long endNanos = Long.MAX_VALUE;
     private boolean isHeadLost;
-    private boolean isHealed;
+    private int refusals;
 
     /** By the number of a shard: writes that were sent before this time may be missing. */
     private final long[] excusedNanos;
@@ -116,7 +119,7 @@ public final class StreamsShowEveryChange {
     }
 
     void gone(Shard shard, ChangesOutcome.Gone gone) {
-        if (isHeadLost && !isHealed) {
+        if (isHeadLost && ++refusals <= MAX_REFUSALS) {
             excuseWritesSoFar(shard);
         } else {
             findings.add("a reader was told that " + gone.detail());
@@ -166,7 +169,6 @@ public final class StreamsShowEveryChange {
 
     /** Runs the healed cluster until the copy equals the bucket, or the time is up. */
     List<String> await() {
-        isHealed = true;
         long deadline = cluster.timeline().nowNanos() + LIMIT_NANOS;
         List<String> differences;
         do {
