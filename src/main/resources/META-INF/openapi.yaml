@@ -1218,7 +1218,7 @@ paths:
       parameters:
         - {name: stamp, in: query, schema: {type: string, pattern: "^([0-9]{1,18}|any)$", default: "0"}, description: "The lowest `Gramme-Stamp` of the partition's pages, or `Gramme-Dated` under the conditions described there. With `any` the node restores a page of any age, and values that were deleted since the backup come back. Use `any` also for a page from another cluster, because its numbers mean nothing here."}
         - {name: foreign, in: query, schema: {type: boolean, default: false}, description: "Whether the page is from another cluster. If so, a conflict between a strong key and its value on the page is decided by write time alone."}
-        - {name: check, in: query, schema: {type: boolean, default: false}, description: "Store nothing, but read each key that has a value on the page. The response is 404 if a read finds neither that value nor a later write."}
+        - {name: check, in: query, schema: {type: boolean, default: false}, description: "Store nothing, but read each key on the page. The response is 404 if a read finds neither the page's value nor a later write. Otherwise `kept` lists the keys that show something else."}
       requestBody: {required: true, content: {application/octet-stream: {schema: {$ref: "#/components/schemas/Value"}}}}
       responses:
         "200": {description: The records are restored. `records` is their number., content: {application/json: {schema: {$ref: "#/components/schemas/RestoredPage"}, example: {records: 2048}}}}

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.IntToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,9 +44,18 @@ record LocalBackups(int partitions, DataLoops loops, NodeStorage storage, Transa
 
     @Override
     public SortedMap<Integer, Long> promisedFences() {
+        return fences(storage.store()::promisedFence);
+    }
+
+    @Override
+    public SortedMap<Integer, Long> restoreFences() {
+        return fences(storage.store()::restoreFence);
+    }
+
+    private SortedMap<Integer, Long> fences(IntToLongFunction ofPartition) {
         SortedMap<Integer, Long> fences = new TreeMap<>();
         for (int p = 0; p < partitions; p++) {
-            long fence = storage.store().promisedFence(p);
+            long fence = ofPartition.applyAsLong(p);
             if (fence > 0) {
                 fences.put(p, fence);
             }
@@ -80,7 +90,7 @@ record LocalBackups(int partitions, DataLoops loops, NodeStorage storage, Transa
                     .add(new Message.KeyState(key, each.digest(), each.state()));
         }
         if (byLoop.isEmpty()) {
-            return Uni.createFrom().item(RestoreOutcome.KEPT);
+            return Uni.createFrom().item(RestoreOutcome.RESTORED);
         }
         List<Uni<RestoreOutcome>> asked = new ArrayList<>();
         byLoop.forEach((loop, states) ->
@@ -90,9 +100,10 @@ record LocalBackups(int partitions, DataLoops loops, NodeStorage storage, Transa
 
     /** An answer that says that states are too old comes before any other failure. */
     private static RestoreOutcome worst(List<RestoreOutcome> outcomes) {
-        RestoreOutcome worst = RestoreOutcome.KEPT;
+        RestoreOutcome worst = RestoreOutcome.restored(
+                outcomes.stream().flatMap(outcome -> outcome.kept().stream()).toList());
         for (RestoreOutcome outcome : outcomes) {
-            if (!outcome.isKept() && !worst.outdated()) {
+            if (!outcome.isRestored() && !worst.outdated()) {
                 worst = outcome;
             }
         }

@@ -24,27 +24,35 @@ import java.util.TreeMap;
  *     files
  * @param purgedFences by partition, without those that are 0
  * @param promisedFences by partition, without those that are 0
+ * @param restoreFences the same without the promises for internal purges
  */
 public record CheckpointMark(
         NeededSegments needed,
         SortedMap<Integer, RecordFile.Extent> extents,
         boolean namesAllFiles,
         SortedMap<Integer, Long> purgedFences,
-        SortedMap<Integer, Long> promisedFences) {
-    private static final int FORMAT = 5;
+        SortedMap<Integer, Long> promisedFences,
+        SortedMap<Integer, Long> restoreFences) {
+    private static final int FORMAT = 6;
+    private static final int LAST_WITHOUT_RESTORE_FENCES = 5;
     /** The last format that has no block offsets, and that may omit valid files. */
     private static final int LAST_WITHOUT_PLACES = 4;
     /** Has the first segment that any file needs, and not those of single files. */
     private static final int FIRST_RELEASED = 3;
 
     public static final CheckpointMark NONE = new CheckpointMark(
-            new NeededSegments(1, new TreeMap<>()), new TreeMap<>(), false, new TreeMap<>(), new TreeMap<>());
+            new NeededSegments(1, new TreeMap<>()),
+            new TreeMap<>(),
+            false,
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new TreeMap<>());
 
     /** Returns the mark with these files added, as valid files of an unknown version. */
     CheckpointMark withFiles(Collection<Integer> files) {
         SortedMap<Integer, RecordFile.Extent> all = new TreeMap<>(extents);
         files.forEach(file -> all.putIfAbsent(file, RecordFile.Extent.UNKNOWN));
-        return new CheckpointMark(needed, all, true, purgedFences, promisedFences);
+        return new CheckpointMark(needed, all, true, purgedFences, promisedFences, restoreFences);
     }
 
     void write(Path file) throws IOException {
@@ -59,6 +67,7 @@ public record CheckpointMark(
         write(out, purgedFences);
         write(out, promisedFences);
         write(out, needed.later());
+        write(out, restoreFences);
         AtomicFile.write(file, out.toBytes().array());
     }
 
@@ -98,7 +107,8 @@ public record CheckpointMark(
                 extents,
                 format > LAST_WITHOUT_PLACES,
                 purgedFences,
-                promisedFences);
+                promisedFences,
+                format > LAST_WITHOUT_RESTORE_FENCES ? readNumbers(in, "a fence") : promisedFences);
     }
 
     /** Reads a number for each of some files. */

@@ -21,6 +21,8 @@ final class CheckpointMarkWriter {
     /** The promised fences for the next mark. */
     private SortedMap<Integer, Long> promisedFences;
 
+    private SortedMap<Integer, Long> restoreFences;
+
     /** @param needed as the mark on the disk says */
     CheckpointMarkWriter(StateAndHintStores stores, NeededSegments needed) {
         this.context = stores.context();
@@ -28,6 +30,7 @@ final class CheckpointMarkWriter {
         this.flusher = stores.states().flusher();
         this.needed = needed;
         this.promisedFences = stores.states().promisedFences().forced();
+        this.restoreFences = stores.states().restoreFences().forced();
         context.marked().writtenBy(() -> {
             try {
                 rewrite();
@@ -44,6 +47,8 @@ final class CheckpointMarkWriter {
     /** Call this after the log has begun a checkpoint's segment: the promises before it are in older ones. */
     synchronized void notePromisedFences() {
         promisedFences = stores.states().promisedFences().forced();
+        // Read second, so that no promise is mistaken for that of an internal purge.
+        restoreFences = stores.states().restoreFences().forced();
     }
 
     /** Writes the mark with the files as they are now, which still need the same segments. */
@@ -58,7 +63,7 @@ final class CheckpointMarkWriter {
         // may still be lost.
         SortedMap<Integer, RecordFile.Extent> versions = versions();
         stores.partitionFiles().known().forceNames();
-        new CheckpointMark(nowNeeded, versions, true, purgedFences, promisedFences)
+        new CheckpointMark(nowNeeded, versions, true, purgedFences, promisedFences, restoreFences)
                 .write(context.directory().checkpointFile());
         context.unavailableFiles().used(context.directory().checkpointFile());
         flusher.marked(purgedFences);

@@ -58,9 +58,12 @@ record MutationApplier(StateStore states, HintStore hints) {
     }
 
     private PersistCallback promise(Mutation.PromiseFence promise, PersistCallback done) {
+        long restoreFence = promise.isInternal() ? 0 : promise.fence();
+        states.restoreFences().promise(promise.partition(), restoreFence);
         states.promisedFences().promise(promise.partition(), promise.fence());
         return outcome -> {
             if (outcome == PersistCallback.Outcome.DURABLE) {
+                states.restoreFences().forced(promise.partition(), restoreFence);
                 states.promisedFences().forced(promise.partition(), promise.fence());
             }
             done.persisted(outcome);

@@ -570,6 +570,11 @@ public class MemoryNode
     }
 
     @Override
+    public SortedMap<Integer, Long> restoreFences() {
+        return promisedFences();
+    }
+
+    @Override
     public SortedMap<Integer, Long> promisedFences() {
         SortedMap<Integer, Long> fences = new TreeMap<>();
         for (int partition = 0; partition < ring.partitions(); partition++) {
@@ -592,7 +597,7 @@ public class MemoryNode
             return Uni.createFrom().item(new RestoreOutcome(Failure.CONDITION_FAILED, "a read finds nothing"));
         }
         records.forEach(each -> store.merge(each.key(), each.state(), VersionSet::mergeAndRemember));
-        return Uni.createFrom().item(RestoreOutcome.KEPT);
+        return Uni.createFrom().item(RestoreOutcome.RESTORED);
     }
 
     @Override

@@ -169,6 +169,12 @@ public final class SimCluster {
                 .orElseThrow();
     }
 
+    /** Returns a cluster, not yet started, that has no faults and no clients of its own, and purges after seconds. */
+    public static SimCluster withPurges(Randomness dice, Tampering tampering) {
+        Scenario scenario = Scenario.of("purges").withNodes(3, 4).with(Workload.STRONG);
+        return new SimCluster(scenario, dice.next(), tampering, new Trace(null));
+    }
+
     public Scenario scenario() {
         return scenario;
     }

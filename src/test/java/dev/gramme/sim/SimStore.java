@@ -82,6 +82,11 @@ public record SimStore(SimNode node) implements ReplicaStore {
         return visible().promisedFence(partition);
     }
 
+    @Override
+    public long restoreFence(int partition) {
+        return visible().restoreFence(partition);
+    }
+
     /** Returns the Merkle trees of the states. */
     public MerkleTrees trees(int partitions) {
         return trees(partitions, StateDigest::of);

@@ -87,4 +87,19 @@ class PromisedFencesTest {
         assertEquals(forces + 1, storage.status().logForces());
         storage.crash();
     }
+
+    @Test
+    void the_promise_for_an_internal_purge_leaves_the_restore_fence_in_the_log_and_in_a_checkpoint() {
+        NodeStorage storage = NodeStorage.open(settings(directory));
+        promise(storage, 7);
+        persistNow(storage, new Mutation.PromiseFence(PARTITION, 9, true));
+        storage.crash();
+
+        for (int start = 0; start < 2; start++) {
+            try (NodeStorage again = NodeStorage.open(settings(directory))) {
+                assertEquals(9, again.store().promisedFence(PARTITION));
+                assertEquals(7, again.store().restoreFence(PARTITION));
+            }
+        }
+    }
 }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param scope {@code cluster}, or {@code node} and the name of the only node that was read
  * @param unanswered the members that did not answer
  * @param missing the partitions that no owner delivered
+ * @param duringTransactions whether the backup may hold a part of a transaction; null in manifests of older versions
  */
 @RegisterForReflection
 public record BackupManifest(
@@ -30,6 +31,7 @@ public record BackupManifest(
         List<String> unanswered,
         List<Integer> missing,
         List<String> warnings,
+        @Nullable Boolean duringTransactions,
         List<File> files) {
 
     /**

@@ -35,6 +35,14 @@ public record BackupOverview(
         @Schema(description = "The promised fence of each partition, if it is not 0.")
         Map<Integer, Long> stamps,
 
+        @Schema(description = "The lowest `stamp` that the node restores in each partition, if it is not 0.")
+        Map<Integer, Long> restoreStamps,
+
+        @Schema(
+                description =
+                        "Whether the node reports `restoreStamps` and kept keys, and restores transaction records.")
+        boolean keptKeys,
+
         List<Integer> owns,
         List<Bucket> buckets,
 

@@ -2,14 +2,38 @@ package dev.gramme.api.backup;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quarkus.runtime.annotations.RegisterForReflection;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The result of {@code gramme restore}.
  *
  * @param cluster the cluster that has the records now; absent if the backup was only checked
+ * @param duringTransactions whether the backup may hold a part of a transaction
+ * @param kept absent if the backup was only checked, or if no member can report kept keys
  */
 @RegisterForReflection
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record RestoreResult(
-        String backup, long records, long bytes, @Nullable String cluster) {}
+        String backup,
+        long records,
+        long bytes,
+        @Nullable String cluster,
+        boolean duringTransactions,
+        @Nullable Kept kept) {
+    /**
+     * The keys that show something other than the backup's value.
+     *
+     * @param reasons the number of keys for each {@link KeptKey#reason}
+     * @param first the first few keys
+     * @param file lists all of them; absent if no file was written
+     */
+    @RegisterForReflection
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record Kept(
+            long keys,
+            Map<String, Long> reasons,
+            List<KeptKey> first,
+            @Nullable String file) {}
+}

@@ -1,9 +1,18 @@
 package dev.gramme.api.backup;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quarkus.runtime.annotations.RegisterForReflection;
+import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
 /** @param records the number of records on the restored page */
 @RegisterForReflection
 @Schema
-public record RestoredPage(int records) {}
+public record RestoredPage(
+        int records,
+
+        @Schema(
+                description =
+                        "With `check=true`, the keys that do not show the page's value. Absent if there are none.")
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<KeptKey> kept) {}

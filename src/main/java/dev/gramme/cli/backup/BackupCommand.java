@@ -125,9 +125,10 @@ public final class BackupCommand extends ClientCommand {
             System.err.println("gramme: warning: the file system of " + directory + " can't fsync directories."
                     + " If its machine loses power in the next minute, back up again");
         }
-        Manifest manifest = Manifest.write(directory, began, manifest(first, began, backup, missing));
         boolean duringTransactions = first.buckets().stream().anyMatch(bucket -> "strong".equals(bucket.consistency()))
                 && sources.stream().anyMatch(source -> source.hasSeenTransactionSince(beganNanos));
+        Manifest manifest =
+                Manifest.write(directory, began, manifest(first, began, backup, missing, duringTransactions));
         if (duringTransactions) {
             System.err.println(
                     "gramme: transactions ran during this backup or just before it, so it may hold a part of one. For a"
@@ -179,7 +180,8 @@ public final class BackupCommand extends ClientCommand {
         return new PreviousBackup(directory, last, now);
     }
 
-    private BackupManifest manifest(BackupOverview overview, Instant began, Backup backup, BitSet missing) {
+    private BackupManifest manifest(
+            BackupOverview overview, Instant began, Backup backup, BitSet missing, boolean duringTransactions) {
         List<BackupManifest.File> files = backup.files();
         return new BackupManifest(
                 Manifest.format(files),
@@ -197,6 +199,7 @@ public final class BackupCommand extends ClientCommand {
                 List.copyOf(unanswered),
                 missing.stream().boxed().toList(),
                 backup.warnings(),
+                duringTransactions,
                 files);
     }
 

@@ -7,6 +7,7 @@ import dev.gramme.api.Json;
 import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.cli.NewFile;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.restore.BackedUpTransactions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -127,6 +128,21 @@ record Manifest(String name, BackupManifest content) {
     /** Returns Q, the number of partitions of the cluster. */
     int partitions() {
         return content.partitions();
+    }
+
+    /** Whether all members contributed to the backup. */
+    boolean isOfAllMembers() {
+        return content.scope().equals("cluster") && content.unanswered().isEmpty();
+    }
+
+    /** Whether the backup may hold a part of a transaction. If an older version made it, only its records can tell. */
+    boolean isDuring(BackedUpTransactions transactions) {
+        Boolean recorded = content.duringTransactions();
+        return transactions.hasUnfinished()
+                || (recorded != null
+                        ? recorded
+                        : transactions.lastCommitMillis()
+                                >= Instant.parse(content.began()).toEpochMilli());
     }
 
     long records() {

@@ -1,6 +1,9 @@
 package dev.gramme.cli.backup;
 
+import dev.gramme.api.Json;
 import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.api.backup.RestoredPage;
+import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Units;
 import dev.gramme.cli.Workers;
 import dev.gramme.protocol.codec.BackupPage;
@@ -11,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
@@ -29,6 +33,7 @@ final class Restore {
     private final RestoreTarget target;
     private final RestorePlan plan;
     private final @Nullable RestoreProgress progress;
+    private final KeptKeys kept;
     private final Duration giveUp;
     private final Function<BackupManifest.File, RestoreOptions> options;
     private final LongAdder records = new LongAdder();
@@ -43,12 +48,14 @@ final class Restore {
             RestoreTarget target,
             RestorePlan plan,
             @Nullable RestoreProgress progress,
+            KeptKeys kept,
             Duration giveUp,
             Function<BackupManifest.File, RestoreOptions> options) {
         this.backup = backup;
         this.manifest = backup.manifest();
         this.target = target;
         this.progress = progress;
+        this.kept = kept;
         this.giveUp = giveUp;
         this.plan = plan;
         this.options = options;
@@ -60,10 +67,13 @@ final class Restore {
      */
     List<Integer> outdated() {
         return manifest.files().stream()
-                .filter(file -> !isDone(file)
-                        && options.apply(file).fence() < target.minimumFence(file.partition(), manifest.partitions()))
+                .filter(file -> !isDone(file) && receivers(file).isEmpty())
                 .map(BackupManifest.File::partition)
                 .toList();
+    }
+
+    private Optional<RestClient> receivers(BackupManifest.File file) {
+        return target.receivers().accepting(options.apply(file).fence(), file.partition(), manifest.partitions());
     }
 
     private boolean isDone(BackupManifest.File file) {
@@ -89,8 +99,7 @@ final class Restore {
         for (BackupManifest.File file = waiting.poll(); file != null && failure.get() == null; file = waiting.poll()) {
             String name = file.file();
             try {
-                RestoreOptions ofFile = options.apply(file);
-                backup.read(file, (page, read) -> send(name, ofFile, page, read));
+                send(file);
                 if (progress != null) {
                     progress.done(name);
                 }
@@ -103,25 +112,41 @@ final class Restore {
         }
     }
 
-    private void send(String name, RestoreOptions ofFile, BackupPage page, byte[] read) throws IOException {
+    private void send(BackupManifest.File file) throws IOException {
+        backup.read(file, (page, read) -> route(file, page, read));
+        for (Message.KeyState completed : plan.completions(file.partition(), manifest.partitions())) {
+            send(file, new BackupPage(true, List.of(completed), true).encode());
+        }
+    }
+
+    private void route(BackupManifest.File file, BackupPage page, byte[] read) throws IOException {
         List<Message.KeyState> routed = plan.route(page.records(), manifest.partitions());
         if (!routed.isEmpty()) {
-            byte[] sent = routed.equals(page.records()) ? read : new BackupPage(true, routed, true).encode();
-            String error = failure.get() == null ? trySend(sent, ofFile) : "stopped";
-            if (!error.isEmpty()) {
-                throw new IOException(name + " can't be " + (ofFile.isCheck() ? "read back: " : "restored: ") + error);
-            }
+            send(file, routed.equals(page.records()) ? read : new BackupPage(true, routed, true).encode());
         }
         records.add(page.records().size());
         bytes.add(read.length);
     }
 
-    private String trySend(byte[] page, RestoreOptions ofFile) {
+    private void send(BackupManifest.File file, byte[] page) throws IOException {
+        if (failure.get() != null) {
+            throw new IOException("stopped");
+        }
+        RestoreOptions ofFile = options.apply(file);
+        RestoreTarget.Answer answer;
         try {
-            return target.send(page, ofFile, giveUp);
+            // A file that an earlier run restored is read back even if it has become too old since.
+            answer = target.send(receivers(file).orElseGet(target.receivers()::all), page, ofFile, giveUp);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return "interrupted";
+            throw new IOException("the restore was interrupted", e);
+        }
+        if (!answer.error().isEmpty()) {
+            throw new IOException(
+                    file.file() + " can't be " + (ofFile.isCheck() ? "read back: " : "restored: ") + answer.error());
+        }
+        if (ofFile.isCheck()) {
+            kept.add(Json.read(answer.body().array(), RestoredPage.class).kept());
         }
     }
 

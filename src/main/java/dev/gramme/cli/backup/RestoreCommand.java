@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
             "Restore a backup into a running cluster.",
             "The cluster may be the original one or another, with any number of nodes. First all files of the backup"
                     + " are checked, and its buckets and tables are compared with the cluster's. Values written since"
-                    + " the backup are kept. At the end all values are read back. To continue an interrupted restore,"
+                    + " the backup are kept, and listed. At the end all values are read back. To continue an interrupted restore,"
                     + " run the same command again; repeating a restore changes nothing."
         },
         exitCodeList = {
@@ -72,6 +72,13 @@ public final class RestoreCommand extends ClientCommand {
     private List<String> skipped = new ArrayList<>();
 
     @Option(
+            names = "--kept",
+            paramLabel = "FILE",
+            description = "File for the list of keys that keep another value than the backup's (default: a new file in"
+                    + " the backup's directory).")
+    private @Nullable Path keptFile;
+
+    @Option(
             names = "--concurrency",
             paramLabel = "NUMBER",
             defaultValue = "4",
@@ -95,17 +102,24 @@ public final class RestoreCommand extends ClientCommand {
         ProgressLine line = new ProgressLine();
         BackupContents contents = verify(backup, line);
         backup.warnOfGaps();
+        if (manifest.isDuring(contents.transactions())) {
+            System.err.println("gramme: warning: transactions ran while backup " + manifest.name()
+                    + " was made, so it may hold a part of one. Check the data after a restore, or choose a backup"
+                    + " that was made without them");
+        }
         if (verifyOnly) {
             output.print(
-                    result(manifest, null),
+                    result(manifest, contents, null, null),
                     "backup " + manifest.name() + " is undamaged: " + Units.count(manifest.records(), "record") + ", "
                             + Units.bytes(manifest.bytes()) + "\n");
             return ExitStatus.OK;
         }
-        return restore(backup, contents, line);
+        try (KeptKeys kept = new KeptKeys(directory, keptFile)) {
+            return restore(backup, contents, kept, line);
+        }
     }
 
-    private int restore(StoredBackup backup, BackupContents contents, ProgressLine line)
+    private int restore(StoredBackup backup, BackupContents contents, KeptKeys kept, ProgressLine line)
             throws IOException, InterruptedException {
         Manifest manifest = backup.manifest();
         RestoreTarget target = RestoreTarget.of(restClient);
@@ -137,6 +151,7 @@ public final class RestoreCommand extends ClientCommand {
                 target,
                 plan,
                 isCheck ? null : progress,
+                kept,
                 giveUp,
                 file -> new RestoreOptions(fences.applyAsLong(file), !isSame, isCheck));
         Restore restore = pass.apply(false);
@@ -168,7 +183,7 @@ public final class RestoreCommand extends ClientCommand {
         if (failure != null) {
             return fail(failure + "\nStart all members, and run the same command again. It sends all records again");
         }
-        if (target.isChecking()) {
+        if (target.receivers().areChecking()) {
             Restore check = pass.apply(true);
             failure = check.run(concurrency, () -> line.show("reading back: " + check.progress()));
             line.end("reading back: " + check.progress());
@@ -178,11 +193,21 @@ public final class RestoreCommand extends ClientCommand {
             return fail(Objects.requireNonNullElse(failure, "a table was deleted or created during the restore")
                     + "\nRun the same command again");
         }
-        output.print(
-                result(manifest, target.cluster()),
-                "restored " + Units.count(manifest.records(), "record") + " of backup " + manifest.name()
-                        + " into cluster " + target.cluster() + "\n");
+        report(manifest, contents, target, kept.finish());
         return ExitStatus.OK;
+    }
+
+    private void report(Manifest manifest, BackupContents contents, RestoreTarget target, RestoreResult.Kept kept) {
+        long older = kept.reasons().getOrDefault("older", 0L);
+        if (older > 0) {
+            System.err.println("gramme: warning: " + Units.count(older, "key")
+                    + " kept an older value, because the backup's could be a write that failed. If the cluster has"
+                    + " lost data, copy these keys with 'gramme export --from' and 'gramme import'");
+        }
+        output.print(
+                result(manifest, contents, target.cluster(), target.receivers().reportKeptKeys() ? kept : null),
+                "restored " + Units.count(manifest.records(), "record") + " of backup " + manifest.name()
+                        + " into cluster " + target.cluster() + "\n" + KeptKeys.describe(kept));
     }
 
     private static List<String> warnings(StoredBackup backup, RestorePlan plan, RestoreTarget target) {
@@ -193,8 +218,16 @@ public final class RestoreCommand extends ClientCommand {
                     "if all owners of a strong key run an older version, and the key already has a value, the older of"
                             + " its two values may win");
         }
-        if (!target.isChecking()) {
+        if (!target.receivers().areChecking()) {
             warnings.add("the members run an older version, which can't read the restored values back");
+        } else if (!target.receivers().reportKeptKeys()) {
+            warnings.add("the members run an older version, which can't list the keys that keep their values");
+        }
+        if (plan.hasTransactions()
+                && (!target.receivers().reportKeptKeys() || target.receivers().olderMembers() > 0)) {
+            warnings.add(
+                    "members with an older version can't restore the outcomes of transactions, so a retry may act twice."
+                            + " Upgrade them, and restore again");
         }
         return warnings;
     }
@@ -218,6 +251,7 @@ public final class RestoreCommand extends ClientCommand {
                 backup.read(
                         file,
                         (page, bytes) -> plan.route(page.records(), manifest.partitions()).stream()
+                                .filter(record -> BackupContents.isOfClient(record.key()))
                                 .filter(record ->
                                         !record.state().unexpired(now).values().isEmpty())
                                 .limit(keys.isEmpty() ? 1 : 0)
@@ -233,8 +267,15 @@ public final class RestoreCommand extends ClientCommand {
         return unknown == 0;
     }
 
-    private static RestoreResult result(Manifest manifest, @Nullable String cluster) {
-        return new RestoreResult(manifest.name(), manifest.records(), manifest.bytes(), cluster);
+    private static RestoreResult result(
+            Manifest manifest, BackupContents contents, @Nullable String cluster, RestoreResult.@Nullable Kept kept) {
+        return new RestoreResult(
+                manifest.name(),
+                manifest.records(),
+                manifest.bytes(),
+                cluster,
+                manifest.isDuring(contents.transactions()),
+                kept);
     }
 
     /**
@@ -275,6 +316,15 @@ public final class RestoreCommand extends ClientCommand {
             backup.read(file, (page, encoded) -> page.records().forEach(contents::add));
             bytes += file.bytesInAll();
             line.show("checked " + Units.bytes(bytes) + " of " + Units.bytes(manifest.bytes()));
+        }
+        if (contents.transactions().hasUnfinished()) {
+            line.show("looking for the keys of unfinished transactions");
+            for (BackupManifest.File file : manifest.files()) {
+                backup.read(
+                        file,
+                        (page, encoded) -> page.records()
+                                .forEach(record -> contents.transactions().compare(record, manifest.isOfAllMembers())));
+            }
         }
         return contents;
     }

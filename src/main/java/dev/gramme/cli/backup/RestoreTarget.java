@@ -16,6 +16,7 @@ import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.node.admin.RestoreOptions;
@@ -24,6 +25,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,7 +33,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster that receives a backup. Thread-safe. */
@@ -41,19 +42,16 @@ final class RestoreTarget implements RestorePlan.Target {
     private static final long MAX_PAUSE_MILLIS = 2_000;
     private static final long POLL_MILLIS = 200;
     private static final long UNKNOWN = -1;
-    /** Nodes that know this format of pages also agree on restored strong keys, and read restored records back. */
-    private static final int FORMAT_OF_CHECKS = 4;
+
+    /** @param error empty if the request has succeeded */
+    record Answer(Bytes body, String error) {}
 
     private final RestClient nodes;
     private final BackupOverview overview;
     private final List<RestClient> eachNode = new ArrayList<>();
     private final AtomicLong turn = new AtomicLong();
     private final SortedMap<String, BucketProperties> buckets;
-    /** The members that take the pages: those of this version if there are any. */
-    private final RestClient receivers;
-
-    private final boolean isChecking;
-    private final int older;
+    private final Receivers receivers;
 
     private RestoreTarget(RestClient nodes, BackupOverview overview) {
         this.nodes = nodes;
@@ -62,22 +60,19 @@ final class RestoreTarget implements RestorePlan.Target {
         for (String url : nodes.urls()) {
             eachNode.add(nodes.to(url));
         }
-        List<String> current = new ArrayList<>();
-        int olderMembers = 0;
+        Map<String, BackupOverview> answers = new LinkedHashMap<>();
         for (RestClient node : eachNode) {
             try {
-                if (overview(node).format() >= FORMAT_OF_CHECKS) {
-                    current.addAll(node.urls());
-                } else {
-                    olderMembers++;
-                }
+                answers.put(node.urls().getFirst(), overview(node));
             } catch (RestClient.RequestFailedException away) {
                 // It gets no pages. The end of the restore waits for it.
             }
         }
-        this.older = olderMembers;
-        this.isChecking = !current.isEmpty();
-        this.receivers = isChecking ? nodes.to(current.toArray(String[]::new)) : nodes;
+        if (answers.isEmpty()) {
+            throw new RestClient.RequestFailedException(
+                    "no member of the ring answers. Check the members with 'gramme cluster status'", false);
+        }
+        this.receivers = new Receivers(nodes, answers);
     }
 
     /** Returns the cluster that {@code asked} belongs to. Requests are spread over all members of its ring. */
@@ -112,20 +107,8 @@ final class RestoreTarget implements RestorePlan.Target {
         return manifest.cluster().equals(cluster()) && manifest.partitions() == overview.partitions();
     }
 
-    /**
-     * Returns the oldest fence that the cluster accepts for a partition of a backup. All members promise this fence
-     * before they purge any tombstone of the partition. 0 if none was purged.
-     *
-     * @param partitions the number of partitions in the backup; this cluster may have another one
-     */
-    long minimumFence(int partition, int partitions) {
-        long here = overview.partitions();
-        long first = partition * here / partitions;
-        long last = ((partition + 1) * here - 1) / partitions;
-        return LongStream.rangeClosed(first, last)
-                .map(same -> overview.stamps().getOrDefault((int) same, 0L))
-                .max()
-                .orElse(0);
+    Receivers receivers() {
+        return receivers;
     }
 
     /** Returns the mark that holds when this cluster first received a backup of the given one. */
@@ -133,14 +116,9 @@ final class RestoreTarget implements RestorePlan.Target {
         return new FirstRestoreMark(nodes, source);
     }
 
-    /** Whether a member can read restored records back. */
-    boolean isChecking() {
-        return isChecking;
-    }
-
     /** Whether some keys may have no owner that can restore them in a round. */
     boolean mayMergeStrongKeys() {
-        return older >= Math.min(replicas(), eachNode.size());
+        return receivers.olderMembers() >= Math.min(replicas(), eachNode.size());
     }
 
     @Override
@@ -224,8 +202,14 @@ final class RestoreTarget implements RestorePlan.Target {
                 table == null ? null : table.text(),
                 null,
                 null);
-        String error =
-                insist("PUT", KeyArguments.bucketPath(bucket.bucket()), "application/json", Json.write(change), giveUp);
+        String error = insist(
+                        receivers.all(),
+                        "PUT",
+                        KeyArguments.bucketPath(bucket.bucket()),
+                        "application/json",
+                        Json.write(change),
+                        giveUp)
+                .error();
         if (!error.isEmpty()) {
             throw new RestClient.RequestFailedException(
                     "can't set the properties of bucket " + bucket.bucket() + ": " + error, false);
@@ -234,26 +218,23 @@ final class RestoreTarget implements RestorePlan.Target {
 
     /**
      * Sends a page until a node has stored it, or has read it back.
-     *
-     * @return an empty string, or the error
      */
-    String send(byte[] page, RestoreOptions options, Duration giveUp) throws InterruptedException {
+    Answer send(RestClient to, byte[] page, RestoreOptions options, Duration giveUp) throws InterruptedException {
         String path = "/v1/restore?stamp=" + (options.fence() == PurgeFences.HIGHEST ? "any" : options.fence())
-                + (options.isForeign() && isChecking ? "&foreign=true" : "")
+                + (options.isForeign() && receivers.areChecking() ? "&foreign=true" : "")
                 + (options.isCheck() ? "&check=true" : "");
-        return insist("POST", path, "application/octet-stream", page, giveUp);
+        return insist(to, "POST", path, "application/octet-stream", page, giveUp);
     }
 
-    /** Repeats a request while it fails for a reason that may pass. Returns an empty string, or the error. */
-    private String insist(String method, String path, String type, byte[] body, Duration giveUp)
+    /** Repeats a request while it fails for a reason that may pass. */
+    private Answer insist(RestClient to, String method, String path, String type, byte[] body, Duration giveUp)
             throws InterruptedException {
         long endNanos = System.nanoTime() + giveUp.toNanos();
         long pause = FIRST_PAUSE_MILLIS;
         while (true) {
             String error;
             try {
-                HttpResponse<byte[]> answer = receivers
-                        .send(
+                HttpResponse<byte[]> answer = to.send(
                                 path,
                                 turn.getAndIncrement(),
                                 TIMEOUT,
@@ -261,18 +242,18 @@ final class RestoreTarget implements RestorePlan.Target {
                                         .method(method, HttpRequest.BodyPublishers.ofByteArray(body)))
                         .response();
                 if (answer.statusCode() == 200) {
-                    return "";
+                    return new Answer(Bytes.of(answer.body()), "");
                 }
                 error = ProblemText.describe(answer);
                 // A slow connection, or the limit of an access key, is no reason to stop.
                 if (answer.statusCode() < 500 && answer.statusCode() != 408 && answer.statusCode() != 429) {
-                    return error;
+                    return new Answer(Bytes.EMPTY, error);
                 }
             } catch (RestClient.RequestFailedException e) {
                 error = String.valueOf(e.getMessage());
             }
             if (System.nanoTime() - endNanos > 0) {
-                return error;
+                return new Answer(Bytes.EMPTY, error);
             }
             Thread.sleep(pause);
             pause = Math.min(MAX_PAUSE_MILLIS, 2 * pause);

@@ -75,5 +75,8 @@ public final class Formats {
     /** Fragments of large messages, and reports of progress. */
     public static final int FRAGMENTS = 15;
 
+    /** Purge rounds that say that they remove nothing that a client wrote. */
+    public static final int INTERNAL_PURGES = 15;
+
     private Formats() {}
 }

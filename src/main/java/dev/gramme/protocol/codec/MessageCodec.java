@@ -160,7 +160,7 @@ public final class MessageCodec {
             case RepairRequest.LeafStates m -> RepairCodec.writeLeafStates(begin(out, LEAF_STATES, m.id()), m);
             case PurgeRequest.Ask m -> PurgeCodec.writeAsk(begin(out, PURGE_ASK, m.id()), m);
             case PurgeReply.Keys m -> PurgeCodec.writeKeys(begin(out, PURGE_KEYS, m.id()), m);
-            case PurgeRequest.Raise m -> PurgeCodec.writeRaise(begin(out, PURGE_RAISE, m.id()), m);
+            case PurgeRequest.Raise m -> PurgeCodec.writeRaise(begin(out, PURGE_RAISE, m.id()), format, m);
             case PurgeRequest.Commit m -> PurgeCodec.writeCommit(begin(out, PURGE_COMMIT, m.id()), m);
             case PurgeReply.Done m -> PurgeCodec.writeDone(begin(out, PURGE_DONE, m.id()), m);
             case ListRequest.Keys m -> ListCodec.writeKeys(begin(out, LIST_KEYS, m.id()), m);
@@ -333,7 +333,7 @@ public final class MessageCodec {
             case LEAF_STATES -> RepairCodec.readLeafStates(readId(in), in);
             case PURGE_ASK -> PurgeCodec.readAsk(readId(in), in);
             case PURGE_KEYS -> PurgeCodec.readKeys(readId(in), in);
-            case PURGE_RAISE -> PurgeCodec.readRaise(readId(in), in);
+            case PURGE_RAISE -> PurgeCodec.readRaise(readId(in), in, format);
             case PURGE_COMMIT -> PurgeCodec.readCommit(readId(in), in);
             case PURGE_DONE -> PurgeCodec.readDone(readId(in), in);
             case LIST_KEYS -> ListCodec.readKeys(readId(in), in, format);

@@ -78,6 +78,7 @@ final class MessageFormats {
             case RepairRequest.LeafStates m -> Formats.LEAF_STATES;
             case RepairRequest m -> Formats.EXCHANGES;
             case Message.Outdated m -> Formats.FENCES;
+            case PurgeRequest.Raise m -> m.isInternal() ? Formats.INTERNAL_PURGES : Formats.FENCES;
             case PurgeRequest m -> Formats.FENCES;
             case PurgeReply m -> Formats.FENCES;
             case ListRequest.Keys m -> m.range().hasRecords() ? Formats.RECORDS : Formats.LISTINGS;

@@ -57,22 +57,26 @@ final class PurgeCodec {
                 RepairCodec.readNumbers(in));
     }
 
-    static void writeRaise(ByteWriter out, PurgeRequest.Raise m) {
+    static void writeRaise(ByteWriter out, int format, PurgeRequest.Raise m) {
         out.count(m.partition())
                 .int64(m.ring())
                 .varint(m.fence())
                 .varint(m.purgedFence())
                 .int64(m.runId());
+        if (format >= Formats.INTERNAL_PURGES) {
+            out.flag(m.isInternal());
+        }
     }
 
-    static PurgeRequest.Raise readRaise(long id, ByteReader in) {
+    static PurgeRequest.Raise readRaise(long id, ByteReader in, int format) {
         return new PurgeRequest.Raise(
                 id,
                 FieldCodec.readPartition(in),
                 in.int64("hash of the ring"),
                 in.varint("a fence"),
                 in.varint("a purged fence"),
-                in.int64("a run id"));
+                in.int64("a run id"),
+                format >= Formats.INTERNAL_PURGES && in.flag("an internal purge"));
     }
 
     static void writeCommit(ByteWriter out, PurgeRequest.Commit m) {

@@ -70,7 +70,8 @@
  *       property of a bucket has its own time, and large catalogues are compared by segments; older members get one
  *       time for each bucket, and the whole catalogue. Local quorums, the locks and commands of transactions, and the
  *       messages and properties of change streams are in this format too, and so are the transport's GMAC tags.
- *   <li><b>Format 15</b> adds GMAC tags under short-lived subkeys.
+ *   <li><b>Format 15</b> adds GMAC tags under short-lived subkeys. It also marks internal purges; older members take
+ *       part in them as in any other.
  * </ul>
  */
 @NullMarked

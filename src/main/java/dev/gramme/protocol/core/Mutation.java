@@ -67,8 +67,15 @@ public sealed interface Mutation {
     /**
      * Promises that this node keeps no hint of the partition that is older than {@code fence}. The highest promise
      * holds, even after the partition was dropped.
+     *
+     * @param isInternal whether the purge under this fence is known to remove nothing that a client wrote. Then the
+     *     {@linkplain PurgeFences#restoreFence restore fence} stays as it is
      */
-    record PromiseFence(int partition, long fence) implements Mutation {}
+    record PromiseFence(int partition, long fence, boolean isInternal) implements Mutation {
+        public PromiseFence(int partition, long fence) {
+            this(partition, fence, false);
+        }
+    }
 
     /**
      * Whether the log must be fsynced before this record is reported as durable, whatever durability clients chose.

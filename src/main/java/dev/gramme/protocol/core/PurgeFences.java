@@ -21,6 +21,17 @@ public interface PurgeFences {
     long promisedFence(int partition);
 
     /**
+     * The oldest fence of a backup that this node restores. Its later promises were all for <em>internal</em> purges,
+     * which remove nothing that a client wrote, so no backup can undo them.
+     */
+    long restoreFence(int partition);
+
+    /** Returns the fence under which the states of a backup travel: internal purges have not made them outdated. */
+    default long fenceOfRestored(int partition, long backupFence) {
+        return backupFence < restoreFence(partition) ? backupFence : Math.max(backupFence, promisedFence(partition));
+    }
+
+    /**
      * The oldest fence of a write that this node may keep as a hint or coordinate as a fallback. That is the promised
      * one, or {@link #HIGHEST} while this node does not know enough.
      */

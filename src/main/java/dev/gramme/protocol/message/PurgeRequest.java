@@ -25,8 +25,14 @@ public sealed interface PurgeRequest extends Message.PartitionRequest {
      *
      * @param purgedFence the highest purged fence of any owner
      * @param runId to an owner, the run that has confirmed the keys; to others 0
+     * @param isInternal whether the round purges nothing that a client wrote
      */
-    record Raise(long id, int partition, long ring, long fence, long purgedFence, long runId) implements PurgeRequest {}
+    record Raise(long id, int partition, long ring, long fence, long purgedFence, long runId, boolean isInternal)
+            implements PurgeRequest {
+        public Raise(long id, int partition, long ring, long fence, long purgedFence, long runId) {
+            this(id, partition, ring, fence, purgedFence, runId, false);
+        }
+    }
 
     /**
      * The third step, sent to every owner: purge those keys that have not changed since they were confirmed. The

@@ -16,6 +16,7 @@ import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.Replica;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.protocol.restore.BackupContents;
 import dev.gramme.protocol.tombstone.PurgeStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,6 +51,11 @@ record LocalPurgeStore(
     @Override
     public long promisedFence(int partition) {
         return store.promisedFence(partition);
+    }
+
+    @Override
+    public long restoreFence(int partition) {
+        return store.restoreFence(partition);
     }
 
     @Override
@@ -106,13 +112,25 @@ record LocalPurgeStore(
     private Page purgeable(List<ReplicaStore.Entry> entries, @Nullable Key last, long wallMillis, long ageMillis) {
         List<KeyDigest> keys = new ArrayList<>();
         long latestMillis = 0;
+        boolean isInternal = true;
         for (ReplicaStore.Entry entry : entries) {
             if (!isKept.test(entry.key(), entry.state()) && isPurgeable(entry.state(), wallMillis - ageMillis)) {
                 keys.add(new KeyDigest(entry.key(), StateDigest.of(entry.state())));
                 latestMillis = Math.max(latestMillis, Math.min(wallMillis, latestMillis(entry.state())));
+                isInternal &= isInternal(entry);
             }
         }
-        return new Page(keys, latestMillis, last);
+        return new Page(keys, latestMillis, isInternal, last);
+    }
+
+    /**
+     * Whether no restore can undo the purge of this key. Either restores leave it out, or it only carries the ballots
+     * of requests that found no value. The record of a transaction is restored, but only until it expires.
+     */
+    private static boolean isInternal(ReplicaStore.Entry entry) {
+        return !BackupContents.isOfClient(entry.key())
+                || entry.state().siblings().stream()
+                        .allMatch(version -> version.dot().equals(Register.NEVER_WRITTEN));
     }
 
     @Override

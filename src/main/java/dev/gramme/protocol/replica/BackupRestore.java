@@ -47,8 +47,9 @@ public final class BackupRestore {
         for (Message.KeyState entry : records) {
             int partition = clusterState.partitionOf(entry.key());
             boolean own = clusterState.owns(self, partition);
-            if (fence < purgeFences.minimumHintFence(partition)
-                    || (own && fence < purgeFences.minimumMergeFence(partition))) {
+            long restored = purgeFences.fenceOfRestored(partition, fence);
+            if (restored < purgeFences.minimumHintFence(partition)
+                    || (own && restored < purgeFences.minimumMergeFence(partition))) {
                 return partition;
             }
         }
@@ -76,7 +77,8 @@ public final class BackupRestore {
             }
             for (NodeId owner : owners) {
                 if (!owner.equals(self)) {
-                    hints.recordFence(partition, key, fence, clusterState.purgeFences());
+                    PurgeFences fences = clusterState.purgeFences();
+                    hints.recordFence(partition, key, fences.fenceOfRestored(partition, fence), fences);
                     // If this node is an owner too, the hint only points to its own state.
                     VersionSet hint = hints.hint(partition, key, owner, entry.state(), own, clusterState.policy(key));
                     batch.setHint(partition, key, owner, hint, out);

@@ -113,6 +113,9 @@ public interface ReplicaStore {
      */
     long promisedFence(int partition);
 
+    /** The highest promised fence, apart from those of internal purges. */
+    long restoreFence(int partition);
+
     /** Whether the disk accepts writes now. */
     boolean isWritable();
 }

@@ -24,6 +24,7 @@ public final class BackupContents {
     private final Set<String> withRecords = new HashSet<>();
     private final Set<String> withStrongValues = new HashSet<>();
     private final Set<String> withPlainValues = new HashSet<>();
+    private final BackedUpTransactions transactions = new BackedUpTransactions();
 
     /** @param manifest the buckets that had properties of their own */
     public BackupContents(Collection<BucketProperties> manifest) {
@@ -32,16 +33,18 @@ public final class BackupContents {
     }
 
     /**
-     * Hidden buckets are left out: index entries follow from the values, and each cluster agrees on its own tables. A
-     * background delete must not go on and delete what is restored.
+     * Whether clients write this key. Of all others, only {@linkplain BackedUpTransactions transaction records} are
+     * restored: index entries follow from the values, each cluster agrees on its own tables, and a background delete
+     * must not go on and delete what is restored.
      */
-    public static boolean isRestored(Key key) {
+    public static boolean isOfClient(Key key) {
         return !Entries.isHidden(key.bucket()) && !key.equals(BackgroundDeletes.RECORDS);
     }
 
     public void add(Message.KeyState record) {
         String bucket = record.key().bucket();
-        if (!isRestored(record.key())) {
+        if (!isOfClient(record.key())) {
+            transactions.add(record);
             return;
         }
         names.add(bucket);
@@ -51,6 +54,10 @@ public final class BackupContents {
         if (!record.state().values().isEmpty()) {
             (record.state().register() == null ? withPlainValues : withStrongValues).add(bucket);
         }
+    }
+
+    public BackedUpTransactions transactions() {
+        return transactions;
     }
 
     SortedSet<String> names() {

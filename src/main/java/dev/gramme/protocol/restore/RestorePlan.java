@@ -1,6 +1,7 @@
 package dev.gramme.protocol.restore;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
@@ -56,6 +57,8 @@ public final class RestorePlan {
     private final List<String> notes = new ArrayList<>();
     private final SortedMap<String, String> detours = new TreeMap<>();
     private final Set<String> strong = new HashSet<>();
+    private final SortedMap<Key, Message.KeyState> completions;
+    private final boolean restoresTransactions;
 
     /**
      * @param skipped the names of buckets and tables to leave out
@@ -68,12 +71,18 @@ public final class RestorePlan {
         SortedMap<String, StoredTable> backedUp = new TreeMap<>();
         tables(backup.declared()).values().forEach(each -> backedUp.put(each.bucket.bucket(), each));
         List<String> unknown = new ArrayList<>(skipped);
+        this.restoresTransactions = !unknown.removeIf(Catalogue.TRANSACTIONS::equals);
+        if (!restoresTransactions) {
+            detours.put(Catalogue.TRANSACTIONS, "");
+        }
+        this.completions = backup.transactions().completions();
         for (String bucket : backup.names()) {
             StoredTable table = backedUp.get(bucket);
             String name = table == null ? bucket : table.table.name();
             if (skipped.contains(name)) {
                 unknown.removeIf(name::equals);
                 detours.put(bucket, "");
+                noteSkippedTransactions(name, backup.needs(bucket, target.replicas()));
             } else if (table != null) {
                 compare(table, present.get(name), returnsDeleted);
             } else if (TableBuckets.isReserved(bucket)) {
@@ -113,6 +122,15 @@ public final class RestorePlan {
         } else if (present.table.streamView().isEmpty()) {
             notes.add("the stream of table " + wanted.name()
                     + " is off; in the backup it is on. Enable it with UpdateTable");
+        }
+    }
+
+    /** An ended record does not name its keys, so it can't be left out together with their bucket. */
+    private void noteSkippedTransactions(String name, BucketProperties skipped) {
+        if (hasTransactions() && skipped.policy() == ConflictPolicy.STRONG) {
+            notes.add(name
+                    + " is skipped, but retries of the transactions that wrote to it still get their first outcome,"
+                    + " and write nothing. To let all retries run again, add --skip '" + Catalogue.TRANSACTIONS + "'");
         }
     }
 
@@ -287,6 +305,11 @@ public final class RestorePlan {
         return new TreeMap<>(detours);
     }
 
+    /** Whether the outcomes of transactions are restored. */
+    public boolean hasTransactions() {
+        return restoresTransactions && backup.transactions().hasRecords();
+    }
+
     /** Whether records go into strong buckets. */
     public boolean hasStrongKeys() {
         return !strong.isEmpty();
@@ -298,22 +321,42 @@ public final class RestorePlan {
      * @param partitions Q of the backup
      */
     public List<Message.KeyState> route(List<Message.KeyState> page, int partitions) {
-        List<Message.KeyState> routed = new ArrayList<>();
-        for (Message.KeyState record : page) {
-            Key key = record.key();
-            VersionSet state = record.state();
-            String bucket = detours.getOrDefault(key.bucket(), key.bucket());
-            if (!bucket.isEmpty() && BackupContents.isRestored(key)) {
-                routed.add(new Message.KeyState(
-                        bucket.equals(key.bucket()) ? key : Key.of(bucket, key.fullName(), partitions),
-                        record.digest(),
-                        // Older versions restored strong keys into any bucket, where their ballots block all writes.
-                        state.register() == null || strong.contains(key.bucket())
-                                ? state
-                                : new VersionSet(state.context(), state.siblings())));
-            }
+        return page.stream()
+                .filter(record -> !completions.containsKey(record.key()))
+                .flatMap(record -> route(record, partitions).stream())
+                .sorted(Comparator.comparing(Message.KeyState::key))
+                .toList();
+    }
+
+    /**
+     * Returns the records to send after the pages of a partition: the keys that get their values from a transaction
+     * record. Together they may be too large for a page.
+     *
+     * @param partitions Q of the backup
+     */
+    public List<Message.KeyState> completions(int partition, int partitions) {
+        return completions.values().stream()
+                .filter(record -> record.key().token().partition(partitions) == partition)
+                .flatMap(record -> route(record, partitions).stream())
+                .toList();
+    }
+
+    private Optional<Message.KeyState> route(Message.KeyState record, int partitions) {
+        Key key = record.key();
+        VersionSet state = record.state();
+        String bucket = detours.getOrDefault(key.bucket(), key.bucket());
+        if (bucket.isEmpty()) {
+            return Optional.empty();
         }
-        routed.sort(Comparator.comparing(Message.KeyState::key));
-        return routed;
+        if (!BackupContents.isOfClient(key)) {
+            return backup.transactions().ended(record);
+        }
+        return Optional.of(new Message.KeyState(
+                bucket.equals(key.bucket()) ? key : Key.of(bucket, key.fullName(), partitions),
+                record.digest(),
+                // Older versions restored strong keys into any bucket, where their ballots block all writes.
+                state.register() == null || strong.contains(key.bucket())
+                        ? state
+                        : new VersionSet(state.context(), state.siblings())));
     }
 }

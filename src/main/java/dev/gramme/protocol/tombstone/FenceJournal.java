@@ -8,6 +8,7 @@ import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -83,10 +84,10 @@ final class FenceJournal {
     }
 
     /** Writes a promise for which {@code requester} waits. */
-    void promise(NodeId requester, long id, int partition, long fence, Effects out) {
+    void promise(NodeId requester, PurgeRequest.Raise raise, Effects out) {
         write(
-                List.of(new Mutation.PromiseFence(partition, fence)),
-                new PendingWrite(Kind.PROMISE, requester, id, partition, fence),
+                List.of(new Mutation.PromiseFence(raise.partition(), raise.fence(), raise.isInternal())),
+                new PendingWrite(Kind.PROMISE, requester, raise.id(), raise.partition(), raise.fence()),
                 out);
     }
 
@@ -125,6 +126,7 @@ final class FenceJournal {
             }
             case FIRST_PROMISE -> {
                 if (durable) {
+                    fences.promiseStarted(p, write.fence, false);
                     fences.promiseStored(p, write.fence);
                     fences.accept(p, write.fence);
                 } else {

@@ -20,6 +20,8 @@ public final class PartitionFences implements PurgeFences {
         long promised;
         /** The promised fence on the disk. */
         long stored;
+        /** The highest promise that was not for an internal purge. */
+        long restore;
         /** The fence below which data is being set aside, by a record that also promises it; 0 if there is none. */
         long quarantining;
         /**
@@ -30,7 +32,8 @@ public final class PartitionFences implements PurgeFences {
         /** The same for hints. */
         long hintFloor;
 
-        State(long promised) {
+        State(long promised, long restore) {
+            this.restore = restore;
             this.promised = promised;
             this.stored = promised;
         }
@@ -54,7 +57,9 @@ public final class PartitionFences implements PurgeFences {
         this.topology = topology;
         this.purgeStore = purgeStore;
         this.states = new State[topology.settled().partitions()];
-        Arrays.setAll(states, partition -> new State(purgeStore.promisedFence(partition)));
+        Arrays.setAll(
+                states,
+                partition -> new State(purgeStore.promisedFence(partition), purgeStore.restoreFence(partition)));
     }
 
     /**
@@ -80,6 +85,11 @@ public final class PartitionFences implements PurgeFences {
     @Override
     public long promisedFence(int partition) {
         return states[partition].promisedFence();
+    }
+
+    @Override
+    public long restoreFence(int partition) {
+        return Math.max(states[partition].restore, states[partition].quarantining);
     }
 
     @Override
@@ -140,14 +150,16 @@ public final class PartitionFences implements PurgeFences {
     }
 
     /** Notes that a promise is about to be written. It must already hold. */
-    void promiseStarted(int partition, long fence) {
+    void promiseStarted(int partition, long fence, boolean isInternal) {
         State state = states[partition];
         state.promised = Math.max(state.promised, fence);
+        if (!isInternal) {
+            state.restore = Math.max(state.restore, fence);
+        }
     }
 
-    /** Notes that a promise is on the disk. */
+    /** Notes that a promise that was started is on the disk. */
     void promiseStored(int partition, long fence) {
-        promiseStarted(partition, fence);
         State state = states[partition];
         state.stored = Math.max(state.stored, fence);
     }
@@ -165,6 +177,7 @@ public final class PartitionFences implements PurgeFences {
     void quarantineFinished(int partition, long fence, boolean durable) {
         states[partition].quarantining = 0;
         if (durable) {
+            promiseStarted(partition, fence, false);
             promiseStored(partition, fence);
         }
     }

@@ -23,6 +23,8 @@ final class PartitionPurge {
     private final List<KeyDigest> candidates = new ArrayList<>();
     /** The latest time at which a version of {@link #candidates} was written. */
     private long latestMillis;
+    /** Whether no client wrote any of the {@link #candidates}. */
+    private boolean isInternal = true;
 
     private @Nullable PurgeRound round;
 
@@ -63,6 +65,7 @@ final class PartitionPurge {
             // The next page begins behind the last key that found room.
             lastKey = page.keys().size() > room ? page.keys().get(room - 1).key() : page.last();
             latestMillis = Math.max(latestMillis, page.latestMillis());
+            isInternal &= page.isInternal();
         }
         isRead = lastKey == null;
         return !candidates.isEmpty() && (isRead || candidates.size() == PurgeRound.KEYS_PER_ROUND);
@@ -77,9 +80,11 @@ final class PartitionPurge {
                 view,
                 List.copyOf(candidates),
                 latestMillis,
+                isInternal,
                 highestFence);
         candidates.clear();
         latestMillis = 0;
+        isInternal = true;
         deadlineNanos = event.nanosIn(PurgeRounds.ROUND_TIMEOUT_MILLIS);
         ask(sender, event);
     }

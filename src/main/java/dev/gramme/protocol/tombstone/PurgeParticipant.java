@@ -177,8 +177,8 @@ final class PurgeParticipant {
                 && (owner || !purgeStore.holds(partition))
                 && !purgeStore.hasOlderRequests(partition, raise.fence());
         if (!journal.isWriting(partition) && nothingOlder && purgeStore.isWritable()) {
-            fences.promiseStarted(partition, raise.fence());
-            journal.promise(asked.from, raise.id(), partition, raise.fence(), out);
+            fences.promiseStarted(partition, raise.fence(), raise.isInternal());
+            journal.promise(asked.from, raise, out);
         } else {
             awaited.put(partition, asked);
         }

@@ -3,6 +3,7 @@ package dev.gramme.protocol.tombstone;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Hashes;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.FenceTimestamps;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.PurgeReply;
@@ -70,6 +71,8 @@ final class PurgeRound {
 
     private List<KeyDigest> keys;
     private final long latestMillis;
+    private final boolean isInternal;
+    private final ClusterView view;
     private Step step = Step.CONFIRMING;
     private long highestFence;
     private long purgedFence;
@@ -78,9 +81,17 @@ final class PurgeRound {
     /**
      * @param id a number that no other request of this node has
      * @param latestMillis the latest time at which one of the keys' versions was written
+     * @param isInternal whether no client wrote any of the keys
      * @param highestFence the highest fence that the leader has heard of
      */
-    PurgeRound(long id, int partition, ClusterView view, List<KeyDigest> keys, long latestMillis, long highestFence) {
+    PurgeRound(
+            long id,
+            int partition,
+            ClusterView view,
+            List<KeyDigest> keys,
+            long latestMillis,
+            boolean isInternal,
+            long highestFence) {
         this.id = id;
         this.partition = partition;
         this.participantsHash = PurgeRoundNodes.hash(view);
@@ -88,6 +99,8 @@ final class PurgeRound {
         this.members = PurgeRoundNodes.of(view);
         this.keys = List.copyOf(keys);
         this.latestMillis = latestMillis;
+        this.isInternal = isInternal;
+        this.view = view;
         this.highestFence = highestFence;
     }
 
@@ -151,7 +164,13 @@ final class PurgeRound {
             case OWNERS_PROMISING, OTHERS_PROMISING -> {
                 PurgeReply.Keys owner = confirmed.get(member);
                 yield new PurgeRequest.Raise(
-                        id, partition, participantsHash, fence, purgedFence, owner == null ? 0 : owner.runId());
+                        id,
+                        partition,
+                        participantsHash,
+                        fence,
+                        purgedFence,
+                        owner == null ? 0 : owner.runId(),
+                        isInternal && view.understands(member, Formats.INTERNAL_PURGES));
             }
             case COMMITTING, COMMITTED, GIVEN_UP ->
                 new PurgeRequest.Commit(id, partition, participantsHash, fence, keys);

@@ -8,7 +8,9 @@ import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.PurgeReport;
 import dev.gramme.protocol.message.PurgeReply;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +37,11 @@ final class PurgeRounds {
 
     /** The partitions that are being purged. */
     private final List<PartitionPurge> begun = new ArrayList<>();
-    /** The highest fence that this loop has seen at any owner. */
-    private long highestFence;
+    /**
+     * By partition, the highest fence seen at any member. Each round adds a second, so one number for all partitions
+     * would run ahead of the clock, and outdate backups early. Used only for lookups.
+     */
+    private final Map<Integer, Long> highestFences = new HashMap<>();
     /** The members that the log has reported as not purging. */
     private final SortedSet<NodeId> notPurging = new TreeSet<>();
 
@@ -124,7 +129,7 @@ final class PurgeRounds {
     /** Adds a page of keys, and starts a round once there are enough keys or the partition ends. */
     void add(PurgeStore.@Nullable Page page, PartitionPurge purge, EventContext event) {
         if (purge.add(page)) {
-            highestFence = Math.max(highestFence, fences.fence(purge.partition));
+            long highestFence = highestFences.merge(purge.partition, fences.fence(purge.partition), Math::max);
             purge.startRound(highestFence, sender, event);
             endIfOver(purge, event);
         } else if (purge.isRead()) {
@@ -151,7 +156,7 @@ final class PurgeRounds {
             return;
         }
         boolean committed = round.step() == PurgeRound.Step.COMMITTED;
-        highestFence = Math.max(highestFence, round.highestFence());
+        highestFences.merge(purge.partition, round.highestFence(), Math::max);
         if (round.keys() > 0) {
             event.out().count(committed ? MetricEvent.COLLECTION_COMMITTED : MetricEvent.COLLECTION_GIVEN_UP);
             event.out()

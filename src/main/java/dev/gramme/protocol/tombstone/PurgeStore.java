@@ -14,11 +14,13 @@ public interface PurgeStore {
      * @param keys keys that may be purged, with the digests of their states
      * @param latestMillis the latest time at which one of their versions was written, by the writer's clock; not later
      *     than now
+     * @param isInternal whether no client wrote any of the keys
      * @param last the last key of the page, after which the next one begins; null if this was the last page
      */
     record Page(
             List<KeyDigest> keys,
             long latestMillis,
+            boolean isInternal,
             @Nullable Key last) {}
 
     /**
@@ -34,6 +36,9 @@ public interface PurgeStore {
 
     /** The highest fence that this node has promised. It may not be on the disk yet. */
     long promisedFence(int partition);
+
+    /** The highest promised fence, apart from those of internal purges. */
+    long restoreFence(int partition);
 
     /** Whether a request is still running that began under a lower fence. */
     boolean hasOlderRequests(int partition, long fence);

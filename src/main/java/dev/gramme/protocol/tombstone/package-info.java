@@ -112,6 +112,9 @@
  * An operator can override that, to bring deleted data back or to restore the backup of another cluster, whose fences
  * mean nothing here.
  *
+ * <p>An <em>internal</em> round purges nothing that a client wrote, so no backup can undo it. Each member keeps track
+ * of which of its promises were for such rounds ({@link dev.gramme.protocol.core.PurgeFences#restoreFence}).
+ *
  * <p>A fence begins with a time, and no purge up to it has removed anything written later
  * ({@link dev.gramme.protocol.core.FenceTimestamps}). So a backup to which all members contributed counts as if it
  * carried the fence of its own time, less a margin for clock skew. Nothing else here relies on clocks. If one clock is

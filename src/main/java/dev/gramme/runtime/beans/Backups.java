@@ -18,8 +18,11 @@ public interface Backups {
     /** Restores states, or reads them back. They are restored once they are durable and on their way to all owners. */
     Uni<RestoreOutcome> restore(RestoreOptions options, List<Message.KeyState> records);
 
-    /** The promised fences that are not 0, by partition. The node restores nothing that is older. */
+    /** The promised fences that are not 0, by partition. */
     SortedMap<Integer, Long> promisedFences();
+
+    /** The same without the promises for internal purges. The node restores nothing that is older. */
+    SortedMap<Integer, Long> restoreFences();
 
     /**
      * For how long no transaction in this node's partitions has been partly written, at least; null if none ever was.

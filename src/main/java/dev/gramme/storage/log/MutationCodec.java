@@ -30,6 +30,7 @@ public final class MutationCodec {
     private static final int QUARANTINE_PARTITION = 9;
     private static final int SET_UPDATE = 10;
     private static final int DROP_UPDATE = 11;
+    private static final int INTERNAL_PROMISE = 12;
     /** An empty bucket, an empty name and a digest. */
     private static final int LEAST_PURGED_BYTES = 10;
 
@@ -96,7 +97,9 @@ public final class MutationCodec {
                 out.u8(QUARANTINE_PARTITION).count(quarantine.partition()).varint(quarantine.purgedFence());
             case Mutation.Barrier barrier -> out.u8(BARRIER).count(barrier.partition());
             case Mutation.PromiseFence promise ->
-                out.u8(PROMISE).count(promise.partition()).varint(promise.fence());
+                out.u8(promise.isInternal() ? INTERNAL_PROMISE : PROMISE)
+                        .count(promise.partition())
+                        .varint(promise.fence());
             case Mutation.Purge purge -> {
                 out.u8(PURGE).count(purge.partition()).varint(purge.purgedFence());
                 out.count(purge.keys().size());
@@ -129,8 +132,8 @@ public final class MutationCodec {
         if (kind == PURGE) {
             return purge(in, partition);
         }
-        if (kind == PROMISE) {
-            return new Mutation.PromiseFence(partition, in.varint("a promised fence"));
+        if (kind == PROMISE || kind == INTERNAL_PROMISE) {
+            return new Mutation.PromiseFence(partition, in.varint("a promised fence"), kind == INTERNAL_PROMISE);
         }
         Key key = FieldCodec.readKey(in);
         if (kind == SET_STATE) {

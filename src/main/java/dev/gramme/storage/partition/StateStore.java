@@ -45,6 +45,7 @@ public final class StateStore implements ReplicaStore {
     private final StoredMerkleTrees trees;
     private final MemtableFlusher flusher;
     private final PromisedFences promisedFences;
+    private final PromisedFences restoreFences;
 
     /**
      * @param memory for the memtables; shared with the hints
@@ -70,6 +71,7 @@ public final class StateStore implements ReplicaStore {
                 caches, loop -> new StateCache(settings.memory().stateCacheBytes() / caches.length, memtables.length));
         this.forgottenAt = new int[settings.partitions()];
         this.promisedFences = new PromisedFences(memtables.length, mark.promisedFences());
+        this.restoreFences = new PromisedFences(memtables.length, mark.restoreFences());
         this.trees = new StoredMerkleTrees(this, files, memtables, caches.length);
         this.flusher = new MemtableFlusher(files, memtables, mark.purgedFences());
     }
@@ -84,6 +86,11 @@ public final class StateStore implements ReplicaStore {
 
     public PromisedFences promisedFences() {
         return promisedFences;
+    }
+
+    /** The promises apart from those for internal purges. */
+    public PromisedFences restoreFences() {
+        return restoreFences;
     }
 
     @Override
@@ -323,6 +330,11 @@ public final class StateStore implements ReplicaStore {
     @Override
     public long promisedFence(int partition) {
         return promisedFences.of(partition);
+    }
+
+    @Override
+    public long restoreFence(int partition) {
+        return restoreFences.of(partition);
     }
 
     /** Hides everything in the partition from readers, to be deleted. {@link #resolve} must follow. */

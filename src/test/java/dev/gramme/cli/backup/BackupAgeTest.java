@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.api.Json;
+import dev.gramme.api.KeyName;
 import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.api.backup.KeptKey;
+import dev.gramme.api.backup.RestoreResult;
+import dev.gramme.api.backup.RestoredPage;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Reply;
@@ -32,6 +36,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -65,6 +70,9 @@ class BackupAgeTest {
     private Reply checkReply = restoreReply;
     private final int[] formats = {3, 3};
     private String buckets = "";
+    /** Further fields in the overview of each node. */
+    private final String[] more = {"", ""};
+
     private Reply keyReply = Reply.of(200, "v");
     private Content content = Content.value(Bytes.utf8("v"), "text/plain");
 
@@ -91,7 +99,8 @@ class BackupAgeTest {
             case "/v1/backup" ->
                 Reply.json("{\"cluster\":\"" + cluster + "\",\"node\":\"" + id
                         + "\",\"partitions\":1,\"replicas\":2,\"ringVersion\":1,\"hints\":0,\"owns\":[0],\"buckets\":["
-                        + buckets + "],\"format\":" + formats[index] + ",\"stamps\":" + promisedFences + "}");
+                        + buckets + "],\"format\":" + formats[index] + ",\"stamps\":" + promisedFences + more[index]
+                        + "}");
             case "/v1/restore" -> asked.uri().endsWith("check=true") ? checkReply : restoreReply;
             case "/v1/kv/b/k" -> keyReply;
             case MARK_PATH -> firstRestoreMark(asked);
@@ -356,6 +365,7 @@ class BackupAgeTest {
                 target,
                 new RestorePlan(new BackupContents(List.of()), target, List.of(), false),
                 progress(manifest),
+                new KeptKeys(directory, null),
                 Duration.ZERO,
                 file -> {
                     throw new OutOfMemoryError("too large");
@@ -469,5 +479,66 @@ class BackupAgeTest {
         });
         assertThat(restore().status()).isZero();
         assertThat(left).isEmpty();
+    }
+
+    private void runThisVersion(int node, long restoreFence) {
+        formats[node] = BackupPage.FORMAT;
+        more[node] = ",\"keptKeys\":true,\"restoreStamps\":{\"0\":" + restoreFence + "}";
+    }
+
+    @Test
+    void pages_go_to_a_member_that_knows_the_purges_since_the_backup_to_be_internal() throws IOException {
+        backUp();
+        purgedUpTo(5);
+        runThisVersion(0, 5);
+        runThisVersion(1, 0);
+
+        assertThat(restore().status()).isZero();
+
+        assertThat(first.uris()).noneMatch(uri -> uri.startsWith("POST /v1/restore"));
+        runThisVersion(1, 3);
+        assertThat(restore().err()).contains("has purged tombstones");
+    }
+
+    @Test
+    void a_resumed_restore_lists_all_kept_keys_and_prints_a_few() throws IOException {
+        Manifest manifest = backUp();
+        runThisVersion(0, 0);
+        List<KeptKey> kept = IntStream.range(0, 500)
+                .mapToObj(i -> new KeptKey(
+                        KeyName.of("b", Bytes.utf8("k" + i).array(), new byte[0]), i == 499 ? "older" : "newer"))
+                .toList();
+        checkReply = Reply.json(Json.pretty(new RestoredPage(500, kept)));
+        progress(manifest).done(manifest.files().getFirst().file());
+
+        Run run = restore("--json");
+
+        assertThat(run.err()).contains("continuing after", "1 key kept an older value");
+        RestoreResult.Kept result =
+                Json.read(Bytes.utf8(run.out()).array(), RestoreResult.class).kept();
+        assertThat(result.keys()).isEqualTo(500);
+        assertThat(result.first()).isEqualTo(kept.subList(0, 10));
+        assertThat(Files.readAllLines(Path.of(result.file()))).hasSize(500);
+        Path named = directory.resolve("named");
+        assertThat(restore("--kept", named.toString()).out())
+                .contains("499 newer, 1 older", "b/k9: newer")
+                .doesNotContain("k10");
+        assertThat(named).hasSameTextualContentAs(Path.of(result.file()));
+        assertThat(restore("--kept", directory.toString()).err()).contains("is not a regular file");
+    }
+
+    @Test
+    void a_backup_records_that_transactions_ran_and_its_restore_warns() throws IOException {
+        buckets = "{\"bucket\":\"bank\",\"conflictPolicy\":\"strong\",\"consistency\":\"strong\",\"r\":2,\"w\":2}";
+        backUp();
+        assertThat(restore().err()).doesNotContain("transactions ran");
+        more[1] = ",\"millisSinceTransaction\":0";
+        backUp();
+
+        Run run = restore("--json");
+
+        assertThat(run.err()).contains("transactions ran while backup");
+        assertThat(Json.read(Bytes.utf8(run.out()).array(), RestoreResult.class).duringTransactions())
+                .isTrue();
     }
 }

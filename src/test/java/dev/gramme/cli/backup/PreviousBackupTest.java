@@ -63,6 +63,7 @@ class PreviousBackupTest {
                 List.of(),
                 List.of(),
                 List.of(),
+                false,
                 List.of(noted));
         return new PreviousBackup(directory, new Manifest("last", content), now).isUnchanged(noted);
     }

@@ -60,7 +60,7 @@ class ReleasedRestoreTest {
             long request =
                     three.restore(three.ids.getFirst(), new RestoreOptions(PurgeFences.HIGHEST, true, isCheck), routed);
             three.pass(5_000);
-            assertThat(three.restores.get(request)).isEqualTo(RestoreOutcome.KEPT);
+            assertThat(three.restores.get(request)).isEqualTo(RestoreOutcome.RESTORED);
         }
 
         assertThat(routed).isNotEmpty().allSatisfy(record -> {

@@ -64,6 +64,7 @@ class TableRestoreTest {
             records.addAll(BackupPage.decode(page.encode()).records());
         }
         records.forEach(contents::add);
+        records.forEach(record -> contents.transactions().compare(record, true));
     }
 
     private RestorePlan plan(DynamoDbServer target, boolean returnsDeleted) {
@@ -86,7 +87,7 @@ class TableRestoreTest {
     private static void send(DynamoDbServer target, List<Message.KeyState> page) {
         for (boolean isCheck : List.of(false, true)) {
             RestoreOptions options = new RestoreOptions(PurgeFences.HIGHEST, target != source, isCheck);
-            assertThat(await(target.node().backups().restore(options, page))).isEqualTo(RestoreOutcome.KEPT);
+            assertThat(await(target.node().backups().restore(options, page))).matches(RestoreOutcome::isRestored);
         }
     }
 
@@ -196,5 +197,22 @@ class TableRestoreTest {
         restore(source, true);
         source.runUpkeep();
         getAnn(source, name).is("{Item:" + ANN + "}");
+    }
+
+    @Test
+    void a_client_request_token_acts_once_across_a_restore() {
+        String request = "{ClientRequestToken:'t', TransactItems:[{Update:{TableName:'counted', Key:{id:{S:'all'}},"
+                + " UpdateExpression:'ADD n :one', ExpressionAttributeValues:{':one':{N:'1'}}}}]}";
+        useUpBucketNames(source, "counted");
+        source.create(table("counted", "id:S"));
+        other.create(table("counted", "id:S"));
+        source.send("TransactWriteItems", request).isOk();
+        backUp();
+
+        for (DynamoDbServer target : List.of(source, other)) {
+            restore(target, false);
+            target.send("TransactWriteItems", request).isOk();
+            target.get("counted", "{id:{S:'all'}}").has("/Item/n", "{N:'1'}");
+        }
     }
 }

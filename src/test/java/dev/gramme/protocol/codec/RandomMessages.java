@@ -155,7 +155,9 @@ final class RandomMessages {
             case 21 -> new Message.Outdated(number(), count() % 64, number(), number());
             case 22 -> new PurgeRequest.Ask(number(), count() % 64, number(), leaf().entries());
             case 23 -> new PurgeReply.Keys(number(), status(), number(), number(), number(), List.of(0, 7));
-            case 24 -> new PurgeRequest.Raise(number(), count() % 64, number(), number(), number(), number());
+            case 24 ->
+                new PurgeRequest.Raise(
+                        number(), count() % 64, number(), number(), number(), number(), count() % 2 == 0);
             case 25 -> new PurgeRequest.Commit(number(), count() % 64, number(), number(), leaf().entries());
             case 26 -> new PurgeReply.Done(number(), status(), number(), random.nextBoolean());
             case 27 -> {

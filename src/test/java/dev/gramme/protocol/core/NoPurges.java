@@ -21,6 +21,11 @@ public final class NoPurges implements PurgeFences {
     }
 
     @Override
+    public long restoreFence(int partition) {
+        return 0;
+    }
+
+    @Override
     public long minimumHintFence(int partition) {
         return 0;
     }

@@ -59,7 +59,7 @@ class BackupAndRestoreTest {
             }
         }
         five.pass(1_000);
-        requests.forEach(request -> assertEquals(RestoreOutcome.KEPT, five.restores.get(request)));
+        requests.forEach(request -> assertEquals(RestoreOutcome.RESTORED, five.restores.get(request)));
         five.heal();
         five.pass(LONG_ENOUGH_MILLIS);
         assertEquals(0, five.hints());
@@ -85,7 +85,7 @@ class BackupAndRestoreTest {
         VersionSet running = states(9, 1).sequencedValues().getFirst();
         long request = five.restore(five.nonOwner(key), List.of(record(key, running)));
         five.pass(LONG_ENOUGH_MILLIS);
-        assertEquals(RestoreOutcome.KEPT, five.restores.get(request));
+        assertEquals(RestoreOutcome.RESTORED, five.restores.get(request));
         five.owners(key).forEach(owner -> assertEquals(VersionSet.EMPTY, five.held(owner, key)));
     }
 

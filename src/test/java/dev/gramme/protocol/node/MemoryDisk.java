@@ -33,6 +33,7 @@ public final class MemoryDisk implements ReplicaStore, DotSource {
     public final SortedMap<NodeId, SortedMap<Key, Hint>> hints = new TreeMap<>();
     private final SortedMap<Integer, Long> epochs = new TreeMap<>();
     private final SortedMap<Integer, Long> promises = new TreeMap<>();
+    private final SortedMap<Integer, Long> restoreFences = new TreeMap<>();
     public final InMemoryIncompletePartitions losses = new InMemoryIncompletePartitions();
     public boolean writable = true;
     public boolean isBuildingIndex;
@@ -81,7 +82,10 @@ public final class MemoryDisk implements ReplicaStore, DotSource {
                 }
                 epochs.merge(purge.partition(), purge.purgedFence(), Math::max);
             }
-            case Mutation.PromiseFence promise -> promises.merge(promise.partition(), promise.fence(), Math::max);
+            case Mutation.PromiseFence promise -> {
+                promises.merge(promise.partition(), promise.fence(), Math::max);
+                restoreFences.merge(promise.partition(), promise.isInternal() ? 0 : promise.fence(), Math::max);
+            }
             case Mutation.SetHint set ->
                 hints.computeIfAbsent(set.owner(), o -> new TreeMap<>())
                         .put(set.key(), new Hint(set.partition(), set.key(), set.owner(), set.state()));
@@ -154,6 +158,11 @@ public final class MemoryDisk implements ReplicaStore, DotSource {
     @Override
     public long promisedFence(int partition) {
         return promises.getOrDefault(partition, 0L);
+    }
+
+    @Override
+    public long restoreFence(int partition) {
+        return restoreFences.getOrDefault(partition, 0L);
     }
 
     @Override

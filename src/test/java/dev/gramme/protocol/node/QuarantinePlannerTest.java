@@ -271,6 +271,11 @@ class QuarantinePlannerTest {
             }
 
             @Override
+            public long restoreFence(int partition) {
+                return PROMISED;
+            }
+
+            @Override
             public long minimumHintFence(int partition) {
                 return PROMISED;
             }

@@ -2,6 +2,7 @@ package dev.gramme.protocol.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
@@ -94,9 +95,9 @@ class RestoreOfStrongKeysTest {
                 .toList();
         assertThat(restore(CHECK, page).failure()).isEqualTo(Failure.CONDITION_FAILED);
 
-        assertThat(restore(new RestoreOptions(0, false, false), page)).isEqualTo(RestoreOutcome.KEPT);
+        assertThat(restore(new RestoreOptions(0, false, false), page)).isEqualTo(RestoreOutcome.RESTORED);
 
-        assertThat(restore(CHECK, page)).isEqualTo(RestoreOutcome.KEPT);
+        assertThat(restore(CHECK, page)).isEqualTo(RestoreOutcome.RESTORED);
     }
 
     @Test
@@ -105,7 +106,7 @@ class RestoreOfStrongKeysTest {
         five.send(outsider, five.command(KEY, CausalContext.EMPTY, "refused").withMode(ifPresent));
         runReleasedVersionAt(five.owners(KEY).subList(0, 2));
 
-        assertThat(restore(new RestoreOptions(0, false, false), PAGE)).isEqualTo(RestoreOutcome.KEPT);
+        assertThat(restore(new RestoreOptions(0, false, false), PAGE)).isEqualTo(RestoreOutcome.RESTORED);
 
         five.owners(KEY)
                 .forEach(owner ->
@@ -116,7 +117,7 @@ class RestoreOfStrongKeysTest {
     void owners_that_all_run_a_released_version_get_the_state_as_it_is() {
         runReleasedVersionAt(five.owners(KEY));
 
-        assertThat(restore(new RestoreOptions(0, false, false), PAGE)).isEqualTo(RestoreOutcome.KEPT);
+        assertThat(restore(new RestoreOptions(0, false, false), PAGE)).isEqualTo(RestoreOutcome.RESTORED);
 
         five.pass(10_000);
         five.owners(KEY).forEach(owner -> assertThat(five.held(owner, KEY)).isEqualTo(BACKED_UP));
@@ -147,5 +148,69 @@ class RestoreOfStrongKeysTest {
         Message sent = new Message.CoordinatePut(7, command(Long.MAX_VALUE), 0, 0);
 
         assertThat(MessageCodec.decode(MessageCodec.encode(sent))).isEqualTo(sent);
+    }
+
+    @Test
+    void a_check_reports_later_writes_and_deletes_in_any_bucket() {
+        for (Key key : List.of(KEY, Key.of("plain", "k"))) {
+            PutOutcome.Written first = five.put(outsider, key, CausalContext.EMPTY, "first");
+            List<Message.KeyState> withValue = backUp(key);
+            assertThat(restore(CHECK, withValue)).isEqualTo(RestoreOutcome.RESTORED);
+
+            Content delete = Content.delete().withIdempotencyKey(Bytes.utf8("delete"));
+            five.put(outsider, new PutCommand(key, first.context(), 0, delete, RequestOptions.DEFAULT));
+            List<Message.KeyState> withTombstone = backUp(key);
+            assertThat(restore(CHECK, withValue).kept()).containsExactly(new KeptValue(key, KeptValue.Reason.DELETED));
+            assertThat(restore(CHECK, withTombstone)).isEqualTo(RestoreOutcome.RESTORED);
+
+            five.put(outsider, key, CausalContext.EMPTY, "second");
+            for (List<Message.KeyState> page : List.of(withValue, withTombstone)) {
+                assertThat(restore(CHECK, page).kept()).containsExactly(new KeptValue(key, KeptValue.Reason.NEWER));
+            }
+        }
+    }
+
+    private List<Message.KeyState> backUp(Key key) {
+        return List.of(new Message.KeyState(key, 0, five.held(five.owners(key).getFirst(), key)));
+    }
+
+    @Test
+    void a_value_that_stays_although_it_is_older_is_reported_as_such() {
+        long time = five.put(outsider, KEY, CausalContext.EMPTY, "acknowledged").time();
+        Version rival = new Version(new Dot(9, 1), time + 1, Content.value(Bytes.utf8("lost"), "text/plain"));
+        List<Message.KeyState> page = List.of(new Message.KeyState(KEY, 0, Register.alone(rival)));
+
+        restore(new RestoreOptions(0, false, false), page);
+
+        assertThat(restore(CHECK, page).kept()).containsExactly(new KeptValue(KEY, KeptValue.Reason.OLDER));
+    }
+
+    @Test
+    void a_malformed_transaction_record_is_not_stored() {
+        Key record = Key.of(Catalogue.TRANSACTIONS, "t");
+
+        restore(new RestoreOptions(0, false, false), List.of(new Message.KeyState(record, 0, BACKED_UP)));
+
+        assertThat(backUp(record).getFirst().state()).isEqualTo(VersionSet.EMPTY);
+    }
+
+    @Test
+    void the_purge_of_a_failed_condition_does_not_outdate_a_backup() {
+        Key plain = IntStream.range(0, 10_000)
+                .mapToObj(i -> Key.of("plain", "k" + i))
+                .filter(key -> five.ring.partitionOf(key) == five.ring.partitionOf(KEY))
+                .findFirst()
+                .orElseThrow();
+        five.send(outsider, five.command(KEY, CausalContext.EMPTY, "refused").withMode(Terms.replacing(new Dot(5, 5))));
+        five.pass(60_000);
+        assertThat(five.disks.get(outsider).promisedFence(five.ring.partitionOf(KEY)))
+                .isPositive();
+        List<Message.KeyState> page =
+                List.of(PAGE.getFirst(), new Message.KeyState(plain, 0, Register.alone(BACKED_UP.latestValue())));
+
+        assertThat(restore(new RestoreOptions(0, false, false), page)).isEqualTo(RestoreOutcome.RESTORED);
+
+        five.pass(10_000);
+        assertThat(restore(CHECK, page)).isEqualTo(RestoreOutcome.RESTORED);
     }
 }

@@ -27,7 +27,7 @@ class PurgeRoundTest {
     private static final List<NodeId> OWNERS = List.of(A, B, C);
 
     private static PurgeRound round(Ring ring) {
-        return new PurgeRound(1, P, Views.of(ring, new TreeMap<>()), List.of(new KeyDigest(KEY, 3)), 0, 0);
+        return new PurgeRound(1, P, Views.of(ring, new TreeMap<>()), List.of(new KeyDigest(KEY, 3)), 0, false, 0);
     }
 
     @Test

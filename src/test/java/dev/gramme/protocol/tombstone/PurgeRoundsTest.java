@@ -35,7 +35,7 @@ class PurgeRoundsTest {
 
     @Test
     void passes_run_only_where_purges_are_on_and_background_work_may_run() {
-        store.page = new PurgeStore.Page(List.of(), 0, null);
+        store.page = new PurgeStore.Page(List.of(), 0, false, null);
         NodeId first = RING.owners(0).get(0);
         fixture.limits = PurgeLimits.DEFAULT.withAge(0);
         fixture.node(first, Topologies.settled(RING)).pass(fixture.limits.passGapMillis());
@@ -57,12 +57,12 @@ class PurgeRoundsTest {
     @Test
     void pages_follow_each_other_at_once_while_there_are_keys_to_purge() {
         PurgeFixture.Node leader = fixture.node(RING.owners(0).get(0), Topologies.settled(RING));
-        store.page = new PurgeStore.Page(List.of(new KeyDigest(KEY, 3)), 0, KEY);
+        store.page = new PurgeStore.Page(List.of(new KeyDigest(KEY, 3)), 0, false, KEY);
         leader.pass(500);
         assertTrue(store.pagesRead > 90, () -> store.pagesRead + " pages in 50 ticks");
         assertTrue(leader.purge.isBusy());
 
-        store.page = new PurgeStore.Page(List.of(), 0, KEY);
+        store.page = new PurgeStore.Page(List.of(), 0, false, KEY);
         leader.pass(1_000);
         int before = store.pagesRead;
         leader.pass(1_000);
@@ -72,7 +72,7 @@ class PurgeRoundsTest {
 
     @Test
     void rounds_of_several_partitions_are_under_way_while_the_disk_is_slow() {
-        store.page = new PurgeStore.Page(List.of(new KeyDigest(KEY, 3)), 0, null);
+        store.page = new PurgeStore.Page(List.of(new KeyDigest(KEY, 3)), 0, false, null);
         PurgeFixture.Node leader = fixture.node(A, Topologies.settled(ring(64, A)));
         leader.pass(1_000);
         assertEquals(PurgeRounds.MAX_ROUNDS, store.records.size(), "promises on their way to the disk");
@@ -81,7 +81,7 @@ class PurgeRoundsTest {
     @Test
     void a_key_that_was_deleted_lately_is_purged_without_reading_all_data() {
         fixture.limits = PurgeLimits.DEFAULT.withAge(1_000);
-        store.page = new PurgeStore.Page(List.of(), 0, null);
+        store.page = new PurgeStore.Page(List.of(), 0, false, null);
         PurgeFixture.Node leader = fixture.node(A, Topologies.settled(ring(64, A)));
         Version delete = new Version(new Dot(1, 1), 0, Content.delete());
         VersionSet state = VersionSet.EMPTY.put(CausalContext.EMPTY, delete);
@@ -105,7 +105,7 @@ class PurgeRoundsTest {
     }
 
     private void assertLeaderPausesForAMinute(Ring ring) {
-        store.page = new PurgeStore.Page(List.of(new KeyDigest(KEY, 3)), 0, null);
+        store.page = new PurgeStore.Page(List.of(new KeyDigest(KEY, 3)), 0, false, null);
         NodeId first = ring.owners(0).get(0);
         NodeId notPurging = ring.owners(0).get(1);
         PurgeFixture.Node leader = fixture.node(first, Topologies.settled(ring));
@@ -126,7 +126,7 @@ class PurgeRoundsTest {
 
     @Test
     void a_round_that_was_given_up_names_the_node_that_did_not_answer() {
-        store.page = new PurgeStore.Page(List.of(new KeyDigest(KEY, 3)), 0, null);
+        store.page = new PurgeStore.Page(List.of(new KeyDigest(KEY, 3)), 0, false, null);
         List<NodeId> owners = RING.owners(0);
         PurgeFixture.Node leader = fixture.node(owners.getFirst(), Topologies.settled(RING));
         leader.nonMembers.add(D);

@@ -69,6 +69,11 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     }
 
     @Override
+    public long restoreFence(int partition) {
+        return promised;
+    }
+
+    @Override
     public boolean hasOlderRequests(int partition, long fence) {
         return hasOlderRequests;
     }
@@ -102,7 +107,7 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
 
     @Override
     public Page purgeable(int partition, List<Key> keys, long wallMillis, long ageMillis) {
-        return new Page(keys.stream().map(key -> new KeyDigest(key, 3)).toList(), 0, null);
+        return new Page(keys.stream().map(key -> new KeyDigest(key, 3)).toList(), 0, false, null);
     }
 
     @Override

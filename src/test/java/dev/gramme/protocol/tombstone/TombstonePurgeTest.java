@@ -263,7 +263,7 @@ class TombstonePurgeTest {
         long taken =
                 nodes.restore(owners.get(0), PurgeFences.HIGHEST, backup.page().records());
         nodes.pass(1_000);
-        assertTrue(nodes.restores.get(taken).isKept());
+        assertTrue(nodes.restores.get(taken).isRestored());
         assertEquals(
                 List.of("v"), MiniCluster.texts(nodes.get(owners.get(2), KEY).versions()));
     }
@@ -280,7 +280,7 @@ class TombstonePurgeTest {
                 nodes.restore(nodes.nonOwner(KEY), backup.fence(), backup.page().records());
         nodes.pass(1_000);
 
-        assertTrue(nodes.restores.get(taken).isKept());
+        assertTrue(nodes.restores.get(taken).isRestored());
         assertEquals(
                 List.of("new"), MiniCluster.texts(nodes.get(owners.get(2), KEY).versions()));
     }

@@ -164,7 +164,7 @@ public final class SimBackup {
                         cluster.timeline().after(RETRY_NANOS, () -> restore(partition, records, fence, snapshotFence));
                     } else if (outcome.outdated() && snapshotFence > fence) {
                         restore(partition, records, snapshotFence, 0);
-                    } else if (outcome.isKept() && isAfterPurge(partition, fence)) {
+                    } else if (outcome.isRestored() && isAfterPurge(partition, fence)) {
                         cluster.reached(RareCase.BACKUP_RESTORED_AFTER_PURGE);
                     }
                 })

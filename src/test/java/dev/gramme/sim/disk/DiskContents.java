@@ -27,6 +27,7 @@ public final class DiskContents {
         final SortedMap<Key, SortedMap<NodeId, Hint>> hints = new TreeMap<>();
         long purgedFence;
         long promisedFence;
+        long restoreFence;
     }
 
     private final List<Partition> partitions = new ArrayList<>();
@@ -49,6 +50,7 @@ public final class DiskContents {
             from.hints.values().forEach(byOwner -> byOwner.values().forEach(copy::set));
             to.purgedFence = from.purgedFence;
             to.promisedFence = from.promisedFence;
+            to.restoreFence = from.restoreFence;
         }
         return copy;
     }
@@ -83,8 +85,10 @@ public final class DiskContents {
                 }
                 partition.purgedFence = Math.max(partition.purgedFence, purge.purgedFence());
             }
-            case Mutation.PromiseFence promise ->
+            case Mutation.PromiseFence promise -> {
                 partition.promisedFence = Math.max(partition.promisedFence, promise.fence());
+                partition.restoreFence = Math.max(partition.restoreFence, promise.isInternal() ? 0 : promise.fence());
+            }
             case Mutation.SetHint set -> set(new Hint(set.partition(), set.key(), set.owner(), set.state()));
             case Mutation.DropHint drop -> dropHint(partition, drop.key(), drop.owner());
         }
@@ -149,6 +153,10 @@ public final class DiskContents {
 
     public long promisedFence(int partition) {
         return at(partition).promisedFence;
+    }
+
+    public long restoreFence(int partition) {
+        return at(partition).restoreFence;
     }
 
     /** Returns the hints of one key, by owner; empty if there are none. */

@@ -52,6 +52,11 @@ class DelegatingStore implements ReplicaStore {
     }
 
     @Override
+    public long restoreFence(int partition) {
+        return store.restoreFence(partition);
+    }
+
+    @Override
     public boolean isWritable() {
         return store.isWritable();
     }

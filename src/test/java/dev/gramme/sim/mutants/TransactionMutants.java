@@ -35,7 +35,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** Mutants that break the rules of transactions. */
-final class TransactionMutants {
+public final class TransactionMutants {
     private TransactionMutants() {}
 
     /** Changes the commands that a node sends for transactions. */
@@ -81,6 +81,14 @@ final class TransactionMutants {
 
     private static void pretend(LocalClient client, BiConsumer<PutOutcome, Now> then) {
         client.after(0, now -> then.accept(Decision.found(VersionSet.EMPTY, new NodeId("n1"), 2), now));
+    }
+
+    /** A value gets the time of its release, however long after the commit that is. */
+    public static final class DatesValuesByRelease extends OfCommands {
+        @Override
+        void put(LocalClient client, PutCommand command, BiConsumer<PutOutcome, Now> then) {
+            client.put(command.action() instanceof Action.Release ? command.withRequestTime(0, 0) : command, then);
+        }
     }
 
     /** A coordinator commits although its attempt was aborted. */

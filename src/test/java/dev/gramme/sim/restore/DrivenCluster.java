@@ -1,6 +1,7 @@
 package dev.gramme.sim.restore;
 
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
@@ -16,6 +17,7 @@ import dev.gramme.protocol.node.admin.BackupReply;
 import dev.gramme.protocol.node.admin.BackupSection;
 import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.protocol.node.admin.RestoreOutcome;
+import dev.gramme.protocol.transaction.Transaction;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -41,7 +43,11 @@ final class DrivenCluster {
 
     /** @param pass lets so many milliseconds pass */
     DrivenCluster(Randomness dice, LongConsumer pass) {
-        this.cluster = SimCluster.withoutPurges(dice);
+        this(SimCluster.withoutPurges(dice), dice, pass);
+    }
+
+    DrivenCluster(SimCluster cluster, Randomness dice, LongConsumer pass) {
+        this.cluster = cluster;
         this.dice = dice;
         this.pass = pass;
         cluster.nodes().forEach(SimNode::start);
@@ -91,6 +97,19 @@ final class DrivenCluster {
                 outcome -> outcome instanceof PutOutcome.Written
                         || (outcome instanceof PutOutcome.Failed failed
                                 && failed.failure().isSameEverywhere()));
+    }
+
+    void transact(Transaction transaction) {
+        this.<Transaction.Outcome>ask(
+                (process, answer) -> begin(process, transaction, answer), Transaction.Decided.class::isInstance);
+    }
+
+    void begin(NodeProcess process, Transaction transaction, Consumer<Transaction.Outcome> answer) {
+        SimNode node = cluster.node(process.node());
+        node.run(
+                process,
+                () -> process.transactions()
+                        .run(transaction, process.view(), Catalogue.of(node.buckets()), node.now(), answer));
     }
 
     /** Returns the value of a key; empty if it has none. */

@@ -224,7 +224,7 @@ final class RestoreSimulation {
         if (flaw == Flaw.NONE || flaw == Flaw.LOSES_RECORDS) {
             records.stream()
                     .map(record -> target.restore(new RestoreOptions(PurgeFences.HIGHEST, isForeign, true), record))
-                    .filter(outcome -> !outcome.isKept())
+                    .filter(outcome -> !outcome.isRestored())
                     .map(RestoreOutcome::detail)
                     .forEach(findings::add);
         }

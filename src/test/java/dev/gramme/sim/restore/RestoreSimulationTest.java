@@ -39,4 +39,30 @@ class RestoreSimulationTest {
                                 RestoreSimulation.run(seed, flaw).toString().contains(finding)))
                 .isTrue();
     }
+
+    @Test
+    void transactions_are_restored_whole_and_act_once() {
+        assertThat(LongStream.range(FIRST, FIRST + 3L * SEEDS)
+                        .parallel()
+                        .mapToObj(seed -> BankRestoreSimulation.run(seed, BankRestoreSimulation.Flaw.NONE))
+                        .filter(findings -> !findings.isEmpty()))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "JUDGES_BY_BALLOTS, the total is",
+        "DATES_VALUES_BY_RELEASE, the total is",
+        "DROPS_TRANSACTION_RECORDS, after the retries",
+        "LEAVES_TRANSACTIONS_UNFINISHED, the total is",
+        "NO_PURGE_IS_INTERNAL, the backup is rejected",
+        "EVERY_PURGE_IS_INTERNAL, has undone a later delete",
+        "REPORTS_NOTHING, the report is wrong"
+    })
+    void a_flawed_restore_of_transactions_is_noticed(BankRestoreSimulation.Flaw flaw, String finding) {
+        assertThat(LongStream.rangeClosed(1, 5 * MAX_SEEDS_FOR_A_FLAW)
+                        .anyMatch(seed ->
+                                BankRestoreSimulation.run(seed, flaw).toString().contains(finding)))
+                .isTrue();
+    }
 }

@@ -131,6 +131,8 @@ public class BackupResource {
                 true,
                 node.hints().values().stream().mapToLong(Long::longValue).sum(),
                 backups.promisedFences(),
+                backups.restoreFences(),
+                true,
                 owned,
                 buckets.catalogue().list(Catalogue.Kind.USED).stream()
                         .map(each ->

@@ -1,5 +1,7 @@
 package dev.gramme.http.rest.cluster;
 
+import dev.gramme.api.KeyName;
+import dev.gramme.api.backup.KeptKey;
 import dev.gramme.api.backup.RestoredPage;
 import dev.gramme.http.AdminBody;
 import dev.gramme.http.BodyMemory;
@@ -21,6 +23,7 @@ import dev.gramme.protocol.index.Entries;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.protocol.node.admin.RestoreOutcome;
+import dev.gramme.protocol.restore.KeptValue;
 import dev.gramme.runtime.beans.Backups;
 import dev.gramme.runtime.beans.Buckets;
 import io.smallrye.mutiny.Uni;
@@ -31,6 +34,7 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
@@ -134,7 +138,7 @@ public class RestoreResource {
         int number = 0;
         for (Message.KeyState each : page.records()) {
             number++;
-            // Entries of indexes are not restored.
+            // The node decides which hidden keys it restores.
             if (!Entries.isHidden(each.key().bucket())) {
                 check(each.key(), "record " + number + " of " + page.records().size() + ": ");
             }
@@ -172,7 +176,18 @@ public class RestoreResource {
         if (outcome.failure() != null) {
             throw ProblemReply.of(outcome.failure(), outcome.detail()).toException();
         }
-        return Reply.json(200, new RestoredPage(page.records().size()));
+        return Reply.json(
+                200,
+                new RestoredPage(
+                        page.records().size(),
+                        outcome.kept().stream().map(RestoreResource::json).toList()));
+    }
+
+    private static KeptKey json(KeptValue kept) {
+        Key key = kept.key();
+        return new KeptKey(
+                KeyName.of(key.bucket(), key.name().array(), key.sort().array()),
+                kept.reason().name().toLowerCase(Locale.ROOT));
     }
 
     private static ProblemException invalid(String detail) {

@@ -8,10 +8,12 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.coordinator.Admission;
@@ -19,6 +21,7 @@ import dev.gramme.protocol.coordinator.Coordinator;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.Effect;
@@ -27,7 +30,9 @@ import dev.gramme.protocol.node.PlaneEffects;
 import dev.gramme.protocol.replica.BackupRestore;
 import dev.gramme.protocol.replica.Replica;
 import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.protocol.restore.BackedUpTransactions;
 import dev.gramme.protocol.restore.BackupContents;
+import dev.gramme.protocol.restore.KeptValue;
 import dev.gramme.protocol.strong.Decision;
 import dev.gramme.protocol.strong.RestoredVersions;
 import java.util.ArrayDeque;
@@ -54,6 +59,7 @@ public final class RestoreOperation {
         final long request;
         final RestoreOptions options;
         final PlaneEffects out;
+        final List<KeptValue> kept = new ArrayList<>();
         int openParts = 1;
         boolean isAnswered;
 
@@ -64,9 +70,11 @@ public final class RestoreOperation {
         }
 
         void partEnded(RestoreOutcome outcome) {
-            if (!isAnswered && (--openParts == 0 || !outcome.isKept())) {
+            kept.addAll(outcome.kept());
+            if (!isAnswered && (--openParts == 0 || !outcome.isRestored())) {
                 isAnswered = true;
-                out.add(new Effect.RestoreDone(request, outcome));
+                out.add(new Effect.RestoreDone(
+                        request, outcome.isRestored() ? RestoreOutcome.restored(kept) : outcome));
             }
         }
     }
@@ -89,17 +97,17 @@ public final class RestoreOperation {
 
     public void restore(Event.Restore event, EventContext context, PlaneEffects out) {
         List<Message.KeyState> records = event.records().stream()
-                .filter(each -> BackupContents.isRestored(each.key()))
+                .filter(each -> BackupContents.isOfClient(each.key()))
                 .toList();
         Page page = new Page(event, out);
         if (page.options.isCheck()) {
-            long now = context.now().wallMillis();
-            records.stream()
-                    .filter(each -> !each.state().unexpired(now).values().isEmpty())
-                    .forEach(each -> enqueue(page, each));
-            page.partEnded(RestoreOutcome.KEPT);
+            records.stream().filter(RestoreOperation::isWritten).forEach(each -> enqueue(page, each));
+            page.partEnded(RestoreOutcome.RESTORED);
         } else {
             RestoreOutcome refusal = refusal(records, page.options.fence(), context);
+            if (refusal == null) {
+                storeTransactions(page, event.records(), context);
+            }
             page.partEnded(refusal == null ? store(page, records, context) : refusal);
         }
         tick(context);
@@ -138,7 +146,7 @@ public final class RestoreOperation {
         for (Message.KeyState each : records) {
             if (!hasProposer(each.key(), context.cluster())) {
                 merged.add(each);
-            } else if (!Decision.versionOf(each.state()).dot().equals(Register.NEVER_WRITTEN)) {
+            } else if (isWritten(each)) {
                 enqueue(page, each);
             }
         }
@@ -150,7 +158,26 @@ public final class RestoreOperation {
         }
         page.openParts += tokens.size();
         tokens.forEach(token -> page.out.await(token, (ended, status, at) -> page.partEnded(outcomeOf(status))));
-        return RestoreOutcome.KEPT;
+        return RestoreOutcome.RESTORED;
+    }
+
+    /** A cluster with members that are too old for transactions can't store their records. */
+    private void storeTransactions(Page page, List<Message.KeyState> records, EventContext context) {
+        if (context.cluster()
+                .view()
+                .objectionTo("a transaction", Formats.TRANSACTIONS)
+                .isEmpty()) {
+            records.stream()
+                    .filter(each -> BackedUpTransactions.answersRetries(
+                            each, context.now().wallMillis()))
+                    .forEach(each -> enqueue(page, each));
+        }
+    }
+
+    /** Whether the state is more than the ballots of requests that found no value. */
+    private static boolean isWritten(Message.KeyState record) {
+        return record.state().siblings().stream()
+                .anyMatch(version -> !version.dot().equals(Register.NEVER_WRITTEN));
     }
 
     private static boolean hasProposer(Key key, ClusterState cluster) {
@@ -161,7 +188,7 @@ public final class RestoreOperation {
 
     private static RestoreOutcome outcomeOf(ReplicaStatus status) {
         return switch (status) {
-            case OK -> RestoreOutcome.KEPT;
+            case OK -> RestoreOutcome.RESTORED;
             case STORAGE_FULL -> new RestoreOutcome(Failure.STORAGE_FULL, "the disk of this node is full");
             default -> new RestoreOutcome(Failure.STORAGE_BROKEN, "the disk of this node failed");
         };
@@ -190,7 +217,11 @@ public final class RestoreOperation {
 
     private void begin(Page page, Message.KeyState record, EventContext context) {
         Key key = record.key();
-        Action.Restore restore = new Action.Restore(record.state(), page.options.fence(), page.options.isForeign());
+        long fence = context.cluster()
+                .purgeFences()
+                .fenceOfRestored(context.cluster().partitionOf(key), page.options.fence());
+        Action.Restore restore = new Action.Restore(
+                record.state(), BackupContents.isOfClient(key) ? fence : PurgeFences.HIGHEST, page.options.isForeign());
         Consumer<RestoreOutcome> ended = outcome -> {
             inFlight--;
             page.partEnded(outcome);
@@ -198,42 +229,45 @@ public final class RestoreOperation {
         inFlight++;
         if (page.options.isCheck()) {
             coordinator.get(
-                    read -> ended.accept(checked(key, restore, read, context)),
+                    read -> ended.accept(checked(record, restore, read, context)),
                     new GetCommand(key, RequestOptions.DEFAULT),
                     context);
         } else {
             coordinator.put(
                     written -> ended.accept(outcomeOf(key, written)),
-                    new PutCommand(key, CausalContext.EMPTY, 0, restore, RequestOptions.DEFAULT),
+                    new PutCommand(key, CausalContext.EMPTY, 0, restore, RequestOptions.DEFAULT).withMode(Terms.NONE),
                     context);
         }
     }
 
     private static RestoreOutcome outcomeOf(Key key, PutOutcome outcome) {
         return switch (outcome) {
-            case PutOutcome.Written written -> RestoreOutcome.KEPT;
+            case PutOutcome.Written written -> RestoreOutcome.RESTORED;
             case PutOutcome.Failed failed -> new RestoreOutcome(failed.failure(), key + ": " + failed.detail());
             case PutOutcome.Indeterminate open -> new RestoreOutcome(Failure.UNAVAILABLE, key + ": " + open.detail());
         };
     }
 
     /** A read must find the backup's values, or something that has replaced them. */
-    private static RestoreOutcome checked(Key key, Action.Restore restore, GetOutcome outcome, EventContext began) {
+    private static RestoreOutcome checked(
+            Message.KeyState record, Action.Restore restore, GetOutcome outcome, EventContext began) {
+        Key key = record.key();
         if (outcome instanceof GetOutcome.Failed failed) {
             return new RestoreOutcome(failed.failure(), key + ": " + failed.detail());
         }
         VersionSet found = ((GetOutcome.Read) outcome).replicaState();
         ClusterState cluster = began.cluster();
         long now = began.now().wallMillis();
+        List<Version> values = restore.state().unexpired(now).values();
         boolean isMissing = cluster.policy(key) == ConflictPolicy.STRONG
-                ? RestoredVersions.replaces(restore, Decision.versionOf(found), false, now)
-                : !restore.state().unexpired(now).values().stream()
-                        .allMatch(value -> found.context().covers(value.dot()));
-        boolean mayBePurged = restore.fence() < cluster.purgeFences().promisedFence(cluster.partitionOf(key));
+                ? !values.isEmpty() && RestoredVersions.replaces(restore, Decision.versionOf(found), false, now)
+                : !values.stream().allMatch(value -> found.context().covers(value.dot()));
+        boolean mayBePurged = restore.fence() < cluster.purgeFences().restoreFence(cluster.partitionOf(key));
         return isMissing && !mayBePurged
                 ? new RestoreOutcome(
                         Failure.CONDITION_FAILED,
                         "a read of " + key + " finds neither the backup's value nor a later one")
-                : RestoreOutcome.KEPT;
+                : RestoreOutcome.restored(KeptValue.of(record, found, cluster.policy(key), now).stream()
+                        .toList());
     }
 }

@@ -1,27 +1,38 @@
 package dev.gramme.protocol.node.admin;
 
 import dev.gramme.model.request.Failure;
+import dev.gramme.protocol.restore.KeptValue;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The answer to a request to restore states.
  *
- * <p>If {@link #isKept}, all states are durable, and the node that was asked will bring them to every owner.
+ * <p>If {@link #isRestored}, all states are durable, and the node that was asked will bring them to every owner.
  * Otherwise some of them may be durable; it does no harm to send them again.
  *
  * @param failure null if there was none; {@link Failure#CONDITION_FAILED} if a check has not found a value
  * @param outdated tombstones were purged since the backup, or are about to be, so the states may hold deleted values;
  *     nothing was stored
  * @param detail one line for operators; empty if all went well
+ * @param kept the keys in which a check has found something other than the backup's value
  */
-public record RestoreOutcome(@Nullable Failure failure, boolean outdated, String detail) {
-    public static final RestoreOutcome KEPT = new RestoreOutcome(null, false, "");
+public record RestoreOutcome(@Nullable Failure failure, boolean outdated, String detail, List<KeptValue> kept) {
+    public static final RestoreOutcome RESTORED = new RestoreOutcome(null, false, "");
+
+    public static RestoreOutcome restored(List<KeptValue> kept) {
+        return new RestoreOutcome(null, false, "", List.copyOf(kept));
+    }
+
+    public RestoreOutcome(@Nullable Failure failure, boolean outdated, String detail) {
+        this(failure, outdated, detail, List.of());
+    }
 
     public RestoreOutcome(Failure failure, String detail) {
         this(failure, false, detail);
     }
 
-    public boolean isKept() {
+    public boolean isRestored() {
         return failure == null && !outdated;
     }
 }
