@@ -4,6 +4,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.FormatDowngrade;
 import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.link.SendQueue;
 import dev.gramme.protocol.message.Message;
 import io.vertx.core.Context;
@@ -93,7 +94,7 @@ final class Peer implements Link.Owner, Dialer.Target {
         this.environment = environment;
         this.bounds = environment.settings().bounds();
         this.queue = new SendQueue(bounds.maxQueuedBytes(), new SplittableRandom().nextLong(1L << 48));
-        this.backoff = new Backoff(bounds.reconnectMinMillis(), bounds.reconnectMaxMillis(), new SplittableRandom());
+        this.backoff = new Backoff(bounds.reconnectMinMillis(), bounds.reconnectMaxMillis());
         this.largestMessageBytes = BatchFormat.largestMessageBytes(bounds.maxFrameBytes());
         this.batchBytes = Math.min(bounds.batchBytes(), largestMessageBytes);
     }
@@ -278,7 +279,7 @@ final class Peer implements Link.Owner, Dialer.Target {
         }
         lastError = reason;
         failedNanos = System.nanoTime();
-        retryIn(backoff.nextMillis());
+        retryIn((int) backoff.nextJitteredMillis(System.nanoTime()));
     }
 
     private void retryIn(long millis) {

@@ -69,18 +69,18 @@ final class DifferenceSearch {
     @Nullable
     RepairRequest nextRequest(long ring, EventContext event) {
         if (!treeDiff.isOver()) {
-            long id = event.out().nextId(RequestOrigin.EXCHANGES);
+            long id = event.out().nextId(RequestOrigin.BACKGROUND);
             long known = treeDiff.level() == 0 ? merkleTrees.root(partition) : 0;
             long purgedFence = event.cluster().purgeFences().purgedFence(partition);
             return new RepairRequest.TreeNodes(
                     id, partition, ring, treeDiff.level(), treeDiff.next(), known, purgedFence);
         }
         if (!missingLeaves.isEmpty()) {
-            long id = event.out().nextId(RequestOrigin.EXCHANGES);
+            long id = event.out().nextId(RequestOrigin.BACKGROUND);
             return new RepairRequest.LeafStates(id, partition, ring, missingLeaves.next(), missingLeaves.after());
         }
         if (!leaves.isEmpty()) {
-            long id = event.out().nextId(RequestOrigin.EXCHANGES);
+            long id = event.out().nextId(RequestOrigin.BACKGROUND);
             List<Integer> next = leaves.stream().limit(LEAVES_PER_MESSAGE).toList();
             return new RepairRequest.LeafKeys(id, partition, ring, next, after, KEYS_PER_MESSAGE);
         }

@@ -1,7 +1,6 @@
 package dev.gramme.protocol.antientropy;
 
 import dev.gramme.model.ring.Key;
-import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.codec.StateDigest;
@@ -12,8 +11,10 @@ import dev.gramme.protocol.core.ExchangeStatus;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.OwnedStates;
+import dev.gramme.protocol.core.PendingRequests;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.Requester;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.message.Message;
@@ -44,6 +45,9 @@ public final class Exchange {
     public static final int TIMEOUT_MILLIS = 5_000;
     /** How often a step is tried. */
     public static final int ATTEMPTS = 4;
+
+    /** No further states are sent while the peer has yet to acknowledge this much. */
+    static final int MAX_BYTES_IN_FLIGHT = 1 << 20;
 
     private enum Step {
         READY,
@@ -77,10 +81,11 @@ public final class Exchange {
     private final Map<Key, LeafComparison.Differing> fetched = new LinkedHashMap<>();
 
     private final AwaitedWrites ownWrites;
+    private final PendingRequests.Group requests;
+    private final Requester requester;
 
     private Step step = Step.READY;
     private @Nullable RepairRequest request;
-    private long timeoutNanos;
     private int attempts;
     private ExchangeStatus exchangeStatus = ExchangeStatus.EQUAL;
     private boolean receivedAll;
@@ -94,6 +99,7 @@ public final class Exchange {
      * @param requested the operator's request; null for a regular exchange
      * @param fetchesLeaves whether the peer understands a request for whole leaves
      * @param waiter tells this exchange when a write has ended: {@link #writeEnded}
+     * @param requester tells it how a request has ended: {@link #replied}, {@link #failed}
      */
     Exchange(
             PartitionPeer partitionPeer,
@@ -104,6 +110,8 @@ public final class Exchange {
             MerkleTrees merkleTrees,
             OwnedStates ownedStates,
             WriteWaiter waiter,
+            PendingRequests pendingRequests,
+            Requester requester,
             long nowNanos) {
         this.partitionPeer = partitionPeer;
         this.loss = loss;
@@ -113,7 +121,9 @@ public final class Exchange {
         this.merkleTrees = merkleTrees;
         this.ownedStates = ownedStates;
         this.ownWrites = new AwaitedWrites(waiter);
-        this.repairWrites = new RepairWrites(partitionPeer, ownedStates);
+        this.requests = pendingRequests.newGroup(MAX_BYTES_IN_FLIGHT);
+        this.requester = requester;
+        this.repairWrites = new RepairWrites(partitionPeer, ownedStates, requests, requester);
         this.search = new DifferenceSearch(
                 partitionPeer.partition(), bucket, fetchesLeaves, merkleTrees, toFetch, repairWrites);
         this.beganNanos = nowNanos;
@@ -151,16 +161,13 @@ public final class Exchange {
     }
 
     /** Whether {@link #proceed} would do anything. */
-    boolean canProceed(long nowNanos) {
-        return step == Step.READY || (step == Step.WAITING_FOR_PEER && nowNanos - timeoutNanos >= 0);
+    boolean canProceed() {
+        return step == Step.READY;
     }
 
     /** Does what can be done now. */
     void proceed(EventContext event) {
         try {
-            if (step == Step.WAITING_FOR_PEER && event.nanos() - timeoutNanos >= 0) {
-                retry(event);
-            }
             if (step == Step.READY && !merkleTrees.isReady(partitionPeer.partition())) {
                 end(ExchangeStatus.BUSY);
             }
@@ -186,7 +193,6 @@ public final class Exchange {
             end(ExchangeStatus.BROKEN);
         } else if (repairWrites.isWaiting()) {
             step = Step.WAITING_FOR_PEER;
-            timeoutNanos = event.nanosIn(TIMEOUT_MILLIS);
         }
         bytes += repairWrites.takeBytes();
     }
@@ -212,9 +218,8 @@ public final class Exchange {
         }
         request = next;
         step = Step.WAITING_FOR_PEER;
-        timeoutNanos = event.nanosIn(TIMEOUT_MILLIS);
         bytes += MessageCodec.sizeHint(next);
-        event.out().send(partitionPeer.peer(), next);
+        requests.send(partitionPeer.peer(), next.id(), next, TIMEOUT_MILLIS, requester, event);
     }
 
     private @Nullable RepairRequest nextRequest(EventContext event) {
@@ -223,24 +228,30 @@ public final class Exchange {
         }
         List<Key> keys = toFetch.keySet().stream().limit(STATES_PER_MESSAGE).toList();
         return new RepairRequest.RepairStates(
-                event.out().nextId(RequestOrigin.EXCHANGES), partitionPeer.partition(), ring, keys);
-    }
-
-    boolean isWaitingFor(long id, NodeId from) {
-        return step == Step.WAITING_FOR_PEER
-                && partitionPeer.peer().equals(from)
-                && ((request != null && request.id() == id) || repairWrites.knows(id));
+                event.out().nextId(RequestOrigin.BACKGROUND), partitionPeer.partition(), ring, keys);
     }
 
     void replied(Message.KeyReply reply, EventContext event) {
-        if (reply instanceof TreeReply tree) {
-            treeArrived(tree, event);
-        } else if (reply instanceof Message.StatesPage page) {
-            pageArrived(page, event);
-        } else if (reply instanceof Message.ReplicaPutReply stored) {
-            writeAnswered(stored.id(), stored.status(), event);
-        } else if (reply instanceof Message.Outdated refused) {
-            writeAnswered(refused.id(), ReplicaStatus.OUTDATED, event);
+        boolean isWrite = repairWrites.knows(reply.id());
+        switch (reply) {
+            case TreeReply tree when !isWrite -> treeArrived(tree, event);
+            case Message.StatesPage page when !isWrite -> pageArrived(page, event);
+            case Message.ReplicaPutReply stored when isWrite -> writeAnswered(stored.id(), stored.status(), event);
+            case Message.Outdated refused when isWrite -> writeAnswered(refused.id(), ReplicaStatus.OUTDATED, event);
+            default -> end(ExchangeStatus.REFUSED);
+        }
+    }
+
+    void failed(long id, Requester.NoReply why, EventContext event) {
+        if (why == Requester.NoReply.UNDELIVERABLE) {
+            end(ExchangeStatus.SILENT);
+        } else if (repairWrites.knows(id)) {
+            repairWrites.timedOut(id);
+            if (!repairWrites.isWaiting()) {
+                stepFinished(repairWrites.isAnswering(), event);
+            }
+        } else {
+            retry(event);
         }
     }
 
@@ -378,7 +389,6 @@ public final class Exchange {
     private void retry(EventContext event) {
         attempts++;
         request = null;
-        repairWrites.resend();
         step = Step.READY;
         if (attempts >= ATTEMPTS || !event.cluster().view().isReadable(partitionPeer.peer())) {
             end(ExchangeStatus.SILENT);
@@ -388,5 +398,6 @@ public final class Exchange {
     void end(ExchangeStatus status) {
         exchangeStatus = status;
         step = Step.OVER;
+        requests.cancelAll();
     }
 }

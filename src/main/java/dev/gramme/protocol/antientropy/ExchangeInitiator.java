@@ -11,6 +11,8 @@ import dev.gramme.protocol.core.ExchangeStatus;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.OwnedStates;
+import dev.gramme.protocol.core.PendingRequests;
+import dev.gramme.protocol.core.Requester;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
@@ -28,6 +30,7 @@ public final class ExchangeInitiator {
     private final ExchangeSchedule schedule;
     private final IncompletePartitions incompletePartitions;
     private final PartitionRebuild partitionRebuild;
+    private final PendingRequests requests;
     private final BackgroundBudget backgroundBudget;
     private final List<Exchange> active = new ArrayList<>();
     private @Nullable ClusterView view;
@@ -41,6 +44,7 @@ public final class ExchangeInitiator {
             OwnedStates ownedStates,
             TreeBuildQueue treeBuildQueue,
             IncompletePartitions incompletePartitions,
+            PendingRequests requests,
             BackgroundBudget backgroundBudget) {
         this.self = self;
         this.limits = limits;
@@ -50,6 +54,7 @@ public final class ExchangeInitiator {
         this.schedule = new ExchangeSchedule(self, loop, loops, limits.intervalMillis());
         this.incompletePartitions = incompletePartitions;
         this.partitionRebuild = new PartitionRebuild(self, loop, loops, incompletePartitions, ownedStates);
+        this.requests = requests;
         this.backgroundBudget = backgroundBudget;
     }
 
@@ -186,6 +191,8 @@ public final class ExchangeInitiator {
                 merkleTrees,
                 ownedStates,
                 this::writeEnded,
+                requests,
+                new Replies(partitionPeer),
                 event.nanos());
         if (!mayBegin(partitionPeer, now.topology())) {
             exchange.end(ExchangeStatus.REFUSED);
@@ -202,7 +209,7 @@ public final class ExchangeInitiator {
     }
 
     private void proceed(Exchange exchange, EventContext event) {
-        if (exchange.canProceed(event.nanos()) && backgroundBudget.isOpen(event.nanos())) {
+        if (exchange.canProceed() && backgroundBudget.isOpen(event.nanos())) {
             charge(exchange, each -> each.proceed(event), event);
         }
     }
@@ -255,28 +262,38 @@ public final class ExchangeInitiator {
         };
     }
 
-    public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
-        handle(reply.id(), from, exchange -> exchange.replied(reply, event), event);
-    }
+    /** Continues the exchange of one pair when a request ends. An exchange that is over has no requests left. */
+    private final class Replies implements Requester {
+        private final PartitionPeer partitionPeer;
 
-    public void undeliverable(NodeId to, long id, EventContext event) {
-        handle(id, to, exchange -> exchange.end(ExchangeStatus.SILENT), event);
-    }
-
-    private void handle(long id, NodeId peer, Consumer<Exchange> step, EventContext event) {
-        if (active.isEmpty()) {
-            return;
+        Replies(PartitionPeer partitionPeer) {
+            this.partitionPeer = partitionPeer;
         }
-        adoptView(event.cluster().view(), event.nanos());
-        for (Exchange exchange : active) {
-            if (exchange.isWaitingFor(id, peer)) {
-                charge(exchange, step, event);
+
+        private Exchange exchange() {
+            return active.stream()
+                    .filter(each -> each.partitionPeer.equals(partitionPeer))
+                    .findFirst()
+                    .orElseThrow();
+        }
+
+        @Override
+        public void replied(Message.KeyReply reply, EventContext event) {
+            adoptView(event.cluster().view(), event.nanos());
+            Exchange exchange = exchange();
+            if (!exchange.isOver()) {
+                charge(exchange, each -> each.replied(reply, event), event);
                 proceed(exchange, event);
-                break;
             }
+            removeEnded(event);
+            begin(event);
         }
-        removeEnded(event);
-        begin(event);
+
+        @Override
+        public void failed(long id, NoReply why, EventContext event) {
+            exchange().failed(id, why, event);
+            removeEnded(event);
+        }
     }
 
     /** Continues with the exchanges that waited for this write. */

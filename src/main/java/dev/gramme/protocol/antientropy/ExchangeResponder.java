@@ -67,7 +67,10 @@ public final class ExchangeResponder {
     public void tick(EventContext event) {
         while (!deferred.isEmpty() && backgroundBudget.isOpen(event.nanos())) {
             DeferredRequests.Deferred<RepairRequest> next = deferred.removeFirst();
-            answer(next.from(), next.request(), event);
+            // An abandoned request stays until its turn, so that a retry can take over its place.
+            if (!next.isAbandoned(Exchange.TIMEOUT_MILLIS, event)) {
+                answer(next.from(), next.request(), event);
+            }
         }
     }
 

@@ -5,6 +5,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.ExchangeStatus;
 import java.util.ArrayDeque;
@@ -39,9 +40,9 @@ final class ExchangeSchedule {
     /** An exchange that an operator has asked for, outside the schedule. */
     record Request(PartitionPeer partitionPeer, @Nullable String bucket, int tries) {}
 
-    private static final class Entry {
+    private final class Entry {
+        final Backoff backoff = new Backoff(FIRST_BACKOFF_MILLIS, maxBackoffMillis);
         long dueNanos;
-        long backoffMillis;
 
         Entry(long dueNanos) {
             this.dueNanos = dueNanos;
@@ -60,6 +61,7 @@ final class ExchangeSchedule {
     private final int loop;
     private final int loops;
     private final long intervalNanos;
+    private final long maxBackoffMillis;
     private final SortedMap<PartitionPeer, Entry> entries = new TreeMap<>();
     private final SortedSet<Due> queue = new TreeSet<>();
     private final ArrayDeque<Request> requested = new ArrayDeque<>();
@@ -89,6 +91,7 @@ final class ExchangeSchedule {
         this.loop = loop;
         this.loops = loops;
         this.intervalNanos = intervalMillis * EventContext.NANOS_PER_MILLI;
+        this.maxBackoffMillis = Math.clamp(intervalMillis, FIRST_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS);
     }
 
     private long since(long nowNanos) {
@@ -128,7 +131,7 @@ final class ExchangeSchedule {
         entries.forEach((partitionPeer, entry) -> {
             boolean back = unreachable.contains(partitionPeer.peer()) && view.isReadable(partitionPeer.peer());
             if (back || acceptsWritesAgain(partitionPeer.peer(), view) || acceptsWritesAgain(self, view)) {
-                entry.backoffMillis = 0;
+                entry.backoff.reset();
                 entry.dueNanos = Math.min(entry.dueNanos, now + soon(partitionPeer));
             }
         });
@@ -242,14 +245,11 @@ final class ExchangeSchedule {
         }
         long now = since(nowNanos);
         if (exchangeStatus.isComplete() || (receivedAll && full.contains(partitionPeer.peer()))) {
-            entry.backoffMillis = 0;
+            entry.backoff.reset();
             reschedule(partitionPeer, now + intervalNanos);
         } else {
-            long longest = Math.min(
-                    MAX_BACKOFF_MILLIS, Math.max(FIRST_BACKOFF_MILLIS, intervalNanos / EventContext.NANOS_PER_MILLI));
-            entry.backoffMillis = Math.clamp(2 * entry.backoffMillis, FIRST_BACKOFF_MILLIS, longest);
-            long jitter = partitionPeer.spread(self, entry.backoffMillis * EventContext.NANOS_PER_MILLI / 2);
-            reschedule(partitionPeer, now + entry.backoffMillis * EventContext.NANOS_PER_MILLI + jitter);
+            long pauseNanos = entry.backoff.nextMillis() * EventContext.NANOS_PER_MILLI;
+            reschedule(partitionPeer, now + pauseNanos + partitionPeer.spread(self, pauseNanos / 2));
         }
     }
 

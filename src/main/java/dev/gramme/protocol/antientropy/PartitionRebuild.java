@@ -3,9 +3,9 @@ package dev.gramme.protocol.antientropy;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
-import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.ExchangeStatus;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.MetricEvent;
@@ -66,14 +66,13 @@ final class PartitionRebuild {
             this.epoch = topology.epoch();
         }
 
+        Backoff backoffOf(NodeId peer) {
+            return backoffs.computeIfAbsent(peer, first -> new Backoff(FIRST_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS));
+        }
+
         boolean isFor(long loss, Topology topology) {
             return this.loss == loss && ring == topology.settled().hash();
         }
-    }
-
-    private static final class Backoff {
-        long resumeNanos;
-        long backoffMillis;
     }
 
     private final NodeId self;
@@ -186,8 +185,8 @@ final class PartitionRebuild {
                 && (rebuild == null || rebuild.loss != loss || !rebuild.comparedWith.contains(peer));
     }
 
-    private static boolean isDue(@Nullable Backoff attempt, long nowNanos) {
-        return attempt == null || nowNanos - attempt.resumeNanos >= 0;
+    private static boolean isDue(@Nullable Backoff backoff, long nowNanos) {
+        return backoff == null || backoff.isDue(nowNanos);
     }
 
     /**
@@ -233,24 +232,16 @@ final class PartitionRebuild {
         } else if (exchangeStatus == ExchangeStatus.BUSY) {
             busy(partitionPeer, topology, nowNanos);
         } else {
-            Backoff attempt = rebuild.backoffs.computeIfAbsent(partitionPeer.peer(), p -> new Backoff());
-            postpone(
-                    attempt, Math.clamp(2 * attempt.backoffMillis, FIRST_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS), nowNanos);
+            rebuild.backoffOf(partitionPeer.peer()).failed(nowNanos);
         }
     }
 
     /** Tries again in a moment, because a tree is not built yet, here or at the peer. */
     void busy(PartitionPeer partitionPeer, Topology topology, long nowNanos) {
         Rebuild rebuild = rebuild(partitionPeer.partition(), topology);
-        postpone(
-                rebuild.backoffs.computeIfAbsent(partitionPeer.peer(), p -> new Backoff()),
-                ExchangeSchedule.TREE_RETRY_MILLIS,
-                nowNanos);
-    }
-
-    private static void postpone(Backoff attempt, long millis, long nowNanos) {
-        attempt.backoffMillis = millis;
-        attempt.resumeNanos = nowNanos + millis * EventContext.NANOS_PER_MILLI;
+        Backoff backoff = rebuild.backoffOf(partitionPeer.peer());
+        backoff.reset();
+        backoff.pause(ExchangeSchedule.TREE_RETRY_MILLIS, nowNanos);
     }
 
     private void barrierEnded(int partition, long token, ReplicaStatus status, Effects out) {

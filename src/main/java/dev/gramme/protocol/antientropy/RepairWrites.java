@@ -7,13 +7,15 @@ import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.ExchangeStatus;
 import dev.gramme.protocol.core.OwnedStates;
+import dev.gramme.protocol.core.PendingRequests;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.Requester;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayDeque;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +32,11 @@ final class RepairWrites {
     private final OwnedStates ownedStates;
     private final ArrayDeque<Write> waiting = new ArrayDeque<>();
     private final Map<Long, Write> sent = new LinkedHashMap<>();
-    /** Writes that were not answered in time. A late answer still confirms them. */
-    private final Map<Long, Write> timedOut = new HashMap<>();
+    private final PendingRequests.Group requests;
+    private final Requester requester;
+
+    /** Whether the peer has answered any write of the last batch. */
+    private boolean isAnswering;
 
     /**
      * Whether the peer refused a write because its disk is full. The exchange then still reads all that the peer holds,
@@ -42,9 +47,12 @@ final class RepairWrites {
     private long acknowledged;
     private long bytes;
 
-    RepairWrites(PartitionPeer partitionPeer, OwnedStates ownedStates) {
+    RepairWrites(
+            PartitionPeer partitionPeer, OwnedStates ownedStates, PendingRequests.Group requests, Requester requester) {
         this.partitionPeer = partitionPeer;
         this.ownedStates = ownedStates;
+        this.requests = requests;
+        this.requester = requester;
     }
 
     void add(Key key, long peerDigest) {
@@ -66,7 +74,11 @@ final class RepairWrites {
     }
 
     boolean knows(long id) {
-        return sent.containsKey(id) || timedOut.containsKey(id);
+        return sent.containsKey(id);
+    }
+
+    boolean isAnswering() {
+        return isAnswering;
     }
 
     /** The number of keys of which the peer has stored something new. */
@@ -87,18 +99,20 @@ final class RepairWrites {
      * @return false if a state can't be read
      */
     boolean send(EventContext event) {
-        while (!waiting.isEmpty() && sent.size() < MAX_UNANSWERED) {
+        isAnswering = false;
+        while (!waiting.isEmpty() && sent.size() < MAX_UNANSWERED && requests.hasRoom()) {
             Write write = waiting.remove();
             VersionSet state = ownedStates.ownState(partitionPeer.partition(), write.key());
             if (state == null) {
                 return false;
             }
             if (!state.isEmpty() && StateDigest.of(state) != write.peerDigest()) {
-                long id = event.out().nextId(RequestOrigin.EXCHANGES);
+                long id = event.out().nextId(RequestOrigin.BACKGROUND);
                 sent.put(id, write);
                 bytes += StateCodec.sizeHint(state) + write.key().sizeBytes();
                 long fence = event.cluster().purgeFences().fence(partitionPeer.partition());
-                event.out().send(partitionPeer.peer(), new Message.ReplicaPut(id, write.key(), state, null, fence));
+                Message put = new Message.ReplicaPut(id, write.key(), state, null, fence);
+                requests.send(partitionPeer.peer(), id, put, Exchange.TIMEOUT_MILLIS, requester, event);
             }
         }
         return true;
@@ -107,31 +121,24 @@ final class RepairWrites {
     /** Takes the answer to a write. Returns null if the exchange can continue, else why it can't. */
     @Nullable
     ExchangeStatus answered(long id, ReplicaStatus status) {
-        Write write = sent.remove(id);
-        Write again = timedOut.remove(id);
-        if (write == null && again != null && status == ReplicaStatus.OK) {
-            // A late confirmation. If the write was already sent again, the reply to that counts instead.
-            write = waiting.remove(again) ? again : null;
-        }
-        if (write == null || status == ReplicaStatus.OK) {
-            acknowledged += write == null ? 0 : 1;
+        sent.remove(id);
+        isAnswering = true;
+        if (status == ReplicaStatus.OK) {
+            acknowledged++;
             return null;
         }
         if (status == ReplicaStatus.STORAGE_FULL) {
             peerFull = true;
             waiting.clear();
             sent.clear();
-            timedOut.clear();
+            requests.cancelAll();
             return null;
         }
         return ExchangeStatus.of(status);
     }
 
-    /** Queues the unanswered writes again, because their time is over. */
-    void resend() {
-        timedOut.clear();
-        timedOut.putAll(sent);
-        waiting.addAll(sent.values());
-        sent.clear();
+    /** Queues a write again that was not answered in time. */
+    void timedOut(long id) {
+        waiting.add(Objects.requireNonNull(sent.remove(id)));
     }
 }

@@ -14,7 +14,9 @@ import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Courier;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.PendingRequests;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.Requester;
 import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -23,9 +25,10 @@ import dev.gramme.protocol.message.ShardMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 /** Decides which states of one loop need a notice, and sends the notices to the publishers. Not thread-safe. */
 public final class Notices implements Courier {
     private static final int MAX_KEYS = 256;
+    private static final int MAX_BATCH_BYTES = 64 << 10;
+    private static final int MAX_BYTES_IN_FLIGHT = 2 << 20;
     private static final int TIMEOUT_MILLIS = 3_000;
 
     /** Between sites, for the page in progress and the next one. */
@@ -43,29 +48,42 @@ public final class Notices implements Courier {
 
     private static final int MAX_STALLED = 4_096;
 
-    private static final class Batch {
+    private final class Batch implements Requester {
         private final List<Key> keys = new ArrayList<>();
         private final List<Consumer<Boolean>> done = new ArrayList<>();
         private long oldestMillis = Long.MAX_VALUE;
-        private long deadlineNanos;
+        private int sizeBytes;
+
+        @Override
+        public void replied(Message.KeyReply reply, EventContext event) {
+            end(this, reply instanceof Message.ReplicaPutReply answer && answer.status() == ReplicaStatus.OK, event);
+        }
+
+        @Override
+        public void failed(long id, NoReply why, EventContext event) {
+            end(this, false, event);
+        }
     }
 
     private final Expiries expiries;
     private final Flushes flushes;
     private final Map<Shard, Batch> unsent = new LinkedHashMap<>();
 
-    /** By id, the oldest first. */
-    private final SequencedMap<Long, Batch> sent = new LinkedHashMap<>();
+    private final Set<Batch> sent = new LinkedHashSet<>();
+    private final PendingRequests.Group requests;
 
-    /** Stands for the oldest notice that has failed lately. */
-    private final Batch failed = new Batch();
+    /** The time of the oldest notice that has failed lately. */
+    private long oldestFailedMillis = Long.MAX_VALUE;
+
+    private long forgetFailureNanos;
 
     /** Since when some entries have been failing. The outbox dates them anew at each write. Only for lookups. */
     private final Map<Key, Long> stalledSinceMillis = new HashMap<>();
 
     private boolean isTransfer;
 
-    public Notices(Expiries expiries, Flushes flushes) {
+    public Notices(Expiries expiries, Flushes flushes, PendingRequests requests) {
+        this.requests = requests.newGroup(MAX_BYTES_IN_FLIGHT);
         this.flushes = flushes;
         this.expiries = expiries;
     }
@@ -141,7 +159,8 @@ public final class Notices implements Courier {
         long firstMillis = stalledSinceMillis.getOrDefault(entry, sinceMillis);
         batch.done.add(flushes.watching(entry, done).andThen(isDelivered -> ended(entry, firstMillis, isDelivered)));
         batch.oldestMillis = Math.min(batch.oldestMillis, firstMillis);
-        if (batch.keys.size() == MAX_KEYS) {
+        batch.sizeBytes += key.sizeBytes();
+        if (batch.keys.size() == MAX_KEYS || batch.sizeBytes >= MAX_BATCH_BYTES) {
             send(shard, unsent.remove(shard), event);
         }
     }
@@ -167,11 +186,8 @@ public final class Notices implements Courier {
         flushes.tick(event);
         unsent.forEach((shard, batch) -> send(shard, batch, event));
         unsent.clear();
-        while (!sent.isEmpty() && event.nanos() - sent.firstEntry().getValue().deadlineNanos >= 0) {
-            end(sent.pollFirstEntry().getValue(), false, event);
-        }
-        if (event.nanos() - failed.deadlineNanos >= 0) {
-            failed.oldestMillis = Long.MAX_VALUE;
+        if (event.nanos() - forgetFailureNanos >= 0) {
+            oldestFailedMillis = Long.MAX_VALUE;
         }
     }
 
@@ -181,31 +197,26 @@ public final class Notices implements Courier {
             end(batch, false, event);
             return;
         }
-        long id = event.out().nextId(RequestOrigin.NOTICES);
-        batch.deadlineNanos = event.nanosIn(
-                TIMEOUT_MILLIS + ROUND_TRIPS * event.cluster().sites().roundTripMillis());
-        sent.put(id, batch);
-        event.out().send(publisher, new ShardMessage.Changed(id, shard, batch.keys));
-    }
-
-    public void replied(Message.KeyReply reply, EventContext event) {
-        if (reply instanceof Message.ReplicaPutReply(long id, ReplicaStatus status) && sent.containsKey(id)) {
-            end(sent.remove(id), status == ReplicaStatus.OK, event);
-        }
+        long id = event.out().nextId(RequestOrigin.BACKGROUND);
+        long timeoutMillis =
+                TIMEOUT_MILLIS + (long) ROUND_TRIPS * event.cluster().sites().roundTripMillis();
+        sent.add(batch);
+        requests.send(publisher, id, new ShardMessage.Changed(id, shard, batch.keys), timeoutMillis, batch, event);
     }
 
     private void end(Batch batch, boolean isPublished, EventContext event) {
-        if (!isPublished && batch.oldestMillis <= failed.oldestMillis) {
-            failed.oldestMillis = batch.oldestMillis;
-            failed.deadlineNanos = event.nanosIn(FAILURE_MILLIS);
+        sent.remove(batch);
+        if (!isPublished && batch.oldestMillis <= oldestFailedMillis) {
+            oldestFailedMillis = batch.oldestMillis;
+            forgetFailureNanos = event.nanosIn(FAILURE_MILLIS);
         }
         batch.done.forEach(done -> done.accept(isPublished));
     }
 
     /** Returns the age of the oldest notice that is on its way or has failed lately; 0 if there is none. */
     public long lagMillis(long wallMillis) {
-        long oldest = Math.min(wallMillis, failed.oldestMillis);
-        for (Batch batch : sent.values()) {
+        long oldest = Math.min(wallMillis, oldestFailedMillis);
+        for (Batch batch : sent) {
             oldest = Math.min(oldest, batch.oldestMillis);
         }
         return wallMillis - oldest;

@@ -16,11 +16,17 @@ public final class DeferredRequests<R extends Message.PartitionRequest> {
     public static final int MAX_REQUESTS = 64;
 
     /** @param sinceNanos when the request came */
-    public record Deferred<R>(NodeId from, R request, long sinceNanos) {}
+    public record Deferred<R>(NodeId from, R request, long sinceNanos) {
+        /** Whether the sender has given up, if it has sent the request with this timeout. */
+        public boolean isAbandoned(long timeoutMillis, EventContext event) {
+            long millis = timeoutMillis + event.cluster().sites().extraMillis(from);
+            return event.nanos() - sinceNanos >= millis * EventContext.NANOS_PER_MILLI;
+        }
+    }
 
-    private record Requester(NodeId from, int partition) {}
+    private record Slot(NodeId from, int partition) {}
 
-    private final SequencedMap<Requester, Deferred<R>> held = new LinkedHashMap<>();
+    private final SequencedMap<Slot, Deferred<R>> held = new LinkedHashMap<>();
 
     public boolean isEmpty() {
         return held.isEmpty();
@@ -28,11 +34,11 @@ public final class DeferredRequests<R extends Message.PartitionRequest> {
 
     /** @return false if too many requests wait already, and this one does not */
     public boolean add(NodeId from, R request, long nowNanos) {
-        Requester requester = new Requester(from, request.partition());
-        if (held.size() >= MAX_REQUESTS && !held.containsKey(requester)) {
+        Slot slot = new Slot(from, request.partition());
+        if (held.size() >= MAX_REQUESTS && !held.containsKey(slot)) {
             return false;
         }
-        held.put(requester, new Deferred<>(from, request, nowNanos));
+        held.put(slot, new Deferred<>(from, request, nowNanos));
         return true;
     }
 
@@ -46,8 +52,7 @@ public final class DeferredRequests<R extends Message.PartitionRequest> {
         List<Deferred<R>> old = held.values().stream()
                 .filter(each -> nowNanos - each.sinceNanos() >= ageNanos)
                 .toList();
-        old.forEach(
-                each -> held.remove(new Requester(each.from(), each.request().partition())));
+        old.forEach(each -> held.remove(new Slot(each.from(), each.request().partition())));
         return old;
     }
 }

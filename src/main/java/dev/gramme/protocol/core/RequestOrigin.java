@@ -1,21 +1,9 @@
 package dev.gramme.protocol.core;
 
-/** The part of a data plane that sends a request to another node. The request's id names it: {@link Effects#nextId}. */
+/** The table of a data plane that waits for a reply. The request's id names it: {@link Effects#nextId}. */
 public enum RequestOrigin {
-    /** Coordinates clients' requests. */
+    /** The operations of clients. */
     COORDINATOR,
-    /** Delivers hints. */
-    HINTS,
-    /** Copies partitions that this node gains. */
-    TRANSFERS,
-    /** Compares partitions with their other owners. */
-    EXCHANGES,
-    /** Purges tombstones. */
-    PURGES,
-    /** Explains keys to operators. */
-    EXPLANATIONS,
-    /** Brings entries to indexes. */
-    INDEXES,
-    /** Tells the publishers of streams which keys have changed. */
-    NOTICES
+    /** Everything else: {@link PendingRequests}, and the purge. */
+    BACKGROUND
 }

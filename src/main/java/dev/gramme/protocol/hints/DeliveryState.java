@@ -1,25 +1,14 @@
 package dev.gramme.protocol.hints;
 
-import dev.gramme.model.ring.NodeId;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import dev.gramme.protocol.core.Backoff;
+import dev.gramme.protocol.core.PendingRequests;
 
 /** The state of hint delivery to one owner. */
 final class DeliveryState {
-    /**
-     * A hint that was sent and not answered yet.
-     *
-     * @param pointer whether the hint pointed to this node's own state
-     * @param digest of the state that was sent
-     */
-    record Sent(Hints.Hint hint, boolean pointer, long digest) {
-        NodeId owner() {
-            return hint.owner();
-        }
-    }
+    /** The hints of the last batch, even if it has timed out: a late reply still confirms its hint. */
+    final PendingRequests.Group requests;
 
-    /** Hints of the current batch that are not answered yet. */
-    int waiting;
+    final Backoff backoff = new Backoff(HintDelivery.FIRST_BACKOFF_MILLIS, HintDelivery.MAX_BACKOFF_MILLIS);
 
     boolean failed;
     /**
@@ -34,15 +23,11 @@ final class DeliveryState {
     /** How many hints to read for a batch. The number is small while hints are large, to keep few in memory. */
     int limit;
 
-    long nextNanos = Long.MIN_VALUE;
-    long timeoutNanos;
     long nextReassignmentNanos = Long.MIN_VALUE;
-    long backoffMillis = HintDelivery.FIRST_BACKOFF_MILLIS;
-    /** The hints of the last batch, even if it was given up: a late reply still confirms its hint. */
-    final Map<Long, Sent> sent = new LinkedHashMap<>();
 
     /** @param limit the size of a batch while hints are small */
-    DeliveryState(int limit) {
+    DeliveryState(PendingRequests.Group requests, int limit) {
+        this.requests = requests;
         this.limit = limit;
     }
 }

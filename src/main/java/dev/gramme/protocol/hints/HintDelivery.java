@@ -8,14 +8,13 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.PendingRequests;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.Requester;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -83,7 +82,7 @@ public final class HintDelivery {
     private final int batchSize;
     private final int timeoutMillis;
     private final SortedMap<NodeId, DeliveryState> owners = new TreeMap<>();
-    private final Map<Long, DeliveryState> byId = new HashMap<>();
+    private final PendingRequests requests;
     private final OwnerTurns deliveries = new OwnerTurns();
     private final OwnerTurns reassignments = new OwnerTurns();
     private final OwnerTurns expiries = new OwnerTurns();
@@ -94,8 +93,10 @@ public final class HintDelivery {
     private boolean deliveredLast;
 
     /** @param batchSize the number of hints that an owner must acknowledge before it receives the next ones */
-    public HintDelivery(HintContext context, int batchSize, int timeoutMillis, HintLimits limits) {
+    public HintDelivery(
+            HintContext context, PendingRequests requests, int batchSize, int timeoutMillis, HintLimits limits) {
         this.context = context;
+        this.requests = requests;
         this.reassignment = new HintReassignment(context);
         this.expiry = new HintExpiry(context, reassignment, limits);
         this.batchSize = batchSize;
@@ -103,12 +104,6 @@ public final class HintDelivery {
     }
 
     public void tick(EventContext event) {
-        for (DeliveryState owner : owners.values()) {
-            if (owner.waiting > 0 && event.nanos() >= owner.timeoutNanos) {
-                owner.waiting = 0;
-                backOff(owner, event);
-            }
-        }
         expiry.tick(event);
         SortedMap<NodeId, Long> counts = context.hints().counts();
         if (counts.isEmpty()) {
@@ -129,16 +124,19 @@ public final class HintDelivery {
         }
     }
 
+    private DeliveryState stateOf(NodeId id) {
+        return owners.computeIfAbsent(id, first -> new DeliveryState(requests.newGroup(MAX_BATCH_BYTES), batchSize));
+    }
+
     private void deliverAll(SortedMap<NodeId, Long> counts, EventContext event) {
         for (NodeId id : deliveries.order(counts.keySet())) {
-            DeliveryState owner = owners.computeIfAbsent(id, o -> new DeliveryState(batchSize));
+            DeliveryState owner = stateOf(id);
             if (!event.cluster().view().isWritable(id)) {
                 // Try at once when the owner is back.
-                owner.backoffMillis = FIRST_BACKOFF_MILLIS;
-                owner.nextNanos = event.nanos();
+                owner.backoff.reset();
             } else if (!id.equals(context.self())
-                    && owner.waiting == 0
-                    && event.nanos() >= owner.nextNanos
+                    && owner.requests.isIdle()
+                    && owner.backoff.isDue(event.nanos())
                     && context.budget().isOpen(event.nanos())) {
                 deliver(id, owner, event);
             }
@@ -147,7 +145,7 @@ public final class HintDelivery {
 
     private void reassignAll(SortedMap<NodeId, Long> counts, EventContext event) {
         for (NodeId id : reassignments.order(counts.keySet())) {
-            DeliveryState owner = owners.computeIfAbsent(id, o -> new DeliveryState(batchSize));
+            DeliveryState owner = stateOf(id);
             if (event.nanos() >= owner.nextReassignmentNanos) {
                 boolean more = reassignment.reassign(id, owner, batchSize, event);
                 owner.nextReassignmentNanos = event.nanosIn(more ? 0 : IDLE_MILLIS);
@@ -160,12 +158,11 @@ public final class HintDelivery {
     }
 
     private void deliver(NodeId id, DeliveryState owner, EventContext event) {
-        owner.sent.keySet().forEach(byId::remove);
-        owner.sent.clear();
+        owner.requests.cancelAll();
         List<Hints.Hint> selected = nextBatch(id, owner, event.cluster().view().topology());
-        owner.nextNanos = selected.isEmpty() ? event.nanosIn(IDLE_MILLIS) : event.nanos();
-        owner.timeoutNanos =
-                event.nanosIn(timeoutMillis + event.cluster().sites().extraMillis(id));
+        if (selected.isEmpty()) {
+            owner.backoff.pause(IDLE_MILLIS, event.nanos());
+        }
         owner.failed = false;
         // A node that has left the ring must name the owner. Members accept no other writes from it.
         NodeId hintFor = event.cluster().view().serves(context.self()) ? null : id;
@@ -174,7 +171,7 @@ public final class HintDelivery {
         boolean skipped = false;
         long bytes = 0;
         for (Hints.Hint hint : selected) {
-            if (bytes >= maxBytes) {
+            if (bytes >= maxBytes || !owner.requests.hasRoom()) {
                 // Begin the next batch behind this one, so that a hint that can't be written does not delay the others.
                 owner.nextPartition = selected.get(taken - 1).partition() + context.loops();
                 break;
@@ -191,13 +188,11 @@ public final class HintDelivery {
                 context.holder().drop(hint, event);
             } else {
                 bytes += StateCodec.sizeHint(state);
-                long digest = StateDigest.of(state);
-                long messageId = event.out().nextId(RequestOrigin.HINTS);
-                owner.sent.put(messageId, new DeliveryState.Sent(hint, pointer, digest));
-                byId.put(messageId, owner);
-                owner.waiting++;
+                long messageId = event.out().nextId(RequestOrigin.BACKGROUND);
                 long promised = event.cluster().purgeFences().promisedFence(hint.partition());
-                event.out().send(id, new Message.ReplicaPut(messageId, hint.key(), state, hintFor, promised));
+                Message put = new Message.ReplicaPut(messageId, hint.key(), state, hintFor, promised);
+                owner.requests.send(
+                        id, messageId, put, timeoutMillis, new SentHint(hint, StateDigest.of(state)), event);
             }
         }
         if (taken > 0) {
@@ -207,12 +202,12 @@ public final class HintDelivery {
         }
         int most = event.cluster().sites().isNear(id) ? batchSize : FAR_BATCHES * batchSize;
         owner.limit = taken < selected.size() ? taken : Math.min(most, 2 * owner.limit);
-        if (owner.waiting == 0 && owner.failed) {
+        if (owner.requests.isIdle() && owner.failed) {
             backOff(owner, event);
         } else if (skipped) {
             // The skipped hints wait for this node to be complete again, not for their owner. Continue behind them.
             owner.partition = owner.nextPartition;
-            owner.nextNanos = event.nanosIn(owner.waiting == 0 ? IDLE_MILLIS : 0);
+            owner.backoff.pause(owner.requests.isIdle() ? IDLE_MILLIS : 0, event.nanos());
         }
     }
 
@@ -251,55 +246,56 @@ public final class HintDelivery {
         return selected;
     }
 
-    public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
-        DeliveryState.Sent sent = take(reply.id(), from);
-        if (sent != null) {
+    /** A hint on its way to its owner. */
+    private final class SentHint implements Requester {
+        private final Hints.Hint hint;
+        private final long digest;
+        private boolean hasEnded;
+
+        /** @param digest of the state that was sent */
+        SentHint(Hints.Hint hint, long digest) {
+            this.hint = hint;
+            this.digest = digest;
+        }
+
+        @Override
+        public void replied(Message.KeyReply reply, EventContext event) {
             boolean delivered = reply instanceof Message.ReplicaPutReply stored && stored.status() == ReplicaStatus.OK;
             if (delivered) {
                 event.out().count(MetricEvent.HINT_DELIVERED);
-                reassignment.delivered(sent.hint(), sent.digest(), sent.pointer(), event);
+                reassignment.delivered(hint, digest, hint.state().isEmpty(), event);
             }
-            finishOne(sent.owner(), !delivered, event);
+            if (!hasEnded) {
+                end(delivered, event);
+            }
         }
-    }
 
-    public void undeliverable(NodeId to, long id, EventContext event) {
-        DeliveryState.Sent sent = take(id, to);
-        if (sent != null) {
-            finishOne(sent.owner(), true, event);
+        @Override
+        public void failed(long id, NoReply why, EventContext event) {
+            end(false, event);
         }
-    }
 
-    private DeliveryState.@Nullable Sent take(long id, NodeId node) {
-        DeliveryState owner = byId.get(id);
-        DeliveryState.Sent sent = owner == null ? null : owner.sent.get(id);
-        if (owner == null || sent == null || !sent.owner().equals(node)) {
-            return null;
+        @Override
+        public boolean acceptsLateReply() {
+            return true;
         }
-        byId.remove(id);
-        return owner.sent.remove(id);
-    }
 
-    private void finishOne(NodeId id, boolean failed, EventContext event) {
-        DeliveryState owner = Objects.requireNonNull(owners.get(id));
-        if (owner.waiting == 0) {
-            // The batch was given up before this reply.
-            return;
-        }
-        owner.waiting--;
-        owner.failed |= failed;
-        if (owner.waiting == 0) {
-            if (owner.failed) {
-                backOff(owner, event);
-            } else {
-                owner.backoffMillis = FIRST_BACKOFF_MILLIS;
+        private void end(boolean delivered, EventContext event) {
+            hasEnded = true;
+            DeliveryState owner = stateOf(hint.owner());
+            owner.failed |= !delivered;
+            if (owner.requests.isIdle()) {
+                if (owner.failed) {
+                    backOff(owner, event);
+                } else {
+                    owner.backoff.reset();
+                }
             }
         }
     }
 
     private static void backOff(DeliveryState owner, EventContext event) {
         owner.partition = owner.nextPartition;
-        owner.nextNanos = event.nanosIn(owner.backoffMillis);
-        owner.backoffMillis = Math.min(2 * owner.backoffMillis, MAX_BACKOFF_MILLIS);
+        owner.backoff.failed(event.nanos());
     }
 }

@@ -7,15 +7,16 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.PendingRequests;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.Requester;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -24,6 +25,8 @@ final class EntryRequests {
     /** The receiver's loop does nothing else while it stores these. */
     private static final int MAX_ITEMS = 128;
 
+    private static final int MAX_BATCH_BYTES = 64 << 10;
+    private static final int MAX_BYTES_IN_FLIGHT = 4 << 20;
     private static final int TIMEOUT_MILLIS = 2_000;
     private static final IndexReply.Answer LOST = new IndexReply.Answer(0, false, 0, 0);
 
@@ -32,17 +35,48 @@ final class EntryRequests {
         void answered(NodeId node, IndexReply.Answer answer, EventContext event);
     }
 
-    private static final class Batch {
+    private final class Batch implements Requester {
         private final NodeId node;
         private final List<IndexRequest.Item> items = new ArrayList<>();
 
         /** By the number of the item, those that have no answer yet. */
         private final SortedMap<Integer, Asker> askers = new TreeMap<>();
 
-        private long deadlineNanos;
+        private int sizeBytes;
 
         Batch(NodeId node) {
             this.node = node;
+        }
+
+        /** Each loop of the node answers its own items. */
+        @Override
+        public boolean expectsSeveralReplies() {
+            return true;
+        }
+
+        @Override
+        public void replied(Message.KeyReply reply, EventContext event) {
+            if (reply instanceof IndexReply part) {
+                part.answers().forEach(answer -> answered(answer, event));
+            }
+            if (askers.isEmpty()) {
+                sent.cancel(reply.id());
+            }
+        }
+
+        private void answered(IndexReply.Answer answer, EventContext event) {
+            Asker asker = askers.remove(answer.number());
+            if (asker != null) {
+                if (answer.fence() != 0) {
+                    fences.put(new Copy(node, items.get(answer.number()).partition()), answer.fence());
+                }
+                asker.answered(node, answer, event);
+            }
+        }
+
+        @Override
+        public void failed(long id, NoReply why, EventContext event) {
+            askers.values().forEach(asker -> asker.answered(node, LOST, event));
         }
     }
 
@@ -53,8 +87,15 @@ final class EntryRequests {
 
     private final SortedMap<NodeId, Batch> unsent = new TreeMap<>();
 
-    /** By id, the oldest first. */
-    private final SequencedMap<Long, Batch> sent = new LinkedHashMap<>();
+    private final PendingRequests.Group sent;
+
+    EntryRequests(PendingRequests requests) {
+        this.sent = requests.newGroup(MAX_BYTES_IN_FLIGHT);
+    }
+
+    boolean hasRoom() {
+        return sent.hasRoom();
+    }
 
     /** Names the rings that decide who owns an entry. A node that copies a partition later must be sent it too. */
     static long rings(ClusterState cluster) {
@@ -69,7 +110,8 @@ final class EntryRequests {
         batch.askers.put(batch.items.size(), asker);
         long fence = fences.getOrDefault(new Copy(node, partition), 0L);
         batch.items.add(new IndexRequest.Item(batch.items.size(), partition, entry, state, fence));
-        if (batch.items.size() == MAX_ITEMS) {
+        batch.sizeBytes += entry.sizeBytes();
+        if (batch.items.size() == MAX_ITEMS || batch.sizeBytes >= MAX_BATCH_BYTES) {
             unsent.remove(node);
             send(batch, event);
         }
@@ -81,42 +123,8 @@ final class EntryRequests {
     }
 
     private void send(Batch batch, EventContext event) {
-        long id = event.out().nextId(RequestOrigin.INDEXES);
-        batch.deadlineNanos = event.nanosIn(TIMEOUT_MILLIS);
-        sent.put(id, batch);
-        event.out().send(batch.node, new IndexRequest(id, rings(event.cluster()), batch.items));
-    }
-
-    void replied(NodeId from, IndexReply reply, EventContext event) {
-        Batch batch = sent.get(reply.id());
-        if (batch == null || !batch.node.equals(from)) {
-            return;
-        }
-        for (IndexReply.Answer answer : reply.answers()) {
-            Asker asker = batch.askers.remove(answer.number());
-            if (asker != null) {
-                if (answer.fence() != 0) {
-                    fences.put(new Copy(from, batch.items.get(answer.number()).partition()), answer.fence());
-                }
-                asker.answered(from, answer, event);
-            }
-        }
-        if (batch.askers.isEmpty()) {
-            sent.remove(reply.id());
-        }
-    }
-
-    /** Gives up a request that did not arrive. */
-    void giveUp(long id, EventContext event) {
-        Batch batch = sent.remove(id);
-        if (batch != null) {
-            batch.askers.values().forEach(asker -> asker.answered(batch.node, LOST, event));
-        }
-    }
-
-    void giveUpOverdue(EventContext event) {
-        while (!sent.isEmpty() && event.nanos() - sent.firstEntry().getValue().deadlineNanos >= 0) {
-            giveUp(sent.firstEntry().getKey(), event);
-        }
+        long id = event.out().nextId(RequestOrigin.BACKGROUND);
+        Message request = new IndexRequest(id, rings(event.cluster()), batch.items);
+        sent.send(batch.node, id, request, TIMEOUT_MILLIS, batch, event);
     }
 }

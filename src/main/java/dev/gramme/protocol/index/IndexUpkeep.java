@@ -12,10 +12,9 @@ import dev.gramme.protocol.core.Courier;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.OutboxStore;
+import dev.gramme.protocol.core.PendingRequests;
 import dev.gramme.protocol.core.UnreadableException;
-import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
-import dev.gramme.protocol.message.Message;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +30,7 @@ public final class IndexUpkeep {
     private final IndexStore store;
     private final BackgroundBudget budget;
     private final Outbox outbox;
-    private final EntryRequests requests = new EntryRequests();
+    private final EntryRequests requests;
     private final OutboxDelivery delivery;
     private final Passes passes;
     private final OutboxStore outboxStore;
@@ -52,12 +51,14 @@ public final class IndexUpkeep {
             IndexStore store,
             OutboxStore outboxStore,
             Courier courier,
+            PendingRequests pendingRequests,
             BackgroundBudget budget) {
         this.outboxStore = outboxStore;
         this.courier = courier;
         this.self = self;
         this.store = store;
         this.budget = budget;
+        this.requests = new EntryRequests(pendingRequests);
         this.outbox = new Outbox(outboxStore, loop, loops, partitions);
         this.delivery = new OutboxDelivery(self, store, outbox, requests, courier);
         this.passes = new Passes(self, loop, loops, partitions, store, outbox, requests);
@@ -146,7 +147,6 @@ public final class IndexUpkeep {
         if (!isInUse) {
             return;
         }
-        requests.giveUpOverdue(event);
         outbox.search(budget, event);
         delivery.tick(event);
         if (hasIndexes) {
@@ -163,15 +163,5 @@ public final class IndexUpkeep {
 
     public void asked(NodeId from, IndexRequest request, EventContext event) {
         EntryResponder.answer(from, request, self, store, outbox, event);
-    }
-
-    public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
-        if (reply instanceof IndexReply answers) {
-            requests.replied(from, answers, event);
-        }
-    }
-
-    public void undeliverable(long id, EventContext event) {
-        requests.giveUp(id, event);
     }
 }

@@ -94,7 +94,7 @@ final class OutboxDelivery {
         nextNanos = event.nanosIn(PAUSE_MILLIS);
         overrideConfirmed(event);
         outbox.dropDelivered(event.out());
-        while (inFlight < MAX_IN_FLIGHT) {
+        while (inFlight < MAX_IN_FLIGHT && requests.hasRoom()) {
             PendingUpdate update = outbox.next();
             if (update == null) {
                 break;

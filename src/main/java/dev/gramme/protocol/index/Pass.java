@@ -11,6 +11,7 @@ import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.UnreadableException;
@@ -29,7 +30,11 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     /** A page of values ends early when it has this many entries, because an array gives a value many. */
     private static final int MAX_ENTRIES = 4 * MAX_PAGE;
 
-    private static final int RETRY_MILLIS = 1_000;
+    /** It also ends when this much was read, or a slice of background work if that is less. */
+    private static final int MAX_PAGE_BYTES = 1 << 20;
+
+    private static final int FIRST_RETRY_MILLIS = 1_000;
+    private static final int MAX_RETRY_MILLIS = 4_000;
 
     /** Each owner of an entry reads and writes it, outside its own budget. */
     private static final int ENTRY_COST_BYTES = 3 * BackgroundBudget.KEY_COST_BYTES;
@@ -64,7 +69,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     private boolean hasPage;
     private int waiting;
     private boolean hasFailed;
-    private long nextNanos = Long.MIN_VALUE;
+    private final Backoff backoff = new Backoff(FIRST_RETRY_MILLIS, MAX_RETRY_MILLIS);
 
     Pass(int partition, List<Step> steps, IndexStore store, Outbox outbox, EntryRequests requests) {
         this.partition = partition;
@@ -86,11 +91,10 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
         if (hasPage) {
             endPage(event);
         }
-        if (!steps.isEmpty() && event.nanos() >= nextNanos && budget.isOpen(event.nanos())) {
+        if (!steps.isEmpty() && backoff.isDue(event.nanos()) && budget.isOpen(event.nanos())) {
             Outbox.Additions added = outbox.additions();
             try {
-                long read = beginPage(
-                        Math.max(1, budget.sliceBytes(MAX_PAGE * ENTRY_COST_BYTES) / ENTRY_COST_BYTES), added, event);
+                long read = beginPage(budget.sliceBytes(MAX_PAGE_BYTES), added, event);
                 budget.used(read + (long) waiting * ENTRY_COST_BYTES, event.nanos());
             } finally {
                 added.persist(event.out());
@@ -102,9 +106,10 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
         hasPage = false;
         if (hasFailed) {
             hasFailed = false;
-            nextNanos = event.nanosIn(RETRY_MILLIS);
+            backoff.failed(event.nanos());
             return;
         }
+        backoff.reset();
         done = last;
         if (last == null && steps.remove() instanceof Mark) {
             event.out().count(MetricEvent.INDEX_PARTITION_PASSED);
@@ -112,7 +117,8 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     }
 
     /** Returns how many bytes it has read. */
-    private long beginPage(int size, Outbox.Additions added, EventContext event) {
+    private long beginPage(int maxBytes, Outbox.Additions added, EventContext event) {
+        int size = Math.clamp(maxBytes / ENTRY_COST_BYTES, 1, MAX_PAGE);
         hasPage = true;
         last = null;
         long bytes = BackgroundBudget.KEY_COST_BYTES;
@@ -123,7 +129,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
                     bytes += BackgroundBudget.KEY_COST_BYTES + StateCodec.sizeHint(state);
                     Entries.ofStored(key, state, values.indexes, event.cluster())
                             .forEach((entry, present) -> addUpdate(entry, present, added));
-                    if (waiting >= MAX_ENTRIES) {
+                    if (waiting >= MAX_ENTRIES || bytes >= maxBytes) {
                         last = key.fullName();
                         break;
                     }

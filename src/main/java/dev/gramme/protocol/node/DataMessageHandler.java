@@ -5,17 +5,19 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.changes.Notices;
 import dev.gramme.protocol.coordinator.Coordinator;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.PendingRequests;
+import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.index.IndexUpkeep;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.protocol.message.VoteRequest;
-import dev.gramme.protocol.node.admin.ExplainOperation;
 import dev.gramme.protocol.replica.PeerRequestHandler;
 import dev.gramme.protocol.replica.Replica;
 import dev.gramme.protocol.strong.Acceptor;
@@ -37,7 +39,7 @@ record DataMessageHandler(
         TombstonePurge purge,
         IndexUpkeep indexes,
         Notices notices,
-        ExplainOperation explainOperation) {
+        PendingRequests pendingRequests) {
     void received(NodeId from, Message message, EventContext context, PlaneEffects out) {
         switch (message) {
             case Message.Requests requests ->
@@ -52,7 +54,7 @@ record DataMessageHandler(
                 coordinator.together(() -> replies.all().forEach(each -> received(from, each, context, out)));
             case ListReply.Dots last
             when last.id() == ListReply.Dots.FAREWELL -> replica.heardFarewell(from, last, context);
-            case Message.Progress progress -> coordinator.progressed(from, progress.id(), context);
+            case PurgeReply reply -> purge.replied(from, reply, context);
             case Message.KeyReply reply -> replied(from, reply, context, out);
             case ListRequest request -> {
                 boolean isAdmitted = ringAccess.admits(from, context.cluster().view());
@@ -94,15 +96,12 @@ record DataMessageHandler(
         if (reply instanceof Message.Outdated outdated) {
             context.cluster().purgeFences().observe(outdated.partition(), outdated.fence(), outdated.purgedFence());
         }
-        switch (out.originOf(reply.id())) {
-            case COORDINATOR -> coordinator.replied(from, reply, context);
-            case HINTS -> handoffs.hintDelivery().replied(from, reply, context);
-            case TRANSFERS -> handoffs.incomingTransfers().replied(from, reply, context);
-            case EXCHANGES -> exchanges.initiator().replied(from, reply, context);
-            case PURGES -> purge.replied(from, reply, context);
-            case INDEXES -> indexes.replied(from, reply, context);
-            case NOTICES -> notices.replied(reply, context);
-            case EXPLANATIONS -> explainOperation.replied(from, reply, context, out);
+        if (out.originOf(reply.id()) == RequestOrigin.BACKGROUND) {
+            pendingRequests.replied(from, reply, context);
+        } else if (reply instanceof Message.Progress) {
+            coordinator.progressed(from, reply.id(), context);
+        } else {
+            coordinator.replied(from, reply, context);
         }
     }
 
@@ -124,16 +123,10 @@ record DataMessageHandler(
     }
 
     private void undeliverable(NodeId to, long id, EventContext context, PlaneEffects out) {
-        switch (out.originOf(id)) {
-            case COORDINATOR -> coordinator.undeliverable(to, id, context);
-            case HINTS -> handoffs.hintDelivery().undeliverable(to, id, context);
-            case TRANSFERS -> handoffs.incomingTransfers().undeliverable(to, id, context);
-            case EXCHANGES -> exchanges.initiator().undeliverable(to, id, context);
-            case INDEXES -> indexes.undeliverable(id, context);
-            case PURGES, NOTICES -> {
-                // The request is sent again later.
-            }
-            case EXPLANATIONS -> explainOperation.undeliverable(to, id, context, out);
+        if (out.originOf(id) == RequestOrigin.BACKGROUND) {
+            pendingRequests.undeliverable(to, id, context);
+        } else {
+            coordinator.undeliverable(to, id, context);
         }
     }
 

@@ -4,6 +4,7 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTrees;
@@ -19,7 +20,7 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.OutboxStore;
-import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.PendingRequests;
 import dev.gramme.protocol.core.WriteWaiters;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.index.IndexUpkeep;
@@ -41,6 +42,7 @@ import dev.gramme.protocol.tombstone.TombstonePurge;
 import dev.gramme.protocol.transaction.Sweep;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +79,8 @@ public final class DataPlane {
     private final WriteWaiters writeWaiters = new WriteWaiters();
     private final DiskWaits diskWaits;
     private final RecordBundles bundles = new RecordBundles();
+    private final PendingRequests requests = new PendingRequests();
+    private final Tasks tasks;
     private ClusterState clusterState;
     /** The last epoch that was reported to the control plane as caught up. */
     private long lastCaughtUpEpoch = NONE;
@@ -102,7 +106,8 @@ public final class DataPlane {
         this.expiries = new Expiries(settings.self());
         this.notices = new Notices(
                 expiries,
-                new Flushes(settings.self(), loop, settings.loops(), outbox, incompletePartitions::isIncomplete));
+                new Flushes(settings.self(), loop, settings.loops(), outbox, incompletePartitions::isIncomplete),
+                requests);
         this.foreground = new ForegroundLatency(control);
         this.replica = new Replica(settings.self(), store, hints, dots, incompletePartitions);
         BackgroundBudgets budgets = nextTick.watching(control);
@@ -136,11 +141,11 @@ public final class DataPlane {
                 view.topology());
         this.ringAccess = new RingAccess(settings.self());
         LocalStores stores = new LocalStores(replica, store, hints, dots, incompletePartitions);
-        this.exchanges = Exchanges.of(settings, loop, stores, merkleTrees, budgets);
+        this.exchanges = Exchanges.of(settings, loop, stores, merkleTrees, requests, budgets);
         this.partitionHandoffs = PartitionHandoffs.of(
-                settings, loop, stores, exchanges.initiator()::isComparedWithAllButExcluded, budgets);
+                settings, loop, stores, exchanges.initiator()::isComparedWithAllButExcluded, requests, budgets);
         this.partitionHandoffs.topologyChanged(view.topology());
-        this.explainOperation = new ExplainOperation(settings.self(), replica);
+        this.explainOperation = new ExplainOperation(settings.self(), replica, requests);
         this.backupReader = new BackupReader(
                 settings.self(),
                 store,
@@ -158,6 +163,7 @@ public final class DataPlane {
                 new LocalIndexStore(replica, store, coordinator, incompletePartitions),
                 outbox,
                 notices,
+                requests,
                 budgets.of(BackgroundWork.INDEXES));
         this.sweep = new Sweep(outbox, store::read, loop, settings.loops(), partitions);
         this.diskWaits = new DiskWaits(settings.self(), store, hints, outbox, dots, coordinator, writeWaiters, bundles);
@@ -173,7 +179,37 @@ public final class DataPlane {
                 purge,
                 indexes,
                 notices,
-                explainOperation);
+                requests);
+        this.tasks = tasksInOrder();
+    }
+
+    /** The users of the outbox come before all tasks that write states, while the store shows all writes. */
+    private Tasks tasksInOrder() {
+        return new Tasks()
+                .add(requests::tick, requests::isBusy)
+                .add(context -> sweep.tick(context, this::reportOverdue), sweep::isSearching)
+                .add(indexes::tick, indexes::isBusy)
+                .add(notices::tick, notices::isFlushing)
+                .add(this::readExpiredValues)
+                .add(coordinator::tick, () -> coordinator.requestsInFlight() > 0)
+                .add(partitionHandoffs::tick, partitionHandoffs.incomingTransfers()::isBusy)
+                .add(exchanges::tick, exchanges.initiator()::isBusy)
+                .add(context -> backupReader.tick(context, effects()), backupReader::isBusy)
+                .add(restoreOperation::tick, restoreOperation::isBusy)
+                .add(purge::tick, purge::isBusy);
+    }
+
+    private PlaneEffects effects() {
+        return Objects.requireNonNull(effects, "tasks run only during an event");
+    }
+
+    private void reportOverdue(Key key, KeyLock lock) {
+        effects().add(new Effect.Overdue(key, lock));
+    }
+
+    private void readExpiredValues(EventContext context) {
+        expiries.tick(
+                context.now().wallMillis(), (get, ended) -> coordinator.get(outcome -> ended.run(), get, context));
     }
 
     private boolean isKeptForHistory(Key key, VersionSet state) {
@@ -251,7 +287,7 @@ public final class DataPlane {
                     exchanges.initiator().compareNow(repair.bucket(), context);
                     indexes.repair(repair.bucket());
                 }
-                case Event.Tick tick -> tick(context, out);
+                case Event.Tick tick -> tasks.tick(context);
                 case Event.ForControl other ->
                     throw new IllegalArgumentException("this event belongs to the control plane: " + other);
             }
@@ -269,15 +305,15 @@ public final class DataPlane {
         replica.eventBegins();
         foreground.eventBegins(event, nextTick.dueNanos(now.nanos()), now.nanos());
         clusterState = after(event, clusterState);
-        notices.eventBegins(bringsPartition(event, out));
+        notices.eventBegins(bringsPartition(event));
         return out;
     }
 
     /** Whether the event has a page of a transfer or of a rebuild. */
-    private boolean bringsPartition(Event event, PlaneEffects out) {
+    private boolean bringsPartition(Event event) {
         return event instanceof Event.Received(NodeId from, Message.StatesPage page)
                 && !page.entries().isEmpty()
-                && (out.originOf(page.id()) == RequestOrigin.TRANSFERS
+                && (partitionHandoffs.incomingTransfers().awaits(page.id())
                         || incompletePartitions.isIncomplete(clusterState.partitionOf(
                                 page.entries().getFirst().key())));
     }
@@ -293,7 +329,7 @@ public final class DataPlane {
             }
         }
         foreground.eventEnds(done, context.nanos());
-        nextTick.eventEnded(event, done.isEmpty(), isBusy(), context.nanos());
+        nextTick.eventEnded(event, done.isEmpty(), tasks.isAnyBusy(), context.nanos());
         List<Effect> bundled = bundles.bundle(done, isBundle);
         return indexes.isInUse() ? withPendingUpdates(bundled, context) : bundled;
     }
@@ -318,20 +354,6 @@ public final class DataPlane {
         };
     }
 
-    /** Whether something is in progress that needs ticks. */
-    private boolean isBusy() {
-        return coordinator.requestsInFlight() > 0
-                || explainOperation.isBusy()
-                || backupReader.isBusy()
-                || restoreOperation.isBusy()
-                || partitionHandoffs.incomingTransfers().isBusy()
-                || exchanges.initiator().isBusy()
-                || indexes.isBusy()
-                || notices.isFlushing()
-                || sweep.isSearching()
-                || purge.isBusy();
-    }
-
     private void reportCaughtUp(PlaneEffects out) {
         long epoch = clusterState.view().topology().epoch();
         if (lastCaughtUpEpoch != epoch && coordinator.isCaughtUp() && purge.knowsFences()) {
@@ -345,21 +367,6 @@ public final class DataPlane {
         partitionHandoffs.topologyChanged(context.cluster().view().topology());
         purge.viewChanged(context);
         indexes.clusterChanged(clusterState);
-    }
-
-    private void tick(EventContext context, PlaneEffects out) {
-        sweep.tick(context, (key, lock) -> out.add(new Effect.Overdue(key, lock)));
-        indexes.tick(context);
-        notices.tick(context);
-        expiries.tick(
-                context.now().wallMillis(), (get, ended) -> coordinator.get(outcome -> ended.run(), get, context));
-        coordinator.tick(context);
-        explainOperation.tick(context, out);
-        partitionHandoffs.tick(context);
-        exchanges.tick(context);
-        backupReader.tick(context, out);
-        restoreOperation.tick(context);
-        purge.tick(context);
     }
 
     private void writeEnded(long token, ReplicaStatus status, EventContext context) {

@@ -10,18 +10,24 @@ import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundBudgets;
 import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.PendingRequests;
 
 /** The exchanges of one data plane: those that it begins, and its answers to those of other owners. */
 record Exchanges(ExchangeInitiator initiator, ExchangeResponder responder) {
     static Exchanges of(
-            DataPlaneSettings settings, int loop, LocalStores stores, MerkleTrees trees, BackgroundBudgets budgets) {
+            DataPlaneSettings settings,
+            int loop,
+            LocalStores stores,
+            MerkleTrees trees,
+            PendingRequests requests,
+            BackgroundBudgets budgets) {
         BackgroundBudget budget = budgets.of(BackgroundWork.EXCHANGES);
         TreeBuildQueue builds = new TreeBuildQueue(trees, budget);
         NodeId self = settings.self();
         int loops = settings.loops();
         ExchangeLimits limits = settings.exchanges().ofLoop(loop, loops);
         ExchangeInitiator initiator = new ExchangeInitiator(
-                self, loop, loops, limits, trees, stores, builds, stores.incompletePartitions(), budget);
+                self, loop, loops, limits, trees, stores, builds, stores.incompletePartitions(), requests, budget);
         BackgroundBudget ofAnswers = budgets.of(BackgroundWork.EXCHANGES);
         return new Exchanges(initiator, new ExchangeResponder(self, trees, stores, initiator, builds, ofAnswers));
     }

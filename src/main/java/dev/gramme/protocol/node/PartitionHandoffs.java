@@ -6,6 +6,7 @@ import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundBudgets;
 import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.PendingRequests;
 import dev.gramme.protocol.hints.HintContext;
 import dev.gramme.protocol.hints.HintDelivery;
 import dev.gramme.protocol.transfer.IncomingTransfers;
@@ -23,6 +24,7 @@ record PartitionHandoffs(
             int loop,
             LocalStores stores,
             TransferSource.Comparisons comparisons,
+            PendingRequests requests,
             BackgroundBudgets budgets) {
         NodeId self = settings.self();
         int loops = settings.loops();
@@ -30,9 +32,10 @@ record PartitionHandoffs(
                 new HintContext(stores.hints(), stores, self, loop, loops, budgets.of(BackgroundWork.HINTS));
         BackgroundBudget taken = budgets.of(BackgroundWork.RANGES_TAKEN);
         return new PartitionHandoffs(
-                new HintDelivery(hints, settings.hintBatch(), settings.replicaTimeoutMillis(), settings.hints()),
+                new HintDelivery(
+                        hints, requests, settings.hintBatch(), settings.replicaTimeoutMillis(), settings.hints()),
                 new IncomingTransfers(
-                        self, loop, loops, settings.pullsAtOnce(), settings.pullPageBytes(), stores, taken),
+                        self, loop, loops, settings.pullsAtOnce(), settings.pullPageBytes(), stores, requests, taken),
                 new TransferSource(self, stores, comparisons, budgets.of(BackgroundWork.RANGES_GIVEN)),
                 new PartitionCleanup(self, loop, loops, stores, stores.hints(), stores.replica()::renewActor));
     }

@@ -17,7 +17,7 @@ import dev.gramme.protocol.core.RequestOrigin;
  * alive, and each young collection has to copy them.
  */
 public final class RequestIds {
-    /** Leaves room for 8 origins and 2^16 loops in a positive long. */
+    /** Leaves room for the origin and 2^16 loops in a positive long. */
     private static final int SEQUENCE_BITS = 44;
 
     private static final RequestOrigin[] ORIGINS = RequestOrigin.values();

@@ -264,7 +264,7 @@ final class FenceDiscovery {
         if (known != NOT_ASKED) {
             return known;
         }
-        long id = out.nextId(RequestOrigin.PURGES);
+        long id = out.nextId(RequestOrigin.BACKGROUND);
         unanswered.put(question, id);
         askedById.put(id, question);
         return id;

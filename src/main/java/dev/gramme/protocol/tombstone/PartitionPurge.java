@@ -75,7 +75,7 @@ final class PartitionPurge {
     void startRound(long highestFence, PurgeRound.RequestSender sender, EventContext event) {
         ClusterView view = event.cluster().view();
         round = new PurgeRound(
-                event.out().nextId(RequestOrigin.PURGES),
+                event.out().nextId(RequestOrigin.BACKGROUND),
                 partition,
                 view,
                 List.copyOf(candidates),

@@ -10,7 +10,6 @@ import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.RequestOrigin;
-import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.PurgeReply;
 import dev.gramme.protocol.message.PurgeRequest;
 import java.util.ArrayDeque;
@@ -109,7 +108,7 @@ public final class TombstonePurge {
     private void run(EventContext event, Runnable step) {
         current = event;
         if (runId == 0) {
-            runId = event.out().nextId(RequestOrigin.PURGES);
+            runId = event.out().nextId(RequestOrigin.BACKGROUND);
         }
         adoptTopology(event);
         step.run();
@@ -156,14 +155,12 @@ public final class TombstonePurge {
         run(event, () -> participant.handle(from, request, runId, event));
     }
 
-    public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
+    public void replied(NodeId from, PurgeReply reply, EventContext event) {
         run(event, () -> {
             if (reply instanceof PurgeReply.Keys keys) {
                 discovery.replied(from, keys, event.out());
             }
-            if (reply instanceof PurgeReply purgeReply) {
-                rounds.replied(from, purgeReply, event);
-            }
+            rounds.replied(from, reply, event);
         });
     }
 

@@ -7,14 +7,14 @@ import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.PendingRequests;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.Requester;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayDeque;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,7 +46,7 @@ public final class IncomingTransfers {
 
     private final ArrayDeque<Integer> queue = new ArrayDeque<>();
     private final SortedMap<Integer, PartitionTransfer> active = new TreeMap<>();
-    private final Map<Long, PartitionTransfer> byRequest = new HashMap<>();
+    private final PendingRequests.Group pulls;
 
     /**
      * @param pullsOfNode partitions that all loops together copy at a time; each may copy at least one
@@ -59,6 +59,7 @@ public final class IncomingTransfers {
             int pullsOfNode,
             int pageBytes,
             TransferStore transferStore,
+            PendingRequests requests,
             BackgroundBudget backgroundBudget) {
         this.self = self;
         this.loop = loop;
@@ -66,6 +67,7 @@ public final class IncomingTransfers {
         this.pullsAtOnce = Math.max(1, pullsOfNode / loops + (loop < pullsOfNode % loops ? 1 : 0));
         this.pageBytes = pageBytes;
         this.transferStore = transferStore;
+        this.pulls = requests.newGroup();
         this.backgroundBudget = backgroundBudget;
     }
 
@@ -93,7 +95,7 @@ public final class IncomingTransfers {
         started = false;
         queue.clear();
         active.clear();
-        byRequest.clear();
+        pulls.cancelAll();
         heldBefore.clear();
     }
 
@@ -119,10 +121,6 @@ public final class IncomingTransfers {
         }
         startTransfers(event);
         for (PartitionTransfer transfer : List.copyOf(active.values())) {
-            if (transfer.isTimedOut(event.nanos())) {
-                byRequest.remove(transfer.request());
-                transfer.backOff(event);
-            }
             proceed(transfer, event);
         }
     }
@@ -163,35 +161,47 @@ public final class IncomingTransfers {
             if (!event.cluster().view().isReadable(transfer.source())) {
                 transfer.sourceIsDown();
             } else if (transferStore.isWritable() && backgroundBudget.isOpen(event.nanos())) {
-                long id = event.out().nextId(RequestOrigin.TRANSFERS);
-                byRequest.put(id, transfer);
-                transfer.ask(id, backgroundBudget.sliceBytes(pageBytes), event);
+                long id = event.out().nextId(RequestOrigin.BACKGROUND);
+                Message pull = transfer.ask(id, backgroundBudget.sliceBytes(pageBytes), event);
+                pulls.send(transfer.source(), id, pull, PULL_TIMEOUT_MILLIS, new Pull(transfer), event);
             }
         }
     }
 
-    public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
-        PartitionTransfer transfer = byRequest.get(reply.id());
-        if (transfer == null
-                || !transfer.isWaitingFor(reply.id(), from)
-                || !(reply instanceof Message.StatesPage page)) {
-            return;
+    /** Whether a transfer waits for the page with this id. */
+    public boolean awaits(long id) {
+        return pulls.contains(id);
+    }
+
+    private final class Pull implements Requester {
+        private final PartitionTransfer transfer;
+
+        Pull(PartitionTransfer transfer) {
+            this.transfer = transfer;
         }
-        byRequest.remove(page.id());
+
+        @Override
+        public void replied(Message.KeyReply reply, EventContext event) {
+            if (reply instanceof Message.StatesPage page) {
+                pageArrived(transfer, page, event);
+            } else {
+                transfer.backOff(event);
+            }
+        }
+
+        @Override
+        public void failed(long id, NoReply why, EventContext event) {
+            transfer.backOff(event);
+        }
+    }
+
+    private void pageArrived(PartitionTransfer transfer, Message.StatesPage page, EventContext event) {
         long bytes = transfer.replied(page, event);
         backgroundBudget.used(bytes + (long) page.entries().size() * BackgroundBudget.KEY_COST_BYTES, event.nanos());
         for (long token : transfer.tokens()) {
             event.out().await(token, (ended, status, at) -> writeEnded(transfer, ended, status, at));
         }
         proceed(transfer, event);
-    }
-
-    public void undeliverable(NodeId to, long id, EventContext event) {
-        PartitionTransfer transfer = byRequest.get(id);
-        if (transfer != null && transfer.isWaitingFor(id, to)) {
-            byRequest.remove(id);
-            transfer.backOff(event);
-        }
     }
 
     /** Goes on with a transfer that waited for this write, unless it was abandoned. */

@@ -5,6 +5,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.MetricEvent;
@@ -62,10 +63,7 @@ final class PartitionTransfer {
     private @Nullable Key after;
 
     private Step step = Step.READY_TO_ASK;
-    private long request;
-    private long timeoutNanos;
-    private long resumeNanos;
-    private long backoffMillis;
+    private final Backoff backoff = new Backoff(FIRST_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS);
     /** The keys of the current page that this node must still fetch. */
     private List<Key> missing = List.of();
 
@@ -126,31 +124,18 @@ final class PartitionTransfer {
     }
 
     boolean canAsk(long nowNanos) {
-        return step == Step.READY_TO_ASK && (backoffMillis == 0 || nowNanos - resumeNanos >= 0);
-    }
-
-    boolean isWaitingFor(long id, NodeId from) {
-        return step == Step.WAITING_FOR_SOURCE && request == id && source().equals(from);
-    }
-
-    boolean isTimedOut(long nowNanos) {
-        return step == Step.WAITING_FOR_SOURCE && nowNanos - timeoutNanos >= 0;
-    }
-
-    long request() {
-        return request;
+        return step == Step.READY_TO_ASK && backoff.isDue(nowNanos);
     }
 
     /** Ends the pause, so that the source is asked at once when it is back. */
     void sourceIsDown() {
-        backoffMillis = 0;
+        backoff.reset();
     }
 
-    void ask(long id, int pageBytes, EventContext event) {
-        request = id;
+    /** Returns the next request for the source, and waits for its answer. */
+    Message ask(long id, int pageBytes, EventContext event) {
         step = Step.WAITING_FOR_SOURCE;
-        timeoutNanos = event.nanosIn(IncomingTransfers.PULL_TIMEOUT_MILLIS);
-        Message message = missing.isEmpty()
+        return missing.isEmpty()
                 ? new Message.PullPartition(
                         id,
                         partition,
@@ -160,14 +145,12 @@ final class PartitionTransfer {
                         pageBytes,
                         fences(event).purgedFence(partition))
                 : new Message.PullKeys(id, partition, proposal, missing);
-        event.out().send(source(), message);
     }
 
     /** Pauses before the page is requested again: the source could not be reached, did not answer, or refused. */
     void backOff(EventContext event) {
         step = Step.READY_TO_ASK;
-        backoffMillis = Math.clamp(2 * backoffMillis, FIRST_BACKOFF_MILLIS, MAX_BACKOFF_MILLIS);
-        resumeNanos = event.nanosIn(backoffMillis);
+        backoff.failed(event.nanos());
     }
 
     /**
@@ -176,8 +159,8 @@ final class PartitionTransfer {
      */
     private void retrySoon(EventContext event) {
         step = Step.READY_TO_ASK;
-        backoffMillis = FIRST_BACKOFF_MILLIS;
-        resumeNanos = event.nanosIn(backoffMillis);
+        backoff.reset();
+        backoff.failed(event.nanos());
     }
 
     /** @return bytes of states that arrived */
@@ -322,7 +305,7 @@ final class PartitionTransfer {
             backOff(event);
             return;
         }
-        backoffMillis = 0;
+        backoff.reset();
         step = Step.READY_TO_ASK;
         if (missing.isEmpty()) {
             after = pageEnd;

@@ -70,12 +70,12 @@ public final class TransferSource {
     }
 
     public void tick(EventContext event) {
+        deferred.removeOlderThan(MAX_WAIT_MILLIS * EventContext.NANOS_PER_MILLI, event.nanos())
+                .forEach(expired -> postpone(expired.from(), expired.request(), event));
         while (!deferred.isEmpty() && backgroundBudget.isOpen(event.nanos())) {
             DeferredRequests.Deferred<Message.TransferRequest> next = deferred.removeFirst();
             answer(next.from(), next.request(), event);
         }
-        deferred.removeOlderThan(MAX_WAIT_MILLIS * EventContext.NANOS_PER_MILLI, event.nanos())
-                .forEach(expired -> postpone(expired.from(), expired.request(), event));
     }
 
     private static void postpone(NodeId from, Message.TransferRequest request, EventContext event) {

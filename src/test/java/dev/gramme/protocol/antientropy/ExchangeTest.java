@@ -9,6 +9,7 @@ import dev.gramme.protocol.core.ExchangeReport;
 import dev.gramme.protocol.core.ExchangeStatus;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
+import dev.gramme.protocol.message.TreeReply;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -198,6 +199,34 @@ class ExchangeTest {
         owners.pass(Exchange.ATTEMPTS * Exchange.TIMEOUT_MILLIS + 1_000);
         assertEquals(ExchangeStatus.SILENT, all(a.exchanged));
         assertEquals(0, a.requestsLeft);
+    }
+
+    @Test
+    void large_states_are_sent_a_few_at_a_time() {
+        for (int i = 0; i < 24; i++) {
+            a.put("k" + i, 1, i + 1, "v".repeat(Exchange.MAX_BYTES_IN_FLIGHT / 2));
+        }
+        owners.isLost = m -> m instanceof Message.ReplicaPut;
+        owners.compare();
+        assertEquals(
+                2 * TwoOwners.PARTITIONS, owners.sent(Message.ReplicaPut.class).size());
+
+        owners.isLost = m -> false;
+        owners.pass(Exchange.TIMEOUT_MILLIS);
+        assertTrue(owners.areEqual());
+    }
+
+    @Test
+    void a_request_that_was_given_up_while_it_waited_is_not_answered() {
+        b.answerGate.open = false;
+        a.askNow(null);
+        owners.pass(10);
+        owners.isLost = m -> true;
+        owners.pass(Exchange.TIMEOUT_MILLIS);
+
+        b.answerGate.open = true;
+        owners.pass(10);
+        assertEquals(List.of(), owners.sent(TreeReply.class));
     }
 
     @Test

@@ -25,6 +25,7 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.NoPurges;
 import dev.gramme.protocol.core.OwnedStates;
 import dev.gramme.protocol.core.PartialEffects;
+import dev.gramme.protocol.core.PendingRequests;
 import dev.gramme.protocol.core.PurgeReport;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.UnreadableException;
@@ -63,6 +64,7 @@ public final class TwoOwners {
         private final List<Mutation> toApply = new ArrayList<>();
         private final List<Long> toPersist = new ArrayList<>();
         private final WriteWaiters writeWaiters = new WriteWaiters();
+        private final PendingRequests requests = new PendingRequests();
         final ExchangeInitiator exchangeInitiator;
         final ExchangeResponder serving;
         public boolean writable = true;
@@ -87,8 +89,8 @@ public final class TwoOwners {
             this.ring = TwoOwners.this.ring;
             this.trees = new KeptTrees(ring.partitions());
             TreeBuildQueue toBuild = new TreeBuildQueue(this, exchangeGate);
-            this.exchangeInitiator =
-                    new ExchangeInitiator(id, 0, 1, bounds, this, this, toBuild, new AllComplete(), exchangeGate);
+            this.exchangeInitiator = new ExchangeInitiator(
+                    id, 0, 1, bounds, this, this, toBuild, new AllComplete(), requests, exchangeGate);
             this.serving = new ExchangeResponder(id, this, this, exchangeInitiator, toBuild, answerGate);
             this.seen = Views.of(ring, new TreeMap<>());
         }
@@ -215,7 +217,7 @@ public final class TwoOwners {
         private void receive(Owner from, Message message) {
             switch (message) {
                 case RepairRequest m -> serving.handle(from.id, m, event());
-                case Message.KeyReply m -> exchangeInitiator.replied(from.id, m, event());
+                case Message.KeyReply m -> requests.replied(from.id, m, event());
                 case Message.ReplicaPut m -> {
                     merge(m.key(), m.state());
                     send(
@@ -229,7 +231,7 @@ public final class TwoOwners {
         }
 
         public void undeliverable(Message.PartitionRequest request) {
-            exchangeInitiator.undeliverable(other(this).id, request.id(), event());
+            requests.undeliverable(other(this).id, request.id(), event());
             eventIsOver();
         }
 
@@ -238,6 +240,7 @@ public final class TwoOwners {
         }
 
         private void tick() {
+            requests.tick(event());
             serving.tick(event());
             exchangeInitiator.tick(event());
             eventIsOver();

@@ -12,6 +12,7 @@ import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.PartialEffects;
+import dev.gramme.protocol.core.PendingRequests;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
@@ -27,7 +28,8 @@ class OutboxDeliveryTest {
 
     private final List<IndexRequest> sent = new ArrayList<>();
     private final Outbox outbox = new Outbox(new EmptyOutboxStore(), 0, 1, 8);
-    private final EntryRequests requests = new EntryRequests();
+    private final PendingRequests pending = new PendingRequests();
+    private final EntryRequests requests = new EntryRequests(pending);
     private final List<NodeId> owners =
             FiveNodes.without().view().ring().owners(FiveNodes.without().partitionOf(ENTRY));
     private final NodeId self = owners.getFirst();
@@ -36,7 +38,8 @@ class OutboxDeliveryTest {
             null,
             outbox,
             requests,
-            new Notices(new Expiries(self), new Flushes(self, 0, 1, new EmptyOutboxStore(), partition -> false)));
+            new Notices(
+                    new Expiries(self), new Flushes(self, 0, 1, new EmptyOutboxStore(), partition -> false), pending));
 
     @Test
     void without_a_majority_the_reachable_owners_still_get_a_state_that_came_during_a_delivery() {
@@ -44,7 +47,7 @@ class OutboxDeliveryTest {
         tick(atSecond(1));
         add(EntryState.absent(6));
 
-        requests.replied(
+        pending.replied(
                 self, new IndexReply(sent.getFirst().id(), List.of(new IndexReply.Answer(0, true, 0, 0))), atSecond(1));
         tick(atSecond(2));
 

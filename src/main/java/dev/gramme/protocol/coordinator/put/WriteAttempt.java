@@ -2,7 +2,9 @@ package dev.gramme.protocol.coordinator.put;
 
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.coordinator.Operation;
+import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
+import org.jspecify.annotations.Nullable;
 
 /** One request of a put: that a node store the version for an owner, which is the node itself or gets a hint. */
 final class WriteAttempt {
@@ -36,7 +38,8 @@ final class WriteAttempt {
     /** When a node that is waited for becomes late, or when one that could not store the version is asked again. */
     long dueNanos = Operation.NEVER;
 
-    private int retryMillis = FIRST_RETRY_MILLIS;
+    /** Null until the first retry, which few attempts need. */
+    private @Nullable Backoff backoff;
 
     WriteAttempt(NodeId node, NodeId owner) {
         this.node = node;
@@ -63,7 +66,9 @@ final class WriteAttempt {
 
     /** Sets the time at which the node is asked again. */
     void scheduleRetry(EventContext event) {
-        dueNanos = event.nanosIn(retryMillis);
-        retryMillis = Math.min(2 * retryMillis, MAX_RETRY_MILLIS);
+        if (backoff == null) {
+            backoff = new Backoff(FIRST_RETRY_MILLIS, MAX_RETRY_MILLIS);
+        }
+        dueNanos = event.nanosIn(backoff.nextMillis());
     }
 }

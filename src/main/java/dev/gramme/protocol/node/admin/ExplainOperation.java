@@ -7,8 +7,10 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.LocalReplica;
+import dev.gramme.protocol.core.PendingRequests;
 import dev.gramme.protocol.core.ReadResult;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.Requester;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.Effect;
@@ -18,57 +20,53 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains keys: asks the owners and the next members clockwise what they hold, and waits for their answers for at most
- * a second.
+ * Explains keys: asks the owners and the next members clockwise what they hold, and waits for their answers for a second,
+ * or for as long as these are arriving.
  */
 public final class ExplainOperation {
     /** Owners and possible fallbacks that are asked for one key. */
     static final int MAX_ASKED = 16;
 
     static final int MAX_IN_FLIGHT = 64;
-    static final long TIMEOUT_NANOS = 1_000_000_000;
+    static final int TIMEOUT_MILLIS = 1_000;
 
     private static final String NO_ANSWER = "no answer";
 
     /** @param replicas in the order of the preference list */
     private record PendingExplanation(
-            long request, Key key, int partition, long deadlineNanos, Map<NodeId, Explanation.Replica> replicas) {
+            long request,
+            Key key,
+            int partition,
+            Map<NodeId, Explanation.Replica> replicas,
+            PendingRequests.Group questions) {
         void set(NodeId node, String answer, @Nullable VersionSet state, boolean hinted, EventContext context) {
             boolean isOwner = context.cluster().owns(node, partition);
             replicas.put(
                     node,
                     new Explanation.Replica(node, isOwner, lowerCase(liveness(node, context)), answer, state, hinted));
         }
-
-        boolean waitsFor(NodeId node) {
-            return replicas.containsKey(node) && replicas.get(node).answer().equals(NO_ANSWER);
-        }
-
-        boolean isWaiting() {
-            return replicas.keySet().stream().anyMatch(this::waitsFor);
-        }
     }
 
     private final NodeId self;
     private final LocalReplica local;
-    private final SequencedMap<Long, PendingExplanation> pendingById = new LinkedHashMap<>();
+    private final PendingRequests requests;
+    private int inFlight;
 
-    public ExplainOperation(NodeId self, LocalReplica local) {
+    public ExplainOperation(NodeId self, LocalReplica local, PendingRequests requests) {
         this.self = self;
         this.local = local;
+        this.requests = requests;
     }
 
     public void explain(long request, Key key, EventContext context, PlaneEffects effects) {
         int partition = context.cluster().partitionOf(key);
-        PendingExplanation pending = new PendingExplanation(
-                request, key, partition, context.now().nanos() + TIMEOUT_NANOS, new LinkedHashMap<>());
-        long id = effects.nextId(RequestOrigin.EXPLANATIONS);
+        PendingExplanation pending =
+                new PendingExplanation(request, key, partition, new LinkedHashMap<>(), requests.newGroup());
         List<NodeId> walk = context.cluster().view().walk(partition);
-        boolean hasRoom = pendingById.size() < MAX_IN_FLIGHT;
+        boolean hasRoom = inFlight < MAX_IN_FLIGHT;
         for (NodeId node : walk.subList(0, Math.min(walk.size(), MAX_ASKED))) {
             if (node.equals(self)) {
                 ReadResult own = local.read(partition, key, context.cluster());
@@ -81,50 +79,51 @@ public final class ExplainOperation {
                 boolean isDown = liveness(node, context) == Liveness.State.DOWN;
                 pending.set(node, isDown ? "down" : NO_ANSWER, null, false, context);
                 if (!isDown && hasRoom) {
-                    effects.send(node, new Message.ReplicaGet(id, key, 0));
+                    long id = effects.nextId(RequestOrigin.BACKGROUND);
+                    Message get = new Message.ReplicaGet(id, key, 0);
+                    pending.questions.send(
+                            node, id, get, TIMEOUT_MILLIS, new Question(pending, node, effects), context);
                 }
             }
         }
-        if (hasRoom && pending.isWaiting()) {
-            pendingById.put(id, pending);
-        } else {
+        inFlight++;
+        finishIfAnswered(pending, context, effects);
+    }
+
+    /** The request to one node. */
+    private final class Question implements Requester {
+        private final PendingExplanation pending;
+        private final NodeId node;
+        private final PlaneEffects effects;
+
+        Question(PendingExplanation pending, NodeId node, PlaneEffects effects) {
+            this.pending = pending;
+            this.node = node;
+            this.effects = effects;
+        }
+
+        @Override
+        public void replied(Message.KeyReply message, EventContext context) {
+            if (message instanceof Message.ReplicaGetReply reply) {
+                boolean ok = reply.status() == ReplicaStatus.OK;
+                pending.set(node, lowerCase(reply.status()), ok ? reply.state() : null, ok && reply.hinted(), context);
+            }
+            finishIfAnswered(pending, context, effects);
+        }
+
+        @Override
+        public void failed(long id, NoReply why, EventContext context) {
+            if (why == NoReply.UNDELIVERABLE) {
+                pending.set(node, "down", null, false, context);
+            }
+            finishIfAnswered(pending, context, effects);
+        }
+    }
+
+    private void finishIfAnswered(PendingExplanation pending, EventContext context, PlaneEffects effects) {
+        if (pending.questions.isIdle()) {
+            inFlight--;
             finish(pending, context, effects);
-        }
-    }
-
-    /** Whether an explanation is in progress. */
-    public boolean isBusy() {
-        return !pendingById.isEmpty();
-    }
-
-    public void replied(NodeId from, Message.KeyReply message, EventContext context, PlaneEffects effects) {
-        PendingExplanation pending = pendingById.get(message.id());
-        if (pending != null && pending.waitsFor(from) && message instanceof Message.ReplicaGetReply reply) {
-            boolean ok = reply.status() == ReplicaStatus.OK;
-            pending.set(from, lowerCase(reply.status()), ok ? reply.state() : null, ok && reply.hinted(), context);
-            finishIfAnswered(reply.id(), pending, context, effects);
-        }
-    }
-
-    public void undeliverable(NodeId to, long id, EventContext context, PlaneEffects effects) {
-        PendingExplanation pending = pendingById.get(id);
-        if (pending != null && pending.waitsFor(to)) {
-            pending.set(to, "down", null, false, context);
-            finishIfAnswered(id, pending, context, effects);
-        }
-    }
-
-    private void finishIfAnswered(long id, PendingExplanation pending, EventContext context, PlaneEffects effects) {
-        if (!pending.isWaiting()) {
-            pendingById.remove(id);
-            finish(pending, context, effects);
-        }
-    }
-
-    /** All explanations have the same timeout, so the oldest ends first. */
-    public void tick(EventContext context, PlaneEffects effects) {
-        while (isBusy() && context.nanos() >= pendingById.firstEntry().getValue().deadlineNanos) {
-            finish(pendingById.pollFirstEntry().getValue(), context, effects);
         }
     }
 

@@ -16,6 +16,7 @@ import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.Admission;
 import dev.gramme.protocol.coordinator.Coordinator;
 import dev.gramme.protocol.core.ClusterState;
@@ -54,6 +55,9 @@ public final class RestoreOperation {
     /** The most keys whose writes or reads are in flight, so that clients' requests find room. */
     private static final int MAX_IN_FLIGHT = 128;
 
+    /** No further key is begun while the states in flight have this size. */
+    private static final int MAX_BYTES_IN_FLIGHT = 1 << 20;
+
     /** One request. It is answered when all its parts have ended, or at the first failure. */
     private static final class Page {
         final long request;
@@ -88,6 +92,7 @@ public final class RestoreOperation {
     private final Queue<Waiting> waiting = new ArrayDeque<>();
 
     private int inFlight;
+    private long bytesInFlight;
 
     public RestoreOperation(Replica replica, Coordinator coordinator) {
         this.replica = replica;
@@ -206,7 +211,8 @@ public final class RestoreOperation {
 
     /** Begins the next writes and reads. Their answers begin none, because that may have to wait for the disk. */
     public void tick(EventContext context) {
-        for (int room = MAX_IN_FLIGHT - inFlight; room > 0 && !waiting.isEmpty(); ) {
+        for (int room = MAX_IN_FLIGHT - inFlight;
+                room > 0 && bytesInFlight < MAX_BYTES_IN_FLIGHT && !waiting.isEmpty(); ) {
             Waiting next = waiting.remove();
             if (!next.page.isAnswered) {
                 room--;
@@ -222,11 +228,14 @@ public final class RestoreOperation {
                 .fenceOfRestored(context.cluster().partitionOf(key), page.options.fence());
         Action.Restore restore = new Action.Restore(
                 record.state(), BackupContents.isOfClient(key) ? fence : PurgeFences.HIGHEST, page.options.isForeign());
+        int sizeBytes = StateCodec.sizeHint(record.state());
         Consumer<RestoreOutcome> ended = outcome -> {
             inFlight--;
+            bytesInFlight -= sizeBytes;
             page.partEnded(outcome);
         };
         inFlight++;
+        bytesInFlight += sizeBytes;
         if (page.options.isCheck()) {
             coordinator.get(
                     read -> ended.accept(checked(record, restore, read, context)),

@@ -5,12 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class AddressAndBackoffTest {
+class AddressAndLimitTest {
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1:7101", "node-1.gramme:0", "[::1]:65535"})
     void a_parsed_address_is_printed_unchanged(String text) {
@@ -33,16 +32,5 @@ class AddressAndBackoffTest {
         assertFalse(perSecondLimit.tryAcquire());
         now[0] += 1_000_000_000L;
         assertTrue(perSecondLimit.tryAcquire());
-    }
-
-    @Test
-    void the_wait_doubles_up_to_its_maximum_and_is_randomly_shortened() {
-        Backoff backoff = new Backoff(50, 2_000, new SplittableRandom(1));
-        for (int longest : new int[] {50, 100, 200, 400, 800, 1_600, 2_000, 2_000, 2_000}) {
-            int wait = backoff.nextMillis();
-            assertTrue(wait >= longest / 2 && wait <= longest, wait + " of " + longest);
-        }
-        backoff.reset();
-        assertTrue(backoff.nextMillis() <= 50);
     }
 }

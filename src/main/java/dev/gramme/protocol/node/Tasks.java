@@ -1,0 +1,38 @@
+package dev.gramme.protocol.node;
+
+import dev.gramme.protocol.core.EventContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** The parts of a data plane that work with each tick, in their order. */
+final class Tasks {
+    private final List<Consumer<EventContext>> ticks = new ArrayList<>();
+    private final List<BooleanSupplier> busyChecks = new ArrayList<>();
+
+    /** Adds a task for which the slow ticks of an idle plane are enough. */
+    Tasks add(Consumer<EventContext> tick) {
+        ticks.add(tick);
+        return this;
+    }
+
+    /** @param isBusy whether the task needs frequent ticks now; called after each event */
+    Tasks add(Consumer<EventContext> tick, BooleanSupplier isBusy) {
+        busyChecks.add(isBusy);
+        return add(tick);
+    }
+
+    void tick(EventContext context) {
+        ticks.forEach(tick -> tick.accept(context));
+    }
+
+    boolean isAnyBusy() {
+        for (BooleanSupplier isBusy : busyChecks) {
+            if (isBusy.getAsBoolean()) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
