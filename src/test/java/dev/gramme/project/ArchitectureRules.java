@@ -58,9 +58,8 @@ final class ArchitectureRules {
             "membership",
             "link",
             "deletion",
-            "index",
-            "catalogue",
-            "changes");
+            "outbox",
+            "catalogue");
 
     private final String root;
 
@@ -77,7 +76,9 @@ final class ArchitectureRules {
         rules.add(usesOnly("protocol.message", List.of("model")));
         STATE_MACHINES.forEach(name -> rules.add(stateMachineUses(name)));
         rules.add(stateMachineUses("transfer", "hints"));
-        rules.add(stateMachineUses("transaction", "strong"));
+        rules.add(stateMachineUses("transaction", "strong", "outbox"));
+        rules.add(stateMachineUses("index", "outbox"));
+        rules.add(stateMachineUses("changes", "outbox"));
         rules.add(stateMachineUses("table", "catalogue", "deletion"));
         rules.add(stateMachineUses("strong", "coordinator", "replica"));
         PURE.forEach(name -> rules.addAll(List.of(decidesOnly(name), needsNoLock(name))));

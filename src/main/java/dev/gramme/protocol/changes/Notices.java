@@ -7,13 +7,14 @@ import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.FieldCodec;
 import dev.gramme.protocol.core.ClusterState;
-import dev.gramme.protocol.core.Courier;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.OutboxStore;
 import dev.gramme.protocol.core.PendingRequests;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.Requester;
@@ -22,6 +23,12 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
+import dev.gramme.protocol.outbox.DeliveryQueue;
+import dev.gramme.protocol.outbox.EntryState;
+import dev.gramme.protocol.outbox.OutboxConsumer;
+import dev.gramme.protocol.outbox.PendingUpdate;
+import dev.gramme.protocol.outbox.ScanSchedule;
+import dev.gramme.protocol.outbox.ScanTarget;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -34,7 +41,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Decides which states of one loop need a notice, and sends the notices to the publishers. Not thread-safe. */
-public final class Notices implements Courier {
+public final class Notices implements OutboxConsumer {
     private static final int MAX_KEYS = 256;
     private static final int MAX_BATCH_BYTES = 64 << 10;
     private static final int MAX_BYTES_IN_FLIGHT = 2 << 20;
@@ -44,7 +51,7 @@ public final class Notices implements Courier {
     private static final int ROUND_TRIPS = 50;
 
     /** The outbox tries a notice again within this time, so one that failed earlier has been delivered since. */
-    private static final int FAILURE_MILLIS = 5_000;
+    private static final int FAILURE_MILLIS = ScanSchedule.MAX_PAUSE_MILLIS + 1_000;
 
     private static final int MAX_STALLED = 4_096;
 
@@ -67,6 +74,7 @@ public final class Notices implements Courier {
 
     private final Expiries expiries;
     private final Flushes flushes;
+    private final DeliveryQueue queue;
     private final Map<Shard, Batch> unsent = new LinkedHashMap<>();
 
     private final Set<Batch> sent = new LinkedHashSet<>();
@@ -82,7 +90,8 @@ public final class Notices implements Courier {
 
     private boolean isTransfer;
 
-    public Notices(Expiries expiries, Flushes flushes, PendingRequests requests) {
+    public Notices(Expiries expiries, Flushes flushes, OutboxStore outbox, PendingRequests requests) {
+        this.queue = new DeliveryQueue(outbox, entry -> entry.bucket().equals(ChangeStream.PAGES));
         this.requests = requests.newGroup(MAX_BYTES_IN_FLIGHT);
         this.flushes = flushes;
         this.expiries = expiries;
@@ -93,13 +102,35 @@ public final class Notices implements Courier {
         isTransfer = bringsPartition;
     }
 
+    /** Must be called with each new view and each change of the buckets. */
+    public void clusterChanged() {
+        queue.clusterChanged();
+    }
+
     @Override
-    public boolean isInUse(ClusterState cluster) {
+    public ScanTarget scanTarget() {
+        return queue;
+    }
+
+    @Override
+    public boolean isInterestedIn(Mutation.SetState set, ClusterState cluster) {
         return cluster.buckets().hasAny(Catalogue.Kind.STREAMED);
     }
 
     @Override
-    public @Nullable Key entryFor(
+    public List<Mutation> entriesFor(
+            Mutation.SetState set, Supplier<VersionSet> before, long token, EventContext event) {
+        BucketProperties bucket = event.cluster().buckets().get(set.key().bucket());
+        Key entry = bucket == null ? null : entryFor(set, bucket, before, event);
+        if (entry == null) {
+            return List.of();
+        }
+        DeliveryQueue.Additions added = queue.additions();
+        added.add(set.partition(), entry, event.now().wallMillis());
+        return added.joinRecord(token, event.out());
+    }
+
+    private @Nullable Key entryFor(
             Mutation.SetState set, BucketProperties bucket, Supplier<VersionSet> before, EventContext event) {
         ChangeStream stream = bucket.latestStream();
         boolean hasEnded = bucket.stream() == null;
@@ -129,11 +160,6 @@ public final class Notices implements Courier {
         return !isTransfer && !staysEmpty && !before.siblings().equals(after.siblings());
     }
 
-    @Override
-    public boolean takes(Key entry) {
-        return entry.bucket().equals(ChangeStream.PAGES);
-    }
-
     /** Whether an entry of the outbox is a notice about a key of this bucket. */
     static boolean isAbout(Key entry, String bucket) {
         return entry.bucket().equals(ChangeStream.PAGES)
@@ -144,8 +170,19 @@ public final class Notices implements Courier {
         return FieldCodec.readKey(new ByteReader(entry.name()));
     }
 
-    @Override
-    public void deliver(Key entry, long sinceMillis, Consumer<Boolean> done, EventContext event) {
+    private void deliver(PendingUpdate update, EventContext event) {
+        EntryState state = update.takeUnsent();
+        Consumer<Boolean> done = isDelivered -> {
+            if (isDelivered) {
+                queue.settled(update, state);
+            } else {
+                queue.putOff(update, true);
+            }
+        };
+        addToBatch(update.id().entry(), HybridLogicalClock.millis(state.time()), done, event);
+    }
+
+    private void addToBatch(Key entry, long sinceMillis, Consumer<Boolean> done, EventContext event) {
         Key key = keyOf(entry);
         ChangeStream stream = event.cluster().bucket(key.bucket()).latestStream();
         if (stream == null) {
@@ -173,16 +210,22 @@ public final class Notices implements Courier {
         }
     }
 
-    public boolean isFlushing() {
-        return flushes.isBusy();
+    public boolean isBusy() {
+        return !queue.isEmpty() || flushes.isBusy();
     }
 
     public void flush(NodeId from, ShardMessage.Flush flush, EventContext event) {
         flushes.asked(from, flush, event);
     }
 
-    /** Must follow the outbox's tick. */
+    /** Must come before the event writes any state. */
     public void tick(EventContext event) {
+        if (queue.tryBeginRound(event)) {
+            queue.dropDelivered(event.out());
+            while (requests.hasRoom() && queue.next() instanceof PendingUpdate update) {
+                deliver(update, event);
+            }
+        }
         flushes.tick(event);
         unsent.forEach((shard, batch) -> send(shard, batch, event));
         unsent.clear();

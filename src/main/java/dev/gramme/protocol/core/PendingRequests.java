@@ -20,8 +20,8 @@ import java.util.Map;
  *   <li>Each {@link Group} has its own limit of bytes in flight, so a stalled task blocks no other.
  * </ul>
  *
- * <p>The table keeps no messages. After a failure, the {@link Requester} waits for its {@link Backoff}, and builds a new
- * request for what is still missing.
+ * <p>The table keeps no messages. After a failure, the {@link Requester} waits for its {@link Backoff}, and builds a
+ * new request for what is still missing.
  */
 public final class PendingRequests {
     /** A larger request is expensive to repeat, and shares its lane with the large writes of clients. */

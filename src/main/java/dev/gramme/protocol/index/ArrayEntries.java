@@ -8,6 +8,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.OrderedNumbers;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.outbox.EntryState;
 import java.math.BigDecimal;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

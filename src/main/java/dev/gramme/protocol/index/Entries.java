@@ -8,6 +8,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.outbox.EntryState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -15,6 +15,8 @@ import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.outbox.DeliveryQueue;
+import dev.gramme.protocol.outbox.EntryState;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -32,10 +34,10 @@ final class EntryResponder implements WriteWaiter {
     }
 
     static void answer(
-            NodeId from, IndexRequest request, NodeId self, IndexStore store, Outbox outbox, EventContext event) {
+            NodeId from, IndexRequest request, NodeId self, IndexStore store, DeliveryQueue queue, EventContext event) {
         EntryResponder responder = new EntryResponder(from, request);
         List<Message.KeyState> states = new ArrayList<>();
-        Outbox.Additions doubts = outbox.additions();
+        DeliveryQueue.Additions doubts = queue.additions();
         try {
             for (IndexRequest.Item item : request.items()) {
                 boolean isOwner = store.isWritable() && responder.accepts(item, self, event.cluster());
@@ -91,7 +93,7 @@ final class EntryResponder implements WriteWaiter {
     }
 
     private static void doubtUnlessTrue(
-            IndexRequest.Item item, IndexStore store, Outbox.Additions doubts, ClusterState cluster) {
+            IndexRequest.Item item, IndexStore store, DeliveryQueue.Additions doubts, ClusterState cluster) {
         Key key = Entries.valueOf(item.entry(), cluster.view().ring().partitions());
         List<Index> indexes = cluster.bucket(key.bucket()).indexes().all();
         boolean isKnown = indexes.stream()

@@ -16,6 +16,9 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.message.IndexReply;
+import dev.gramme.protocol.outbox.DeliveryQueue;
+import dev.gramme.protocol.outbox.EntryState;
+import dev.gramme.protocol.outbox.PendingUpdate;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +59,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     final int partition;
 
     private final IndexStore store;
-    private final Outbox outbox;
+    private final DeliveryQueue queue;
     private final EntryRequests requests;
     private final ArrayDeque<Step> steps;
 
@@ -71,11 +74,11 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     private boolean hasFailed;
     private final Backoff backoff = new Backoff(FIRST_RETRY_MILLIS, MAX_RETRY_MILLIS);
 
-    Pass(int partition, List<Step> steps, IndexStore store, Outbox outbox, EntryRequests requests) {
+    Pass(int partition, List<Step> steps, IndexStore store, DeliveryQueue queue, EntryRequests requests) {
         this.partition = partition;
         this.steps = new ArrayDeque<>(steps);
         this.store = store;
-        this.outbox = outbox;
+        this.queue = queue;
         this.requests = requests;
     }
 
@@ -92,7 +95,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
             endPage(event);
         }
         if (!steps.isEmpty() && backoff.isDue(event.nanos()) && budget.isOpen(event.nanos())) {
-            Outbox.Additions added = outbox.additions();
+            DeliveryQueue.Additions added = queue.additions();
             try {
                 long read = beginPage(budget.sliceBytes(MAX_PAGE_BYTES), added, event);
                 budget.used(read + (long) waiting * ENTRY_COST_BYTES, event.nanos());
@@ -117,7 +120,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     }
 
     /** Returns how many bytes it has read. */
-    private long beginPage(int maxBytes, Outbox.Additions added, EventContext event) {
+    private long beginPage(int maxBytes, DeliveryQueue.Additions added, EventContext event) {
         int size = Math.clamp(maxBytes / ENTRY_COST_BYTES, 1, MAX_PAGE);
         hasPage = true;
         last = null;
@@ -169,7 +172,7 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
                 .toList();
     }
 
-    private void addUpdate(Key entry, EntryState state, Outbox.Additions added) {
+    private void addUpdate(Key entry, EntryState state, DeliveryQueue.Additions added) {
         waiting++;
         added.add(partition, entry, state, this);
     }

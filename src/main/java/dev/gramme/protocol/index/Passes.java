@@ -14,6 +14,8 @@ import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.outbox.DeliveryQueue;
+import dev.gramme.protocol.outbox.EntryState;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,7 +47,7 @@ final class Passes {
     private final int loops;
     private final int partitions;
     private final IndexStore store;
-    private final Outbox outbox;
+    private final DeliveryQueue queue;
     private final EntryRequests requests;
     private final ArrayDeque<Pass> running = new ArrayDeque<>();
 
@@ -60,13 +62,20 @@ final class Passes {
     private int next = Integer.MAX_VALUE;
 
     /** @param partitions Q */
-    Passes(NodeId self, int loop, int loops, int partitions, IndexStore store, Outbox outbox, EntryRequests requests) {
+    Passes(
+            NodeId self,
+            int loop,
+            int loops,
+            int partitions,
+            IndexStore store,
+            DeliveryQueue queue,
+            EntryRequests requests) {
         this.self = self;
         this.loop = loop;
         this.loops = loops;
         this.partitions = partitions;
         this.store = store;
-        this.outbox = outbox;
+        this.queue = queue;
         this.requests = requests;
     }
 
@@ -150,7 +159,7 @@ final class Passes {
             addRemovals(partition, steps, event);
             repairs.remove(partition);
             if (!steps.isEmpty()) {
-                running.add(new Pass(partition, steps, store, outbox, requests));
+                running.add(new Pass(partition, steps, store, queue, requests));
             }
         } catch (UnreadableException e) {
             lookAgainSoon(event);

@@ -6,15 +6,15 @@
  * <p>An index is a hidden bucket of records, its {@linkplain Entries entries}. An entry's key is the
  * indexed field. Its sort key is the second field, if there is one, and then the name of the value. So a query is a
  * listing of one key's records, and entries are stored, moved, repaired and purged like all other states. An entry is
- * present or absent, and of two {@linkplain EntryState states} the later one wins. In an index
+ * present or absent, and of two states the later one wins. In an index
  * over an array, a value has {@linkplain ArrayEntries an entry for each element}, up to a bound.
  *
  * <h2>The outbox</h2>
  *
  * <p>An owner that stores a new state of a value, for whatever reason, must update the index: all entries of the new
  * state are present, and those that only the old state had are absent. It adds these <em>pending updates</em> to its
- * {@link Outbox}, in the same log record as the state. It sends them to all owners of the entries, in batches, and
- * drops an update when a majority and all that are up have stored it ({@link OutboxDelivery}). Each owner does so by
+ * outbox, in the same log record as the state. It sends them to all owners of the entries, in batches, and
+ * drops an update when a majority and all that are up have stored it ({@link EntryDelivery}). Each owner does so by
  * itself, so there is no leader, and the failure of one loses nothing. An update carries the timestamp of the value. So
  * the owners of a value mostly send equal states, of which only the first changes anything, and a late one loses.
  *

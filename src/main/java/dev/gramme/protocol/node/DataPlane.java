@@ -31,6 +31,7 @@ import dev.gramme.protocol.node.admin.ExplainOperation;
 import dev.gramme.protocol.node.admin.RestoreOperation;
 import dev.gramme.protocol.node.background.BackgroundAdmission;
 import dev.gramme.protocol.node.background.ForegroundLatency;
+import dev.gramme.protocol.outbox.Outbox;
 import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.PeerRequestHandler;
 import dev.gramme.protocol.replica.Replica;
@@ -40,7 +41,6 @@ import dev.gramme.protocol.strong.LocalProposer;
 import dev.gramme.protocol.tombstone.PartitionFences;
 import dev.gramme.protocol.tombstone.TombstonePurge;
 import dev.gramme.protocol.transaction.Sweep;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +68,7 @@ public final class DataPlane {
     private final Notices notices;
     private final IncompletePartitions incompletePartitions;
     private final Sweep sweep;
+    private final Outbox outbox;
     private final ExplainOperation explainOperation;
     private final BackupReader backupReader;
     private final RestoreOperation restoreOperation;
@@ -95,7 +96,7 @@ public final class DataPlane {
             ReplicaStore store,
             MerkleTrees merkleTrees,
             Hints hints,
-            OutboxStore outbox,
+            OutboxStore outboxStore,
             DotSource dots,
             IncompletePartitions incompletePartitions,
             BackgroundAdmission control) {
@@ -106,7 +107,8 @@ public final class DataPlane {
         this.expiries = new Expiries(settings.self());
         this.notices = new Notices(
                 expiries,
-                new Flushes(settings.self(), loop, settings.loops(), outbox, incompletePartitions::isIncomplete),
+                new Flushes(settings.self(), loop, settings.loops(), outboxStore, incompletePartitions::isIncomplete),
+                outboxStore,
                 requests);
         this.foreground = new ForegroundLatency(control);
         this.replica = new Replica(settings.self(), store, hints, dots, incompletePartitions);
@@ -161,12 +163,16 @@ public final class DataPlane {
                 settings.loops(),
                 partitions,
                 new LocalIndexStore(replica, store, coordinator, incompletePartitions),
-                outbox,
-                notices,
+                outboxStore,
                 requests,
                 budgets.of(BackgroundWork.INDEXES));
-        this.sweep = new Sweep(outbox, store::read, loop, settings.loops(), partitions);
-        this.diskWaits = new DiskWaits(settings.self(), store, hints, outbox, dots, coordinator, writeWaiters, bundles);
+        this.sweep = new Sweep(store::read);
+        this.outbox = new Outbox(outboxStore, store::read, loop, settings.loops(), partitions);
+        outbox.addUrgent(sweep);
+        outbox.addThrottled(indexes, budgets.of(BackgroundWork.INDEXES));
+        outbox.addThrottled(notices, budgets.of(BackgroundWork.INDEXES));
+        this.diskWaits =
+                new DiskWaits(settings.self(), store, hints, outboxStore, dots, coordinator, writeWaiters, bundles);
         this.messages = new DataMessageHandler(
                 ringAccess,
                 staleRequestGuard,
@@ -183,13 +189,17 @@ public final class DataPlane {
         this.tasks = tasksInOrder();
     }
 
-    /** The users of the outbox come before all tasks that write states, while the store shows all writes. */
+    /**
+     * The outbox and its consumers come before any state is written, or they could drop an entry that the state has
+     * renewed. The indexes are the first task that may write states.
+     */
     private Tasks tasksInOrder() {
         return new Tasks()
                 .add(requests::tick, requests::isBusy)
-                .add(context -> sweep.tick(context, this::reportOverdue), sweep::isSearching)
+                .add(outbox::tick, outbox::isScanning)
+                .add(context -> sweep.tick(context, this::reportOverdue))
+                .add(notices::tick, notices::isBusy)
                 .add(indexes::tick, indexes::isBusy)
-                .add(notices::tick, notices::isFlushing)
                 .add(this::readExpiredValues)
                 .add(coordinator::tick, () -> coordinator.requestsInFlight() > 0)
                 .add(partitionHandoffs::tick, partitionHandoffs.incomingTransfers()::isBusy)
@@ -282,7 +292,7 @@ public final class DataPlane {
                     writeEnded(failed.token(), why, context);
                 }
                 case Event.ViewChanged changed -> viewChanged(context);
-                case Event.BucketsChanged changed -> indexes.clusterChanged(clusterState);
+                case Event.BucketsChanged changed -> clusterChanged();
                 case Event.RepairNow repair -> {
                     exchanges.initiator().compareNow(repair.bucket(), context);
                     indexes.repair(repair.bucket());
@@ -321,29 +331,18 @@ public final class DataPlane {
     private List<Effect> eventEnds(Event event, boolean isBundle, EventContext context, PlaneEffects out) {
         purge.eventEnded(context);
         reportCaughtUp(out);
-        List<Effect> done = out.take();
+        List<Effect> asked = out.take();
+        foreground.eventEnds(asked, context.nanos());
+        List<Effect> done = bundles.bundle(asked, isBundle);
         for (int i = 0; i < done.size(); i++) {
             if (done.get(i) instanceof Effect.Persist(long token, List<Mutation> record)) {
                 purge.written(record, context);
-                done.set(i, new Effect.Persist(token, sweep.withNotes(record, context)));
+                done.set(i, new Effect.Persist(token, outbox.extend(token, record, context)));
             }
         }
-        foreground.eventEnds(done, context.nanos());
+        outbox.eventEnded();
         nextTick.eventEnded(event, done.isEmpty(), tasks.isAnyBusy(), context.nanos());
-        List<Effect> bundled = bundles.bundle(done, isBundle);
-        return indexes.isInUse() ? withPendingUpdates(bundled, context) : bundled;
-    }
-
-    private List<Effect> withPendingUpdates(List<Effect> done, EventContext context) {
-        List<Effect> all = new ArrayList<>(done.size());
-        for (Effect effect : done) {
-            all.add(
-                    effect instanceof Effect.Persist(long token, List<Mutation> record)
-                            ? new Effect.Persist(token, indexes.withPendingUpdates(token, record, context))
-                            : effect);
-        }
-        indexes.eventEnded();
-        return all;
+        return done;
     }
 
     private static ClusterState after(Event event, ClusterState before) {
@@ -362,11 +361,16 @@ public final class DataPlane {
         }
     }
 
+    private void clusterChanged() {
+        indexes.clusterChanged();
+        notices.clusterChanged();
+    }
+
     private void viewChanged(EventContext context) {
         coordinator.viewChanged(context);
         partitionHandoffs.topologyChanged(context.cluster().view().topology());
         purge.viewChanged(context);
-        indexes.clusterChanged(clusterState);
+        clusterChanged();
     }
 
     private void writeEnded(long token, ReplicaStatus status, EventContext context) {

@@ -12,18 +12,21 @@ import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.FieldCodec;
+import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.OutboxStore;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.outbox.OutboxConsumer;
+import dev.gramme.protocol.outbox.ScanSchedule;
+import dev.gramme.protocol.outbox.ScanTarget;
 import dev.gramme.protocol.strong.Decision;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * a note in the outbox, which is written and dropped in the same log record as the state. So a node that starts finds
  * them all without reading its keys. Not thread-safe.
  */
-public final class Sweep {
+public final class Sweep implements OutboxConsumer, ScanTarget {
     /** Longer than a transaction takes on a busy cluster, and short enough for a waiting write to meet its deadline. */
     public static final int PATIENCE_MILLIS = 2_000;
 
@@ -46,34 +49,20 @@ public final class Sweep {
 
     private static final int AGAIN_MILLIS = 1_000;
     private static final int LOOK_MILLIS = 100;
-    private static final int PAGE = 128;
     private static final VersionSet NOTE = Register.alone(new Version(Register.NEVER_WRITTEN, 0, Content.delete()));
 
     /** @param dot of the lock, or of the record's version */
     private record Watched(Dot dot, long dueNanos) {}
 
-    private final OutboxStore outbox;
     private final BiFunction<Integer, Key, VersionSet> states;
-    private final int loop;
-    private final int loops;
-    private final int partitions;
+    private final ScanSchedule scans = new ScanSchedule();
     private final Map<Key, Watched> watched = new LinkedHashMap<>();
     private long lookNanos = Long.MIN_VALUE;
-    private boolean isSearchWanted;
-    private int searchedPartition;
-    private @Nullable Key searchedNote;
 
-    /**
-     * @param states reads this node's state of a key in a partition, and may throw {@link UnreadableException}
-     * @param partitions Q
-     */
-    public Sweep(OutboxStore outbox, BiFunction<Integer, Key, VersionSet> states, int loop, int loops, int partitions) {
-        this.outbox = outbox;
+    /** @param states reads this node's state of a key in a partition, and may throw {@link UnreadableException} */
+    public Sweep(BiFunction<Integer, Key, VersionSet> states) {
         this.states = states;
-        this.loop = loop;
-        this.loops = loops;
-        this.partitions = partitions;
-        this.searchedPartition = loop;
+        scans.request();
     }
 
     /** Returns how long a lock may stay before it is reported. */
@@ -95,20 +84,16 @@ public final class Sweep {
                 FieldCodec.writeKey(new ByteWriter(64), key).toBytes());
     }
 
-    /** Returns a log record with the notes that its states need. Must be called for each record in turn. */
-    public List<Mutation> withNotes(List<Mutation> record, EventContext event) {
-        List<Mutation> all = record;
-        for (Mutation mutation : record) {
-            Mutation note =
-                    mutation instanceof Mutation.SetState set && set.state().register() != null
-                            ? note(set, event)
-                            : null;
-            if (note != null) {
-                all = all == record ? new ArrayList<>(record) : all;
-                all.add(note);
-            }
-        }
-        return all;
+    @Override
+    public boolean isInterestedIn(Mutation.SetState set, ClusterState cluster) {
+        return set.state().register() != null;
+    }
+
+    @Override
+    public List<Mutation> entriesFor(
+            Mutation.SetState set, Supplier<VersionSet> before, long token, EventContext event) {
+        Mutation note = note(set, event);
+        return note == null ? List.of() : List.of(note);
     }
 
     private @Nullable Mutation note(Mutation.SetState set, EventContext event) {
@@ -139,13 +124,12 @@ public final class Sweep {
                             event.nanosIn(
                                     extraMillis + patienceMillis(event.cluster().sites()))));
         } else {
-            isSearchWanted = true;
+            scans.request();
         }
     }
 
-    /** Must come first in a tick, while the store shows all writes. */
+    /** Must come before the event writes any state. */
     public void tick(EventContext event, BiConsumer<Key, KeyLock> overdue) {
-        search(event);
         if (event.nanos() < lookNanos) {
             return;
         }
@@ -176,35 +160,31 @@ public final class Sweep {
         return lock != null;
     }
 
-    /** Reads the next page of the outbox. */
-    private void search(EventContext event) {
-        if (searchedPartition >= partitions && isSearchWanted && watched.size() < MAX_WATCHED / 2) {
-            isSearchWanted = false;
-            searchedPartition = loop;
-        }
-        while (searchedNote == null && isSearching() && !outbox.hasAny(searchedPartition)) {
-            searchedPartition += loops;
-        }
-        if (!isSearching()) {
-            return;
-        }
-        List<Key> page;
-        try {
-            page = outbox.list(searchedPartition, searchedNote, PAGE);
-        } catch (UnreadableException e) {
-            // The other owners have notes too, and a write that meets a lock makes a new one.
-            page = List.of();
-        }
-        page.stream()
-                .filter(note -> note.bucket().equals(Catalogue.TRANSACTIONS))
-                .map(note -> FieldCodec.readKey(new ByteReader(note.name())))
-                .filter(key -> !watched.containsKey(key))
-                .forEach(key -> watch(key, Register.NEVER_WRITTEN, 0, event));
-        searchedNote = page.size() < PAGE ? null : page.getLast();
-        searchedPartition += searchedNote == null ? loops : 0;
+    @Override
+    public ScanTarget scanTarget() {
+        return this;
     }
 
-    public boolean isSearching() {
-        return searchedPartition < partitions;
+    @Override
+    public ScanSchedule scans() {
+        return scans;
+    }
+
+    @Override
+    public boolean hasRoom() {
+        return watched.size() < MAX_WATCHED;
+    }
+
+    @Override
+    public boolean owns(Key entry) {
+        return entry.bucket().equals(Catalogue.TRANSACTIONS);
+    }
+
+    @Override
+    public void found(int partition, Key note, EventContext event) {
+        Key key = FieldCodec.readKey(new ByteReader(note.name()));
+        if (!watched.containsKey(key)) {
+            watch(key, Register.NEVER_WRITTEN, 0, event);
+        }
     }
 }

@@ -11,6 +11,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
+import dev.gramme.protocol.outbox.EntryState;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;

@@ -14,7 +14,6 @@ import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.PartialEffects;
-import dev.gramme.protocol.node.EmptyOutboxStore;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -33,8 +32,8 @@ class SweepTest {
                 Bytes.EMPTY,
                 null,
                 Bytes.EMPTY);
-        Sweep sweep = new Sweep(new EmptyOutboxStore(), (partition, key) -> open, 0, 1, 8);
-        sweep.withNotes(List.of(new Mutation.SetState(0, RECORD, open)), at(0));
+        Sweep sweep = new Sweep((partition, key) -> open);
+        sweep.entriesFor(new Mutation.SetState(0, RECORD, open), () -> VersionSet.EMPTY, 1, at(0));
         List<Key> overdue = new ArrayList<>();
 
         sweep.tick(at(4_800), (key, lock) -> overdue.add(key));

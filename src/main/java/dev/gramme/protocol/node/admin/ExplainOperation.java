@@ -23,8 +23,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explains keys: asks the owners and the next members clockwise what they hold, and waits for their answers for a second,
- * or for as long as these are arriving.
+ * Explains keys: asks the owners and the next members clockwise what they hold, and waits for their answers for a
+ * second, or for as long as these are arriving.
  */
 public final class ExplainOperation {
     /** Owners and possible fallbacks that are asked for one key. */

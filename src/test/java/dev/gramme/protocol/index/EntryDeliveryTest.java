@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
-import dev.gramme.protocol.changes.Expiries;
-import dev.gramme.protocol.changes.Flushes;
-import dev.gramme.protocol.changes.Notices;
 import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
@@ -19,27 +16,23 @@ import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.EmptyOutboxStore;
+import dev.gramme.protocol.outbox.DeliveryQueue;
+import dev.gramme.protocol.outbox.EntryState;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class OutboxDeliveryTest {
+class EntryDeliveryTest {
     private static final Key ENTRY = Key.of("#index", "entry");
 
     private final List<IndexRequest> sent = new ArrayList<>();
-    private final Outbox outbox = new Outbox(new EmptyOutboxStore(), 0, 1, 8);
+    private final DeliveryQueue queue = new DeliveryQueue(new EmptyOutboxStore(), entry -> true);
     private final PendingRequests pending = new PendingRequests();
     private final EntryRequests requests = new EntryRequests(pending);
     private final List<NodeId> owners =
             FiveNodes.without().view().ring().owners(FiveNodes.without().partitionOf(ENTRY));
     private final NodeId self = owners.getFirst();
-    private final OutboxDelivery delivery = new OutboxDelivery(
-            self,
-            null,
-            outbox,
-            requests,
-            new Notices(
-                    new Expiries(self), new Flushes(self, 0, 1, new EmptyOutboxStore(), partition -> false), pending));
+    private final EntryDelivery delivery = new EntryDelivery(self, null, queue, requests);
 
     @Test
     void without_a_majority_the_reachable_owners_still_get_a_state_that_came_during_a_delivery() {
@@ -58,7 +51,7 @@ class OutboxDeliveryTest {
     }
 
     private void add(EntryState state) {
-        Outbox.Additions additions = outbox.additions();
+        DeliveryQueue.Additions additions = queue.additions();
         additions.add(0, ENTRY, state, null);
         additions.writeEnded(1, ReplicaStatus.OK, null);
     }

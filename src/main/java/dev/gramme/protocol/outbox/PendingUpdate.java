@@ -1,15 +1,16 @@
-package dev.gramme.protocol.index;
+package dev.gramme.protocol.outbox;
 
 import dev.gramme.model.ring.Key;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** An update in the {@link Outbox} that its loop is delivering. The disk has it too, unless it is not durable yet. */
-final class PendingUpdate {
+/** An entry of the outbox in a {@link DeliveryQueue}. The disk has it too, unless it is not durable yet. */
+public final class PendingUpdate {
     /** @param partition of the value */
-    record Id(int partition, Key entry) {}
+    public record Id(int partition, Key entry) {}
 
     /** Hears how the next attempt to deliver it ends. */
-    interface Watcher {
+    public interface Watcher {
         void ended(boolean isDelivered);
     }
 
@@ -35,6 +36,21 @@ final class PendingUpdate {
     PendingUpdate(Id id, EntryState latest) {
         this.id = id;
         this.latest = latest;
+    }
+
+    public Id id() {
+        return id;
+    }
+
+    public EntryState latest() {
+        return latest;
+    }
+
+    /** Returns the state for the attempt that begins now. */
+    public EntryState takeUnsent() {
+        EntryState state = Objects.requireNonNull(unsent);
+        unsent = null;
+        return state;
     }
 
     void tellWatcher(boolean isDelivered) {

@@ -1,4 +1,4 @@
-package dev.gramme.protocol.index;
+package dev.gramme.protocol.outbox;
 
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
@@ -17,7 +17,7 @@ import java.util.List;
  */
 public record EntryState(long time, boolean isPresent, long expiresMillis) {
     /** Loses to every other state. So its sender reads the value before anything changes. */
-    static final EntryState DOUBTED = absent(1);
+    public static final EntryState DOUBTED = absent(1);
 
     private static final long ACTOR = 1;
 
@@ -28,7 +28,7 @@ public record EntryState(long time, boolean isPresent, long expiresMillis) {
         time = Math.clamp(time, 1, Long.MAX_VALUE / KINDS - 1);
     }
 
-    static EntryState absent(long time) {
+    public static EntryState absent(long time) {
         return new EntryState(time, false, 0);
     }
 
@@ -44,24 +44,24 @@ public record EntryState(long time, boolean isPresent, long expiresMillis) {
                 version.content().expiresMillis());
     }
 
-    VersionSet toVersionSet() {
+    public VersionSet toVersionSet() {
         Dot dot = new Dot(ACTOR, time * KINDS + (!isPresent ? 2 : expiresMillis == 0 ? 1 : 0));
         Content content = isPresent ? Content.value(Bytes.EMPTY, "").withExpiry(expiresMillis) : Content.delete();
         return new VersionSet(CausalContext.EMPTY.withUpTo(dot), List.of(new Version(dot, time, content)));
     }
 
     /** Whether both say the same, at whatever time. */
-    boolean agreesWith(EntryState other) {
+    public boolean agreesWith(EntryState other) {
         return isPresent == other.isPresent && expiresMillis == other.expiresMillis;
     }
 
     /** Says the same, later than {@code other}. */
-    EntryState after(long other) {
+    public EntryState after(long other) {
         return time > other ? this : new EntryState(other + 1, isPresent, expiresMillis);
     }
 
     /** An entry of two siblings lasts as long as either. */
-    EntryState orLonger(EntryState other) {
+    public EntryState orLonger(EntryState other) {
         return expiresMillis == 0 || (other.expiresMillis != 0 && other.expiresMillis < expiresMillis) ? this : other;
     }
 }

@@ -1,11 +1,9 @@
-package dev.gramme.protocol.index;
+package dev.gramme.protocol.outbox;
 
-import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
@@ -19,60 +17,49 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The updates that one loop has yet to deliver: a transactional outbox. An update is written in the same log record as
- * the state that causes it, and handed out once that record is durable. Memory holds only some updates: the others, and
- * those that could not be delivered, are read from the disk later.
+ * The updates that one consumer of the outbox has yet to deliver. An update is handed out once its log record is
+ * durable, and once more if it is added again in the meantime. Memory holds only some updates: a scan finds the others,
+ * and those that could not be delivered.
  */
-final class Outbox {
+public final class DeliveryQueue implements ScanTarget {
     static final int MAX_IN_MEMORY = 16_384;
+    static final int MAX_KEY_BYTES = 4 << 20;
 
-    private static final int PAGE = 128;
-    private static final int RETRY_MILLIS = 1_000;
+    /** The least time between two rounds of deliveries. Larger batches cost less for each entry. */
+    private static final int PAUSE_MILLIS = 20;
 
     private final OutboxStore store;
-    private final int loop;
-    private final int loops;
-    private final int partitions;
-
+    private final Predicate<Key> isOwnEntry;
+    private final ScanSchedule scans = new ScanSchedule();
     private final Map<PendingUpdate.Id, PendingUpdate> open = new HashMap<>();
     private final ArrayDeque<PendingUpdate> ready = new ArrayDeque<>();
     private final List<PendingUpdate> delivered = new ArrayList<>();
+    private long keyBytes;
+    private long nextRoundNanos = Long.MIN_VALUE;
 
-    /** Whether the disk may have updates that the search in progress will not meet. */
-    private boolean isSearchWanted = true;
-
-    private long searchNanos = Long.MIN_VALUE;
-
-    /** Where the search goes on; beyond the last partition if there is none. */
-    private int searchedPartition = Integer.MAX_VALUE;
-
-    private @Nullable Key searchedEntry;
-
-    /** @param partitions Q */
-    Outbox(OutboxStore store, int loop, int loops, int partitions) {
+    public DeliveryQueue(OutboxStore store, Predicate<Key> isOwnEntry) {
         this.store = store;
-        this.loop = loop;
-        this.loops = loops;
-        this.partitions = partitions;
+        this.isOwnEntry = isOwnEntry;
     }
 
     /** The updates that one log record adds to the outbox. */
-    final class Additions implements WriteWaiter {
+    public final class Additions implements WriteWaiter {
         private final List<Mutation> mutations = new ArrayList<>();
         private final Map<PendingUpdate, EntryState> added = new LinkedHashMap<>();
 
         /** Adds an update of an entry. It replaces one that is still pending, and is dated after it. */
-        void add(int partition, Key entry, EntryState state, PendingUpdate.@Nullable Watcher watcher) {
+        public void add(int partition, Key entry, EntryState state, PendingUpdate.@Nullable Watcher watcher) {
             PendingUpdate.Id id = new PendingUpdate.Id(partition, entry);
             PendingUpdate update = open.get(id);
             add(id, update, update != null ? update.latest : stored(id), state, watcher);
         }
 
-        /** Adds the entry of a courier. Its state is only a time, so the disk need not be read. */
-        void add(int partition, Key entry, long wallMillis) {
+        /** Adds an entry whose state is only a time, so the disk need not be read. */
+        public void add(int partition, Key entry, long wallMillis) {
             PendingUpdate.Id id = new PendingUpdate.Id(partition, entry);
             PendingUpdate update = open.get(id);
             EntryState now = EntryState.absent(HybridLogicalClock.firstOf(wallMillis));
@@ -88,11 +75,12 @@ final class Outbox {
             EntryState latest =
                     before == null ? state : state.after(before.time() - (before.agreesWith(state) ? 1 : 0));
             mutations.add(new Mutation.SetPendingUpdate(id.partition(), id.entry(), latest.toVersionSet()));
-            if (update == null && open.size() >= MAX_IN_MEMORY && watcher == null) {
-                isSearchWanted = true;
+            boolean isFull = open.size() >= MAX_IN_MEMORY || keyBytes >= MAX_KEY_BYTES;
+            if (update == null && isFull && watcher == null) {
+                scans.request();
                 return;
             }
-            update = open.computeIfAbsent(id, first -> new PendingUpdate(id, latest));
+            update = update == null ? remember(id, latest) : update;
             update.latest = latest;
             if (watcher != null) {
                 update.watcher = watcher;
@@ -100,12 +88,16 @@ final class Outbox {
             added.put(update, latest);
         }
 
-        List<Mutation> mutations() {
+        /** Returns the updates for the log record with this token. */
+        public List<Mutation> joinRecord(long token, Effects out) {
+            if (!mutations.isEmpty()) {
+                out.await(token, this);
+            }
             return mutations;
         }
 
         /** Writes the updates in a record of their own. */
-        void persist(Effects out) {
+        public void persist(Effects out) {
             if (!mutations.isEmpty()) {
                 out.await(out.persist(mutations), this);
             }
@@ -128,7 +120,7 @@ final class Outbox {
         }
     }
 
-    Additions additions() {
+    public Additions additions() {
         return new Additions();
     }
 
@@ -149,19 +141,28 @@ final class Outbox {
         }
     }
 
-    /** Returns an update with an {@linkplain PendingUpdate#unsent unsent} state, or null. The update stays busy. */
-    @Nullable
-    PendingUpdate next() {
+    /** Returns whether a round of deliveries begins now. */
+    public boolean tryBeginRound(EventContext event) {
+        if (open.isEmpty() || event.nanos() < nextRoundNanos) {
+            return false;
+        }
+        nextRoundNanos = event.nanosIn(PAUSE_MILLIS);
+        return true;
+    }
+
+    /** Returns an update with an {@linkplain PendingUpdate#takeUnsent unsent} state, or null. The update stays busy. */
+    public @Nullable PendingUpdate next() {
         return ready.poll();
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return open.isEmpty();
     }
 
     /** The entry needs {@code sent} no longer. The update ends, unless it has a newer state by now. */
-    void settled(PendingUpdate update, EntryState sent) {
+    public void settled(PendingUpdate update, EntryState sent) {
         checkHandedOut(update);
+        scans.resetBackoff();
         update.tellWatcher(true);
         if (update.latest.equals(sent)) {
             delivered.add(update);
@@ -172,8 +173,14 @@ final class Outbox {
         }
     }
 
+    /** Hands the update out again, with {@code sent} unless it has a newer state. */
+    public void repeat(PendingUpdate update, EntryState sent) {
+        update.unsent = update.unsent == null ? sent : update.unsent;
+        release(update);
+    }
+
     /** Lets the update go on with its next state. */
-    void release(PendingUpdate update) {
+    public void release(PendingUpdate update) {
         checkHandedOut(update);
         update.isBusy = false;
         queueIfIdle(update);
@@ -184,21 +191,23 @@ final class Outbox {
      *
      * @param isSoon whether to try again without a change of the cluster's view
      */
-    void putOff(PendingUpdate update, boolean isSoon) {
+    public void putOff(PendingUpdate update, boolean isSoon) {
         checkHandedOut(update);
-        open.remove(update.id, update);
+        forget(update);
         update.tellWatcher(false);
-        isSearchWanted |= isSoon;
+        if (isSoon) {
+            scans.request();
+        }
     }
 
-    /** Drops the updates that were delivered, in one record. */
-    void dropDelivered(Effects out) {
+    /** Drops the updates that were delivered, in one record. Call this before the event writes any state. */
+    public void dropDelivered(Effects out) {
         List<Mutation> drops = new ArrayList<>();
         for (PendingUpdate update : delivered) {
             checkHandedOut(update);
             if (update.latest.equals(update.delivered)) {
                 update.tellWatcher(true);
-                open.remove(update.id, update);
+                forget(update);
                 drops.add(new Mutation.DropPendingUpdate(update.id.partition(), update.id.entry()));
             } else {
                 release(update);
@@ -215,59 +224,48 @@ final class Outbox {
         Invariants.check(update.isBusy && open.get(update.id) == update, "only its one attempt ends a pending update");
     }
 
-    /** Has all updates on the disk tried again. */
-    void searchAgain() {
-        isSearchWanted = true;
+    private PendingUpdate remember(PendingUpdate.Id id, EntryState state) {
+        PendingUpdate update = new PendingUpdate(id, state);
+        open.put(id, update);
+        keyBytes += id.entry().sizeBytes();
+        return update;
     }
 
-    /** Takes a page of updates from the disk, if it may have some that memory lacks. Call this before any write. */
-    void search(BackgroundBudget budget, EventContext event) {
-        if (searchedPartition >= partitions && isSearchWanted && event.nanos() >= searchNanos) {
-            isSearchWanted = false;
-            searchNanos = event.nanosIn(RETRY_MILLIS);
-            searchedPartition = loop;
-        }
-        while (searchedPartition < partitions && !store.hasAny(searchedPartition)) {
-            searchNextPartition();
-        }
-        if (searchedPartition < partitions && open.size() < MAX_IN_MEMORY / 2 && budget.isOpen(event.nanos())) {
-            try {
-                budget.used((long) takePage() * BackgroundBudget.KEY_COST_BYTES, event.nanos());
-            } catch (UnreadableException e) {
-                isSearchWanted = true;
-                searchNextPartition();
-            }
-        }
+    private void forget(PendingUpdate update) {
+        open.remove(update.id);
+        keyBytes -= update.id.entry().sizeBytes();
     }
 
-    /** Whether a search has more pages to read. */
-    boolean isSearching() {
-        return searchedPartition < partitions;
+    /** Has all updates on the disk tried again. Must be called with each new view and each change of the buckets. */
+    public void clusterChanged() {
+        scans.resetBackoff();
+        scans.request();
     }
 
-    private int takePage() {
-        List<Key> entries = store.list(searchedPartition, searchedEntry, PAGE);
-        for (Key entry : entries) {
-            PendingUpdate.Id id = new PendingUpdate.Id(searchedPartition, entry);
-            boolean isOfTransaction = entry.bucket().equals(Catalogue.TRANSACTIONS);
-            VersionSet state = isOfTransaction || open.containsKey(id) ? null : store.read(searchedPartition, entry);
-            if (state != null) {
-                PendingUpdate update = new PendingUpdate(id, EntryState.of(state));
-                update.unsent = update.latest;
-                open.put(id, update);
-                queueIfIdle(update);
-            }
-        }
-        if (entries.size() < PAGE) {
-            searchNextPartition();
-        } else {
-            searchedEntry = entries.getLast();
-        }
-        return entries.size();
+    @Override
+    public ScanSchedule scans() {
+        return scans;
     }
 
-    private void searchNextPartition() {
-        searchedPartition += loops;
-        searchedEntry = null;
+    /** Half of the memory is left to new updates. */
+    @Override
+    public boolean hasRoom() {
+        return open.size() < MAX_IN_MEMORY / 2 && keyBytes < MAX_KEY_BYTES / 2;
+    }
+
+    @Override
+    public boolean owns(Key entry) {
+        return isOwnEntry.test(entry);
+    }
+
+    @Override
+    public void found(int partition, Key entry, EventContext event) {
+        PendingUpdate.Id id = new PendingUpdate.Id(partition, entry);
+        VersionSet state = open.containsKey(id) ? null : store.read(partition, entry);
+        if (state != null) {
+            PendingUpdate update = remember(id, EntryState.of(state));
+            update.unsent = update.latest;
+            queueIfIdle(update);
+        }
     }
 }

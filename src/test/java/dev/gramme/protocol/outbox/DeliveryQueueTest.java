@@ -1,4 +1,4 @@
-package dev.gramme.protocol.index;
+package dev.gramme.protocol.outbox;
 
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
@@ -8,21 +8,21 @@ import dev.gramme.protocol.node.EmptyOutboxStore;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-class OutboxTest {
+class DeliveryQueueTest {
     private static final Key ENTRY = Key.of("index", "entry");
     private static final EntryState OLD = EntryState.absent(5);
     private static final EntryState NEW = new EntryState(6, true, 0);
 
-    private final Outbox outbox = new Outbox(new EmptyOutboxStore(), 0, 1, 8);
+    private final DeliveryQueue queue = new DeliveryQueue(new EmptyOutboxStore(), entry -> true);
 
     @Test
     void settling_an_update_that_a_newer_one_has_replaced_violates_an_invariant() {
         PendingUpdate old = handOut(OLD);
-        outbox.putOff(old, true);
+        queue.putOff(old, true);
         handOut(NEW);
 
         assertThatIllegalStateException()
-                .isThrownBy(() -> outbox.settled(old, OLD))
+                .isThrownBy(() -> queue.settled(old, OLD))
                 .withMessageContaining("pending update");
     }
 
@@ -30,20 +30,20 @@ class OutboxTest {
     void ending_an_attempt_twice_violates_an_invariant() {
         PendingUpdate update = handOut(OLD);
         update.unsent = null;
-        outbox.release(update);
+        queue.release(update);
 
         assertThatIllegalStateException()
-                .isThrownBy(() -> outbox.release(update))
+                .isThrownBy(() -> queue.release(update))
                 .withMessageContaining("pending update");
         assertThatIllegalStateException()
-                .isThrownBy(() -> outbox.putOff(update, true))
+                .isThrownBy(() -> queue.putOff(update, true))
                 .withMessageContaining("pending update");
     }
 
     private PendingUpdate handOut(EntryState state) {
-        Outbox.Additions additions = outbox.additions();
+        DeliveryQueue.Additions additions = queue.additions();
         additions.add(0, ENTRY, state, null);
         additions.writeEnded(1, ReplicaStatus.OK, null);
-        return Objects.requireNonNull(outbox.next());
+        return Objects.requireNonNull(queue.next());
     }
 }

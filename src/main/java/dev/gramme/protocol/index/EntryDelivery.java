@@ -8,21 +8,19 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.core.Courier;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.IndexReply;
+import dev.gramme.protocol.outbox.DeliveryQueue;
+import dev.gramme.protocol.outbox.EntryState;
+import dev.gramme.protocol.outbox.PendingUpdate;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
-/** Delivers the updates in one loop's outbox, and settles those that an entry's owner contradicts. */
-final class OutboxDelivery {
-    /** The least time between two rounds of batches. Larger batches cost less for each entry. */
-    private static final int PAUSE_MILLIS = 20;
+/** Delivers the index updates in one loop's outbox, and settles those that an entry's owner contradicts. */
+final class EntryDelivery {
 
     private static final int MAX_IN_FLIGHT = 4_096;
     private static final int MAX_READS = 16;
@@ -32,24 +30,21 @@ final class OutboxDelivery {
 
     private final NodeId self;
     private final IndexStore store;
-    private final Outbox outbox;
+    private final DeliveryQueue queue;
     private final EntryRequests requests;
-    private final Courier courier;
 
     private final ArrayDeque<Attempt> contradicted = new ArrayDeque<>();
 
     /** Contradicted updates that a read has confirmed. */
     private final List<Attempt> confirmed = new ArrayList<>();
 
-    private long nextNanos = Long.MIN_VALUE;
     private int inFlight;
     private int reads;
 
-    OutboxDelivery(NodeId self, IndexStore store, Outbox outbox, EntryRequests requests, Courier courier) {
-        this.courier = courier;
+    EntryDelivery(NodeId self, IndexStore store, DeliveryQueue queue, EntryRequests requests) {
         this.self = self;
         this.store = store;
-        this.outbox = outbox;
+        this.queue = queue;
         this.requests = requests;
     }
 
@@ -86,16 +81,15 @@ final class OutboxDelivery {
         }
     }
 
-    /** Call this before any other write of the event. */
+    /** Call this before the event writes any state. */
     void tick(EventContext event) {
-        if (event.nanos() < nextNanos || outbox.isEmpty()) {
+        if (!queue.tryBeginRound(event)) {
             return;
         }
-        nextNanos = event.nanosIn(PAUSE_MILLIS);
         overrideConfirmed(event);
-        outbox.dropDelivered(event.out());
+        queue.dropDelivered(event.out());
         while (inFlight < MAX_IN_FLIGHT && requests.hasRoom()) {
-            PendingUpdate update = outbox.next();
+            PendingUpdate update = queue.next();
             if (update == null) {
                 break;
             }
@@ -105,16 +99,10 @@ final class OutboxDelivery {
 
     private void send(PendingUpdate update, EventContext event) {
         ClusterView view = event.cluster().view();
-        Attempt attempt = new Attempt(update, Objects.requireNonNull(update.unsent), view);
-        update.unsent = null;
-        Key entry = update.id.entry();
-        if (courier.takes(entry)) {
-            long sinceMillis = HybridLogicalClock.millis(attempt.state.time());
-            courier.deliver(entry, sinceMillis, isDelivered -> ended(attempt, isDelivered), event);
-            return;
-        }
+        Attempt attempt = new Attempt(update, update.takeUnsent(), view);
+        Key entry = update.id().entry();
         if (attempt.state.isPresent() && Entries.isDropped(PassMarks.indexOf(entry), event.cluster())) {
-            outbox.settled(update, attempt.state);
+            queue.settled(update, attempt.state);
             return;
         }
         int partition = event.cluster().partitionOf(entry);
@@ -133,33 +121,24 @@ final class OutboxDelivery {
         owners.forEach(owner -> requests.add(owner, partition, entry, state, attempt, event));
     }
 
-    private void ended(Attempt attempt, boolean isDelivered) {
-        if (isDelivered) {
-            outbox.settled(attempt.update, attempt.state);
-        } else {
-            outbox.putOff(attempt.update, true);
-        }
-    }
-
     private void ended(Attempt attempt, EventContext event) {
         PendingUpdate update = attempt.update;
-        Key entry = update.id.entry();
-        if (!attempt.hasFailed && !attempt.hasMajority && !update.latest.equals(attempt.state)) {
+        Key entry = update.id().entry();
+        if (!attempt.hasFailed && !attempt.hasMajority && !update.latest().equals(attempt.state)) {
             // The owners that can be reached need the newer state now: a site may stay cut off for hours.
-            outbox.release(update);
+            queue.release(update);
         } else if (attempt.hasFailed || !attempt.hasMajority) {
             event.out().count(MetricEvent.INDEX_DEBT_PUT_OFF);
             // The view may have changed meanwhile, and the search after that has passed over this update.
-            outbox.putOff(update, attempt.hasFailed || !event.cluster().view().equals(attempt.view));
+            queue.putOff(update, attempt.hasFailed || !event.cluster().view().equals(attempt.view));
         } else if (attempt.hasMissedPurge) {
             // At once, because the next purge may come before a later attempt, and so a pass would never end.
-            update.unsent = update.unsent == null ? attempt.state : update.unsent;
-            outbox.release(update);
+            queue.repeat(update, attempt.state);
         } else if (attempt.contradictedAt == 0
                 || PassMarks.isMark(entry)
                 || Entries.isDropped(entry.bucket(), event.cluster())) {
             event.out().count(MetricEvent.INDEX_DEBT_PAID);
-            outbox.settled(update, attempt.state);
+            queue.settled(update, attempt.state);
         } else {
             attempt.readNanos = event.nanosIn(READ_AFTER_MILLIS);
             contradicted.add(attempt);
@@ -171,18 +150,18 @@ final class OutboxDelivery {
         while (reads < MAX_READS && !contradicted.isEmpty() && event.nanos() >= contradicted.peek().readNanos) {
             Attempt attempt = contradicted.remove();
             // An owner that has given the partition away would not learn of a later change, so it overrides nothing.
-            if (attempt.update.latest.equals(attempt.state)
-                    && event.cluster().owns(self, attempt.update.id.partition())) {
+            if (attempt.update.latest().equals(attempt.state)
+                    && event.cluster().owns(self, attempt.update.id().partition())) {
                 read(attempt, event);
             } else {
-                outbox.settled(attempt.update, attempt.state);
+                queue.settled(attempt.update, attempt.state);
             }
         }
     }
 
     private void read(Attempt attempt, EventContext event) {
         Ring ring = event.cluster().view().ring();
-        Key entry = attempt.update.id.entry();
+        Key entry = attempt.update.id().entry();
         Key key = Entries.valueOf(entry, ring.partitions());
         List<Index> indexes = event.cluster().bucket(key.bucket()).indexes().all();
         RequestOptions strict =
@@ -193,27 +172,31 @@ final class OutboxDelivery {
                 outcome -> {
                     reads--;
                     if (!(outcome instanceof GetOutcome.Read read)) {
-                        outbox.putOff(attempt.update, true);
+                        queue.putOff(attempt.update, true);
                     } else if (Entries.of(key, read.versions(), indexes, ring.partitions())
                             .getOrDefault(entry, EntryState.DOUBTED)
                             .agreesWith(attempt.state)) {
                         confirmed.add(attempt);
                     } else {
-                        outbox.settled(attempt.update, attempt.state);
+                        queue.settled(attempt.update, attempt.state);
                     }
                 },
                 event);
     }
 
     private void overrideConfirmed(EventContext event) {
-        Outbox.Additions added = outbox.additions();
+        DeliveryQueue.Additions added = queue.additions();
         for (Attempt attempt : confirmed) {
             PendingUpdate update = attempt.update;
-            if (update.latest.equals(attempt.state)) {
+            if (update.latest().equals(attempt.state)) {
                 event.out().count(MetricEvent.INDEX_ENTRY_OVERRIDDEN);
-                added.add(update.id.partition(), update.id.entry(), attempt.state.after(attempt.contradictedAt), null);
+                added.add(
+                        update.id().partition(),
+                        update.id().entry(),
+                        attempt.state.after(attempt.contradictedAt),
+                        null);
             }
-            outbox.release(update);
+            queue.release(update);
         }
         confirmed.clear();
         added.persist(event.out());

@@ -1,0 +1,98 @@
+package dev.gramme.protocol.outbox;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.OutboxStore;
+import dev.gramme.protocol.core.UnreadableException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
+/** The outbox of one loop: adds its consumers' entries to log records, and finds them on the disk. Not thread-safe. */
+public final class Outbox {
+    private final BiFunction<Integer, Key, VersionSet> states;
+    private final OutboxScanner scanner;
+    private final List<OutboxConsumer> consumers = new ArrayList<>();
+
+    /** The states that the current event has written, which the store does not show yet. */
+    private final Map<Key, VersionSet> written = new HashMap<>();
+
+    /**
+     * @param states reads this node's state of a key in a partition, and may throw {@link UnreadableException}
+     * @param partitions Q
+     */
+    public Outbox(OutboxStore store, BiFunction<Integer, Key, VersionSet> states, int loop, int loops, int partitions) {
+        this.states = states;
+        this.scanner = new OutboxScanner(store, loop, loops, partitions);
+    }
+
+    /** Adds a consumer whose scans yield to clients. */
+    public void addThrottled(OutboxConsumer consumer, BackgroundBudget budget) {
+        consumers.add(consumer);
+        scanner.add(consumer.scanTarget(), budget);
+    }
+
+    /** Adds a consumer for whose scans clients may be waiting. */
+    public void addUrgent(OutboxConsumer consumer) {
+        consumers.add(consumer);
+        scanner.add(consumer.scanTarget(), null);
+    }
+
+    /**
+     * Returns a log record with the entries that its states cause; the same list if they cause none. Must be called for
+     * each record of an event in turn, at the event's end, and then {@link #eventEnded}.
+     */
+    public List<Mutation> extend(long token, List<Mutation> record, EventContext event) {
+        List<Mutation> entries = new ArrayList<>();
+        for (Mutation mutation : record) {
+            if (mutation instanceof Mutation.SetState set) {
+                addEntries(set, token, entries, event);
+            }
+        }
+        return entries.isEmpty()
+                ? record
+                : Stream.concat(record.stream(), entries.stream()).toList();
+    }
+
+    private void addEntries(Mutation.SetState set, long token, List<Mutation> entries, EventContext event) {
+        boolean isOfInterest = false;
+        for (OutboxConsumer consumer : consumers) {
+            if (consumer.isInterestedIn(set, event.cluster())) {
+                isOfInterest = true;
+                entries.addAll(consumer.entriesFor(set, () -> before(set), token, event));
+            }
+        }
+        if (isOfInterest) {
+            written.put(set.key(), set.state());
+        }
+    }
+
+    private VersionSet before(Mutation.SetState set) {
+        VersionSet before = written.get(set.key());
+        try {
+            return before != null ? before : states.apply(set.partition(), set.key());
+        } catch (UnreadableException e) {
+            // It was read a moment ago. The next pass of an index finds the entries that are left over.
+            return VersionSet.EMPTY;
+        }
+    }
+
+    public void eventEnded() {
+        written.clear();
+    }
+
+    /** Must come before the ticks of the consumers, while the store shows all writes. */
+    public void tick(EventContext event) {
+        scanner.tick(event);
+    }
+
+    public boolean isScanning() {
+        return scanner.isScanning();
+    }
+}

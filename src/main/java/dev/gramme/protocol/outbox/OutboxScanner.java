@@ -1,0 +1,108 @@
+package dev.gramme.protocol.outbox;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.OutboxStore;
+import dev.gramme.protocol.core.UnreadableException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the outbox of one loop from the disk for its consumers, one page for each in a tick. */
+final class OutboxScanner {
+    static final int PAGE = 128;
+
+    /** The entries of other consumers are only listed, not read. */
+    private static final int SKIP_COST_BYTES = BackgroundBudget.KEY_COST_BYTES / 16;
+
+    private final OutboxStore store;
+    private final int loop;
+    private final int loops;
+    private final int partitions;
+    private final List<Cursor> cursors = new ArrayList<>();
+
+    /** @param partitions Q */
+    OutboxScanner(OutboxStore store, int loop, int loops, int partitions) {
+        this.store = store;
+        this.loop = loop;
+        this.loops = loops;
+        this.partitions = partitions;
+    }
+
+    /** @param budget null for scans that are never throttled */
+    void add(ScanTarget target, @Nullable BackgroundBudget budget) {
+        cursors.add(new Cursor(target, budget));
+    }
+
+    void tick(EventContext event) {
+        cursors.forEach(cursor -> cursor.advance(event));
+    }
+
+    boolean isScanning() {
+        for (Cursor cursor : cursors) {
+            if (cursor.isScanning()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private final class Cursor {
+        private final ScanTarget target;
+        private final @Nullable BackgroundBudget budget;
+
+        /** Beyond the last partition between two scans. */
+        private int partition = Integer.MAX_VALUE;
+
+        private @Nullable Key after;
+
+        Cursor(ScanTarget target, @Nullable BackgroundBudget budget) {
+            this.target = target;
+            this.budget = budget;
+        }
+
+        boolean isScanning() {
+            return partition < partitions;
+        }
+
+        void advance(EventContext event) {
+            if (!isScanning() && target.scans().tryBegin(event.nanos())) {
+                partition = loop;
+            }
+            while (isScanning() && !store.hasAny(partition)) {
+                nextPartition();
+            }
+            if (isScanning() && target.hasRoom() && (budget == null || budget.isOpen(event.nanos()))) {
+                try {
+                    readPage(event);
+                } catch (UnreadableException e) {
+                    target.scans().request();
+                    nextPartition();
+                }
+            }
+        }
+
+        private void readPage(EventContext event) {
+            List<Key> page = store.list(partition, after, PAGE);
+            List<Key> owned = page.stream().filter(target::owns).toList();
+            if (budget != null) {
+                long skipped = page.size() - owned.size();
+                budget.used(
+                        (long) owned.size() * BackgroundBudget.KEY_COST_BYTES + skipped * SKIP_COST_BYTES,
+                        event.nanos());
+            }
+            owned.forEach(entry -> target.found(partition, entry, event));
+            if (page.size() < PAGE) {
+                nextPartition();
+            } else {
+                after = page.getLast();
+            }
+        }
+
+        private void nextPartition() {
+            partition += loops;
+            after = null;
+        }
+    }
+}

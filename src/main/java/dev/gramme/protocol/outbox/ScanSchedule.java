@@ -1,0 +1,39 @@
+package dev.gramme.protocol.outbox;
+
+import dev.gramme.protocol.core.Backoff;
+
+/** Decides when the outbox is scanned for one consumer: on request, and less often while the scans achieve nothing. */
+public final class ScanSchedule {
+    static final int FIRST_PAUSE_MILLIS = 1_000;
+    public static final int MAX_PAUSE_MILLIS = 4_000;
+
+    private final Backoff backoff = new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
+    private boolean isRequested;
+    private boolean hasScanned;
+    private long lastScanNanos;
+
+    /** Asks for another scan, because the disk may have entries that the one in progress will not find. */
+    public void request() {
+        isRequested = true;
+    }
+
+    /** Goes back to the shortest pause, because an entry was delivered or the cluster has changed. */
+    void resetBackoff() {
+        backoff.reset();
+        if (hasScanned) {
+            backoff.pause(FIRST_PAUSE_MILLIS, lastScanNanos);
+        }
+    }
+
+    /** Returns whether a scan begins now. */
+    boolean tryBegin(long nowNanos) {
+        if (!isRequested || !backoff.isDue(nowNanos)) {
+            return false;
+        }
+        isRequested = false;
+        hasScanned = true;
+        lastScanNanos = nowNanos;
+        backoff.failed(nowNanos);
+        return true;
+    }
+}
