@@ -21,7 +21,6 @@ class CostSimulationTest {
     private static final Set<String> KNOWN_FAILURES = Set.of(
             "LARGE_VALUES",
             "LARGE_STRONG_VALUES",
-            "STRONG_RESTORE",
             "LARGEST_TRANSACTION",
             "TRANSACTION_RECOVERY",
             "TRANSACTION_OVER_LARGE_VALUES",
