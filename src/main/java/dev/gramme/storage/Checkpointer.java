@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,11 @@ public final class Checkpointer implements Runnable {
     static final int SLEEP_MILLIS = 5_000;
 
     private static final int RETRY_MILLIS = 1_000;
+
+    /** Deltas hardly lengthen the log, but a replay rebuilds each of their states. This bounds its time. */
+    private static final long MAX_REBUILT_BYTES = 2L << 30;
+
+    private final AtomicLong rebuiltBytes = new AtomicLong();
 
     private final StorageSettings settings;
     private final LogWriter writer;
@@ -84,6 +90,13 @@ public final class Checkpointer implements Runnable {
     public void request() {
         requested = true;
         wake();
+    }
+
+    /** The log gets deltas for states of this size. */
+    void deltasLogged(long stateBytes) {
+        if (rebuiltBytes.addAndGet(stateBytes) > MAX_REBUILT_BYTES) {
+            request();
+        }
     }
 
     /** Call this after a mutation was applied: the thread then checks whether a checkpoint is due. */
@@ -199,6 +212,9 @@ public final class Checkpointer implements Runnable {
     synchronized boolean checkpoint(boolean all, boolean paced) {
         boolean everything = all || requested;
         requested = false;
+        if (everything) {
+            rebuiltBytes.set(0);
+        }
         boolean complete = checkpoint.run(everything, paced);
         if (complete) {
             checkpoints++;

@@ -1,6 +1,9 @@
 package dev.gramme.storage;
 
+import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.message.StateDelta;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.hint.HintStore;
 import dev.gramme.storage.hint.ReappearingHints;
 import dev.gramme.storage.hint.StoredOutbox;
@@ -8,8 +11,10 @@ import dev.gramme.storage.log.LogRecord;
 import dev.gramme.storage.partition.PartitionMemtable;
 import dev.gramme.storage.partition.StateStore;
 import dev.gramme.storage.record.MemtableEntry;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Applies mutations to the memtables and the hints, so that readers see them, before they are durable. Also replays the
@@ -49,6 +54,36 @@ record MutationApplier(StateStore states, HintStore hints) {
             }
         }
         return callback;
+    }
+
+    /**
+     * Whether each delta of a record that is not applied yet begins at the state that it replaces. A purge, a drop or
+     * damage may have removed that state since the vote read it.
+     */
+    boolean hasBases(LogRecord record) {
+        Set<Key> earlier = new HashSet<>();
+        for (Mutation mutation : record.mutations()) {
+            boolean fits = switch (mutation) {
+                case Mutation.SetState set -> earlier.add(set.key()) && hasBase(set);
+                case Mutation.Purge purge -> false;
+                case Mutation.DropPartition drop -> false;
+                case Mutation.QuarantinePartition quarantine -> false;
+                default -> true;
+            };
+            if (!fits) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean hasBase(Mutation.SetState set) {
+        try {
+            return !(set.delta() instanceof StateDelta delta)
+                    || states.digest(set.partition(), set.key()) == delta.baseDigest();
+        } catch (StoreBrokenException alreadyReported) {
+            return false;
+        }
     }
 
     /** Applies a mutation from the log, which is durable. Returns true. */

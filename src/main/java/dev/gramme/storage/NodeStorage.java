@@ -81,6 +81,12 @@ public final class NodeStorage implements AutoCloseable {
      */
     public void persist(List<Mutation> mutations, PersistCallback done) {
         LogRecord record = LogRecord.of(mutations);
+        if (record.hasDeltas()) {
+            engine.checkpointer.deltasLogged(record.states().stream()
+                    .mapToLong(state -> state.bytes().length)
+                    .sum());
+            record = applier.hasBases(record) ? record : record.whole();
+        }
         PersistCallback callback = applier.apply(record, done);
         engine.checkpointer.wake();
         if (engine.isBroken()) {

@@ -1,9 +1,8 @@
 package dev.gramme.storage;
 
-import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.Disk;
-import dev.gramme.storage.hint.ReappearingHints;
 import dev.gramme.storage.log.CommitLog;
 import dev.gramme.storage.log.LogRecovery;
 import dev.gramme.storage.log.LogWriter;
@@ -58,7 +57,12 @@ final class StorageEngine {
         this.stores = StateAndHintStores.open(context, start, this::dataDamaged, this::hintsDamaged, this::takesWrites);
         this.indexBuilder =
                 new IndexBuilder(stores.partitionFiles(), this::takesWrites, "gramme-index-" + settings.node());
-        this.recovered = recover(disk, start);
+        try {
+            this.recovered = recover(disk, start);
+        } catch (StoreBrokenException unavailable) {
+            stores.close();
+            throw unavailable;
+        }
         this.writer = new LogWriter(
                 disk,
                 directory.logDirectory(),
@@ -92,10 +96,8 @@ final class StorageEngine {
     }
 
     private LogRecovery.Result recover(Disk disk, StartFiles start) throws IOException {
-        MutationApplier applier = new MutationApplier(stores.states(), stores.hints());
         NeededSegments needed = start.checkpoint().needed();
-        LogRecovery.Replay replay =
-                (segment, mutation) -> segment >= needed.firstOf(fileOf(mutation)) && applier.replay(mutation);
+        LogReplay replay = new LogReplay(stores, needed);
         LogRecovery.Result result = new LogRecovery(
                         disk,
                         directory.logDirectory(),
@@ -109,6 +111,10 @@ final class StorageEngine {
             result.damage().forEach(this::dataDamaged);
         }
         stores.states().reportMissingFiles();
+        for (int partition : replay.partitionsWithLostBases()) {
+            stores.incomplete().markIncomplete(partition);
+            dataDamaged("the log changes a key of partition " + partition + " whose earlier state is lost");
+        }
         if (result.mutations() > 0 || result.cutBytes() > 0) {
             LOG.log(
                     System.Logger.Level.INFO,
@@ -119,11 +125,6 @@ final class StorageEngine {
                     result.cutBytes());
         }
         return result;
-    }
-
-    /** The number of the file that a mutation changes, as in {@link NeededSegments}. */
-    private int fileOf(Mutation mutation) {
-        return ReappearingHints.isOfHint(mutation) ? settings.partitions() : mutation.partition();
     }
 
     void start() {

@@ -18,7 +18,8 @@
  * {@linkplain Checkpointer checkpoint} writes the memtables with the most pending changes to their files, fsyncs them,
  * and deletes the log segments that no file needs any more. Its mark names the valid version of each file, so a commit
  * that is torn by a power failure does no harm. After a crash the node replays the short remainder of the log into
- * memory, and opens partition files only to replay a purge. After a clean shutdown the log is empty. Write-ahead
+ * memory, and opens partition files only to replay a purge or a {@linkplain LogReplay delta}. After a clean shutdown
+ * the log is empty. Write-ahead
  * logging follows Gray and Reuter 1993, chapter 9, and memtables follow Bigtable (Chang et al. 2006, 5.3).
  *
  * <p><b>A node that may have forgotten some of its own writes takes new actors.</b> A causal context says "all writes

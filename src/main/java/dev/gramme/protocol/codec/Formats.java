@@ -72,6 +72,9 @@ public final class Formats {
 
     public static final int ENDED_STREAMS = 15;
 
+    /** An Accept that has only the difference from the previous state. */
+    public static final int DELTAS = 15;
+
     /** Fragments of large messages, and reports of progress. */
     public static final int FRAGMENTS = 15;
 

@@ -255,6 +255,7 @@ public final class MessageCodec {
             case Message.ReplicaPut m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
             case Message.ReplicaGetReply m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
             case VoteRequest.Accept m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
+            case VoteRequest.AcceptDelta m -> SMALL_MESSAGE_BYTES + StateDeltas.sizeHint(m.delta());
             case Vote m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
             case Message.Requests m ->
                 m.all().stream().mapToInt(MessageCodec::sizeHint).sum();

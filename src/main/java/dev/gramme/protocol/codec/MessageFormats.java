@@ -53,6 +53,7 @@ final class MessageFormats {
                 max(ofPut(m.command()), when(m.runId() != 0, Formats.RUN_IDS), ofFences(m.fence()));
             case Message.CoordinatePutReply m -> ofOutcome(m.outcome());
             case VoteRequest.Accept m -> max(Formats.STRONG_BUCKETS, ofLists(m.state()), ofRegister(m.state()));
+            case VoteRequest.AcceptDelta m -> Formats.DELTAS;
             case VoteRequest m -> Formats.STRONG_BUCKETS;
             case Vote m -> max(Formats.STRONG_BUCKETS, ofLists(m.state()), ofRegister(m.state()));
             case Message.Requests m -> ofBundle(m.all());

@@ -17,6 +17,7 @@ final class StrongCodec {
     private static final int LOOK = 0;
     private static final int PREPARE = 1;
     private static final int ACCEPT = 2;
+    private static final int ACCEPT_DELTA = 3;
     /** An actor and a counter of one byte. */
     private static final int MIN_DOT_BYTES = 9;
 
@@ -29,6 +30,7 @@ final class StrongCodec {
             case VoteRequest.Prepare prepare ->
                 writeBallot(out.u8(PREPARE), prepare.ballot()).int64(prepare.knownDigest());
             case VoteRequest.Accept accept -> StateCodec.write(out.u8(ACCEPT), accept.state());
+            case VoteRequest.AcceptDelta accept -> StateDeltas.write(out.u8(ACCEPT_DELTA), accept.delta());
         }
     }
 
@@ -40,6 +42,7 @@ final class StrongCodec {
             case LOOK -> new VoteRequest.Look(id, key, ring, in.int64("known digest"));
             case PREPARE -> new VoteRequest.Prepare(id, key, ring, readBallot(in), in.int64("known digest"));
             case ACCEPT -> new VoteRequest.Accept(id, key, ring, StateCodec.read(in));
+            case ACCEPT_DELTA -> new VoteRequest.AcceptDelta(id, key, ring, StateDeltas.read(in));
             default -> throw in.malformed("unknown step of a vote " + step);
         };
     }
@@ -94,11 +97,11 @@ final class StrongCodec {
         return new Register(accepted, promised, requests, lock, changes);
     }
 
-    private static ByteWriter writeBallot(ByteWriter out, Ballot ballot) {
+    static ByteWriter writeBallot(ByteWriter out, Ballot ballot) {
         return out.int64(ballot.time()).int64(ballot.actor()).varint(ballot.step());
     }
 
-    private static Ballot readBallot(ByteReader in) {
+    static Ballot readBallot(ByteReader in) {
         return new Ballot(in.int64("a ballot's time"), in.int64("a ballot's actor"), in.varint("a ballot's step"));
     }
 

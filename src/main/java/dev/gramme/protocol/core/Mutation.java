@@ -4,7 +4,9 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.message.StateDelta;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One change to what a node stores; the unit of the commit log. Each holds a whole state, not a difference, so the last
@@ -18,8 +20,20 @@ public sealed interface Mutation {
         Key key();
     }
 
-    /** Stores the state that this node holds of the key as an owner. */
-    record SetState(int partition, Key key, VersionSet state) implements KeyMutation {}
+    /**
+     * Stores the state that this node holds of the key as an owner.
+     *
+     * @param delta from the state that it replaces, which the log may write instead; null if there is none
+     */
+    record SetState(
+            int partition,
+            Key key,
+            VersionSet state,
+            @Nullable StateDelta delta) implements KeyMutation {
+        public SetState(int partition, Key key, VersionSet state) {
+            this(partition, key, state, null);
+        }
+    }
 
     /**
      * Stores a hint for {@code owner}, in place of an earlier one for the same key and owner. An empty state points to

@@ -25,6 +25,15 @@ public record Vote(long id, ReplicaStatus status, boolean isGranted, Ballot ball
         return new Vote(id, ReplicaStatus.OK, false, highest, false, VersionSet.EMPTY);
     }
 
+    /** The owner can't apply the delta with this ballot, and needs the whole state. */
+    public static Vote withoutBase(long id, Ballot ballot) {
+        return new Vote(id, ReplicaStatus.OUTDATED, false, ballot, false, VersionSet.EMPTY);
+    }
+
+    public boolean lacksBase() {
+        return status == ReplicaStatus.OUTDATED;
+    }
+
     public boolean isOutbid() {
         return !isGranted && status == ReplicaStatus.OK;
     }

@@ -9,6 +9,7 @@ import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
@@ -20,6 +21,7 @@ import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.StateDelta;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
 import dev.gramme.protocol.replica.DotSource;
@@ -29,14 +31,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Votes on the keys of strong buckets that this node owns. The package's essay explains the rules. */
-public record Acceptor(
-        NodeId self, PendingStateView stateView, IncompletePartitions incompletePartitions, DotSource dots) {
+public final class Acceptor {
     /**
      * A vote that holds for this node at once, and counts when it is durable.
      *
      * @param token of the write to wait for; null if the vote is durable already
+     * @param delta from this node's previous state to the one that it writes; null if there is none
      */
-    public record Cast(Vote vote, @Nullable Long token) {}
+    public record Cast(
+            Vote vote, @Nullable Long token, @Nullable StateDelta delta) {}
 
     /** A node that waits for a vote, which must be durable first. */
     private record WaitingForVote(NodeId node, Vote vote) implements WriteWaiter {
@@ -49,6 +52,19 @@ public record Acceptor(
         public boolean mayWaitForDisk() {
             return false;
         }
+    }
+
+    private final NodeId self;
+    private final PendingStateView stateView;
+    private final IncompletePartitions incompletePartitions;
+    private final DotSource dots;
+
+    public Acceptor(
+            NodeId self, PendingStateView stateView, IncompletePartitions incompletePartitions, DotSource dots) {
+        this.self = self;
+        this.stateView = stateView;
+        this.incompletePartitions = incompletePartitions;
+        this.dots = dots;
     }
 
     /** Returns why this node can't propose in the partition now; {@link ReplicaStatus#OK} if it can. */
@@ -69,6 +85,12 @@ public record Acceptor(
         return dots.mint();
     }
 
+    /** Whether this node has proposed its own state of a key, and knows of no rival since. */
+    boolean leads(VersionSet own) {
+        Register register = Register.of(own);
+        return register.isAtRest() && register.accepted().actor() == actor();
+    }
+
     /** Votes on the request of another node, and sends the vote once it is durable. */
     public void answer(NodeId from, VoteRequest request, EventContext event) {
         Cast cast = vote(from, request, event);
@@ -84,7 +106,7 @@ public record Acceptor(
     public Cast vote(NodeId from, VoteRequest request, EventContext event) {
         ClusterState cluster = event.cluster();
         int partition = cluster.partitionOf(request.key());
-        if (!mayVote(from, request, partition, cluster) || lacksHistory(request, cluster)) {
+        if (!mayVote(from, request, partition, cluster)) {
             return abstain(request, ReplicaStatus.NOT_OWNER);
         }
         VersionSet held;
@@ -101,9 +123,28 @@ public record Acceptor(
         Ballot lowest = Register.of(held).promised().max(floor(partition, cluster));
         Ballot ballot = ballotOf(request);
         if (!(request instanceof VoteRequest.Look) && lowest.isAbove(ballot)) {
-            return new Cast(Vote.outbid(request.id(), lowest), null);
+            return new Cast(Vote.outbid(request.id(), lowest), null, null);
         }
-        return grant(request, status, partition, held, event.out());
+        VersionSet after = stateAfter(request, held);
+        if (after == null) {
+            return new Cast(Vote.withoutBase(request.id(), ballot), null, null);
+        }
+        return lacksHistory(request, after, cluster)
+                ? abstain(request, ReplicaStatus.NOT_OWNER)
+                : grant(request, status, partition, held, after, event.out());
+    }
+
+    /** Returns null if the request has a delta from another state. */
+    private static @Nullable VersionSet stateAfter(VoteRequest request, VersionSet held) {
+        return switch (request) {
+            case VoteRequest.Look look -> held;
+            case VoteRequest.Prepare prepare -> Register.promising(held, prepare.ballot());
+            case VoteRequest.Accept accept -> accept.state();
+            case VoteRequest.AcceptDelta accept -> {
+                VersionSet state = StateDeltas.apply(accept.delta(), held);
+                yield state != null && Register.of(state).accepted().equals(ballotOf(accept)) ? state : null;
+            }
+        };
     }
 
     private boolean mayVote(NodeId from, VoteRequest request, int partition, ClusterState cluster) {
@@ -115,11 +156,11 @@ public record Acceptor(
     }
 
     /** Whether the proposer has yet to hear of the bucket's history, so that its changes would be missing there. */
-    private static boolean lacksHistory(VoteRequest request, ClusterState cluster) {
-        return request instanceof VoteRequest.Accept accept
+    private static boolean lacksHistory(VoteRequest request, VersionSet after, ClusterState cluster) {
+        return (request instanceof VoteRequest.Accept || request instanceof VoteRequest.AcceptDelta)
                 && cluster.buckets().hasAny(Catalogue.Kind.STREAMED)
-                && UnsentChanges.streamOf(accept.state())
-                        < UnsentChanges.historyOf(cluster.bucket(accept.key().bucket()));
+                && UnsentChanges.streamOf(after)
+                        < UnsentChanges.historyOf(cluster.bucket(request.key().bucket()));
     }
 
     private static Ballot floor(int partition, ClusterState cluster) {
@@ -132,22 +173,26 @@ public record Acceptor(
             case VoteRequest.Look look -> Ballot.NONE;
             case VoteRequest.Prepare prepare -> prepare.ballot();
             case VoteRequest.Accept accept -> Register.of(accept.state()).accepted();
+            case VoteRequest.AcceptDelta accept -> accept.delta().accepted();
         };
     }
 
-    private Cast grant(VoteRequest request, ReplicaStatus status, int partition, VersionSet held, Effects out) {
+    private Cast grant(
+            VoteRequest request, ReplicaStatus status, int partition, VersionSet held, VersionSet after, Effects out) {
         Key key = request.key();
-        VersionSet after = switch (request) {
-            case VoteRequest.Look look -> held;
-            case VoteRequest.Prepare prepare -> Register.promising(held, prepare.ballot());
-            case VoteRequest.Accept accept -> accept.state();
-        };
         checkBallots(Register.of(held), Register.of(after));
         Long token;
+        StateDelta delta = null;
         if (after.isEmpty() || (after.equals(held) && stateView.isStored(key, null))) {
             token = stateView.pendingToken(key, null);
         } else if (stateView.isWritable()) {
-            token = stateView.write(List.of(new Mutation.SetState(partition, key, after)), out);
+            // An unchanged state is written because the log has refused it, so it can't be a base.
+            if (!after.equals(held)) {
+                delta = request instanceof VoteRequest.AcceptDelta accept
+                        ? accept.delta()
+                        : StateDeltas.between(held, after);
+            }
+            token = stateView.write(List.of(new Mutation.SetState(partition, key, after, delta)), out);
         } else {
             return abstain(request, ReplicaStatus.STORAGE_FULL);
         }
@@ -155,11 +200,13 @@ public record Acceptor(
             case VoteRequest.Look look -> isKnown(after, look.knownDigest());
             case VoteRequest.Prepare prepare -> isKnown(after, prepare.knownDigest());
             case VoteRequest.Accept accept -> true;
+            case VoteRequest.AcceptDelta accept -> true;
         };
         boolean isWanted = !isKnown && !(request instanceof VoteRequest.Look look && look.knownDigest() != 0);
         return new Cast(
                 new Vote(request.id(), status, true, ballotOf(request), isKnown, isWanted ? after : VersionSet.EMPTY),
-                token);
+                token,
+                delta);
     }
 
     static void checkBallots(Register before, Register after) {
@@ -172,6 +219,6 @@ public record Acceptor(
     }
 
     private static Cast abstain(VoteRequest request, ReplicaStatus why) {
-        return new Cast(Vote.abstention(request.id(), why), null);
+        return new Cast(Vote.abstention(request.id(), why), null, null);
     }
 }

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LocalProposer implements Proposer {
     private final Acceptor acceptor;
+    private final LaggingOwners laggingOwners;
+    private final VoteLatency voteLatency = new VoteLatency();
 
     /** Used only for lookups. */
     private final Map<Key, Round> rounds = new HashMap<>();
@@ -39,10 +41,19 @@ public final class LocalProposer implements Proposer {
     /** @param acceptor of the same loop: a proposer always votes itself before it asks others */
     public LocalProposer(Acceptor acceptor) {
         this.acceptor = acceptor;
+        this.laggingOwners = new LaggingOwners(acceptor);
     }
 
     Acceptor acceptor() {
         return acceptor;
+    }
+
+    LaggingOwners laggingOwners() {
+        return laggingOwners;
+    }
+
+    VoteLatency voteLatency() {
+        return voteLatency;
     }
 
     @Override

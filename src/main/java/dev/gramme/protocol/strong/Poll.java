@@ -7,14 +7,21 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.StateDelta;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** One request of a proposer to the owners of a strong key, and their votes on it. */
 final class Poll {
@@ -25,6 +32,9 @@ final class Poll {
     private final List<NodeId> granted = new ArrayList<>(3);
     /** The owners that will not grant the request, each with the reason. */
     private final SortedMap<NodeId, String> refusing = new TreeMap<>();
+
+    /** The owners whose latest request was a delta. */
+    private final Set<NodeId> sentDelta = new TreeSet<>();
 
     private VersionSet latest;
     private Ballot outbidBy = Ballot.NONE;
@@ -43,18 +53,61 @@ final class Poll {
         return majority;
     }
 
+    VoteRequest request() {
+        return request;
+    }
+
     Ballot ballot() {
         return ballot;
     }
 
-    /** Sends the request to the other owners that have not voted. A repeated request gets the same vote. */
-    void send(long deadlineNanos, EventContext event) {
-        passOverDownOwners(event.cluster().view());
+    /**
+     * Sends the request to the other owners that have not voted.
+     *
+     * @param delta stands for an Accept, where owners understand it; null to send the request itself
+     */
+    void send(@Nullable StateDelta delta, long deadlineNanos, EventContext event) {
+        ClusterView view = event.cluster().view();
+        passOverDownOwners(view);
+        Message brief =
+                delta == null ? null : new VoteRequest.AcceptDelta(request.id(), request.key(), request.ring(), delta);
         for (NodeId owner : majority.owners()) {
-            if (!owner.equals(self) && !granted.contains(owner) && !refusing.containsKey(owner)) {
+            if (!isAwaited(owner)) {
+                continue;
+            }
+            if (brief != null && view.understands(owner, Formats.DELTAS)) {
+                sentDelta.add(owner);
+                event.out().send(owner, brief, deadlineNanos);
+            } else {
                 event.out().send(owner, request, deadlineNanos);
             }
         }
+    }
+
+    /** Asks the silent owners again. A large state is only named, because they mostly have it and are just slow. */
+    void repeat(long deadlineNanos, EventContext event) {
+        send(
+                request instanceof VoteRequest.Accept accept && StateDeltas.isLarge(accept.state())
+                        ? StateDeltas.naming(accept.state())
+                        : null,
+                deadlineNanos,
+                event);
+    }
+
+    /** Sends the whole state to an owner that could not apply a delta, once for all deltas so far. */
+    void sendWhole(NodeId owner, long deadlineNanos, EventContext event) {
+        if (sentDelta.remove(owner) && isAwaited(owner)) {
+            event.out().send(owner, request, deadlineNanos);
+        }
+    }
+
+    /** The owners that may yet answer that they lack the base. */
+    List<NodeId> silentOnDelta() {
+        return sentDelta.stream().filter(this::isAwaited).toList();
+    }
+
+    private boolean isAwaited(NodeId owner) {
+        return !owner.equals(self) && !granted.contains(owner) && !refusing.containsKey(owner);
     }
 
     void passOverDownOwners(ClusterView view) {

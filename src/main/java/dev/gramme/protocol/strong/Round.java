@@ -8,9 +8,11 @@ import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
+import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Patience;
@@ -49,7 +51,18 @@ final class Round extends Operation {
     private static final int MAX_LOST_POLLS = 4;
 
     private static final long LOST_PAUSE_MILLIS = 25;
+    private static final long FIRST_OUTBID_PAUSE_MILLIS = 5;
     private static final long MAX_OUTBID_PAUSE_MILLIS = 160;
+
+    private enum Phase {
+        /** Before the first poll, or between two. */
+        PAUSED,
+        PREPARING,
+        ACCEPTING,
+        /** The clients have their answers, but some owners may yet report that they could not apply the delta. */
+        LINGERING,
+        ENDED
+    }
 
     private final Key key;
     private final LocalProposer proposer;
@@ -59,19 +72,37 @@ final class Round extends Operation {
     private final List<StrongWrite> writes;
 
     private final List<PutOutcome> outcomes = new ArrayList<>();
-    /** Null during a pause. */
+    private final Backoff repeats;
+    private final Backoff lostPauses = new Backoff(LOST_PAUSE_MILLIS, LOST_PAUSE_MILLIS << MAX_LOST_POLLS);
+    private final Backoff outbidPauses = new Backoff(FIRST_OUTBID_PAUSE_MILLIS, MAX_OUTBID_PAUSE_MILLIS);
+
+    /** The owners for which the round lingers. */
+    private final List<NodeId> lateOwners = new ArrayList<>();
+
+    private Phase phase = Phase.PAUSED;
+
+    /** Null unless the round is preparing or accepting. */
     private @Nullable Poll poll;
 
     private Ballot highest = Ballot.NONE;
-    private int outbidPolls;
+
     private int lostPolls;
     /** Lengthens the waits. Otherwise proposers of a large value, or in two sites, would keep outbidding each other. */
     private long slowMillis;
 
-    private long repeatMillis;
+    /** The ballot of the latest poll. */
+    private Ballot lastBallot = Ballot.NONE;
+
+    /** {@link #NEVER} until this node's own vote is durable: no repeat could decide the poll before that. */
     private long repeatNanos = NEVER;
+
+    /** Until then the other owners are not much slower than this node's own vote; {@link #NEVER} before that vote. */
+    private long votesDueNanos = NEVER;
+
+    private long reportNanos = NEVER;
+
+    /** The end of a pause, or of lingering. */
     private long againNanos = NEVER;
-    private boolean over;
 
     Round(List<StrongWrite> writes, LocalProposer proposer, EventContext event, CoordinatorContext context) {
         super(writes.getFirst().partition, event);
@@ -80,6 +111,7 @@ final class Round extends Operation {
         this.proposer = proposer;
         this.acceptor = proposer.acceptor();
         this.context = context;
+        this.repeats = new Backoff(FIRST_REPEAT_MILLIS, context.limits().replicaTimeoutMillis());
     }
 
     /** Lets a command wait for the next proposal. */
@@ -93,7 +125,7 @@ final class Round extends Operation {
     }
 
     void begin(EventContext event) {
-        poll = null;
+        closePoll(Phase.PAUSED);
         outcomes.clear();
         againNanos = NEVER;
         repeatNanos = NEVER;
@@ -111,8 +143,7 @@ final class Round extends Operation {
         }
         VersionSet own = looked.state();
         Register register = Register.of(own);
-        boolean leads = register.isAtRest() && register.accepted().actor() == acceptor.actor();
-        if (leads && !highest.isAbove(register.accepted())) {
+        if (acceptor.leads(own) && !highest.isAbove(register.accepted())) {
             propose(majority, register.accepted().next(), own, event);
             return;
         }
@@ -122,12 +153,11 @@ final class Round extends Operation {
         Ballot ballot = new Ballot(time, acceptor.actor(), 0);
         VersionSet promised = Register.promising(own, ballot);
         event.out().count(MetricEvent.STRONG_PREPARED);
-        ask(
-                majority,
-                new VoteRequest.Prepare(id, key, majority.ring(), ballot, StateDigest.of(promised)),
-                ballot,
-                promised,
-                event);
+        VoteRequest prepare = new VoteRequest.Prepare(id, key, majority.ring(), ballot, StateDigest.of(promised));
+        Poll asked = new Poll(majority, prepare, ballot, context.self(), promised);
+        if (open(Phase.PREPARING, asked, event) != null) {
+            asked.send(null, lastDeadlineNanos(), event);
+        }
     }
 
     private void propose(Majority majority, Ballot ballot, VersionSet latest, EventContext event) {
@@ -149,49 +179,71 @@ final class Round extends Operation {
         List<StrongWrite> taken = List.copyOf(writes.subList(0, outcomes.size()));
         VersionSet proposal = decision.proposal(ballot);
         event.out().count(MetricEvent.STRONG_PROPOSED);
-        if (ask(majority, new VoteRequest.Accept(id, key, majority.ring(), proposal), ballot, proposal, event)) {
+        VoteRequest accept = new VoteRequest.Accept(id, key, majority.ring(), proposal);
+        boolean isPrepared = phase == Phase.PREPARING;
+        Poll asked = new Poll(majority, accept, ballot, context.self(), proposal);
+        if (open(Phase.ACCEPTING, asked, event) instanceof Acceptor.Cast own) {
             taken.forEach(StrongWrite::proposed);
+            // After a Prepare, the other owners may have a later state than this node had.
+            asked.send(isPrepared ? StateDeltas.between(latest, proposal) : own.delta(), lastDeadlineNanos(), event);
         }
     }
 
-    /** Votes, and only then asks the others. Returns whether this node has granted the request. */
-    private boolean ask(Majority majority, VoteRequest request, Ballot ballot, VersionSet own, EventContext event) {
-        slowMillis = Patience.millis(2L * event.cluster().sites().roundTripMillis(), StateCodec.sizeHint(own));
-        Acceptor.Cast cast = acceptor.vote(context.self(), request, event);
+    /** Begins a poll with this node's vote. Returns null if that is a refusal; then no other owner may be asked. */
+    private Acceptor.@Nullable Cast open(Phase next, Poll asked, EventContext event) {
+        slowMillis =
+                Patience.millis(2L * event.cluster().sites().roundTripMillis(), StateCodec.sizeHint(asked.latest()));
+        Acceptor.Cast cast = acceptor.vote(context.self(), asked.request(), event);
         Vote vote = cast.vote();
         if (vote.isOutbid()) {
-            poll = null;
+            closePoll(Phase.PAUSED);
             outbid(vote.ballot(), event);
-            return false;
+            return null;
         }
         if (!vote.isGranted()) {
             fail(LocalProposer.abstention(vote.status(), context.self()), event);
-            return false;
+            return null;
         }
-        Poll asked = new Poll(majority, request, ballot, context.self(), own);
+        phase = next;
         poll = asked;
+        lastBallot = asked.ballot();
         againNanos = NEVER;
-        repeatMillis = FIRST_REPEAT_MILLIS;
-        repeatNanos = event.nanosIn(slowMillis + repeatMillis);
+        repeatNanos = NEVER;
+        votesDueNanos = NEVER;
+        reportNanos = event.nanosIn(reportMillis());
+        repeats.reset();
         // A new ballot always changes the state, so there is a write to wait for.
-        event.out().await(Objects.requireNonNull(cast.token()), new OwnVote(asked, vote));
-        asked.send(lastDeadlineNanos(), event);
-        return true;
+        event.out().await(Objects.requireNonNull(cast.token()), new OwnVote(lastBallot, vote, event.nanos()));
+        return cast;
+    }
+
+    private void closePoll(Phase next) {
+        phase = next;
+        poll = null;
     }
 
     /** This node's vote, on its way to the disk. */
     private final class OwnVote implements WriteWaiter {
-        private final Poll asked;
+        private final Ballot ballot;
         private final Vote vote;
+        private final long beganNanos;
 
-        OwnVote(Poll asked, Vote vote) {
-            this.asked = asked;
+        OwnVote(Ballot ballot, Vote vote, long beganNanos) {
+            this.ballot = ballot;
             this.vote = vote;
+            this.beganNanos = beganNanos;
+        }
+
+        private boolean isAwaited() {
+            return poll != null && poll.ballot().equals(ballot);
         }
 
         @Override
         public void writeEnded(long token, ReplicaStatus status, EventContext event) {
-            if (poll == asked) {
+            long latencyNanos = proposer.voteLatency().ended(beganNanos, event.nanos());
+            if (isAwaited()) {
+                votesDueNanos = event.nanos() + 2 * latencyNanos;
+                repeatNanos = event.nanosIn(slowMillis + repeats.nextMillis()) + latencyNanos;
                 replied(context.self(), status == ReplicaStatus.OK ? vote : Vote.abstention(id, status), event);
                 context.operations().stepped(Round.this);
             }
@@ -200,25 +252,61 @@ final class Round extends Operation {
         /** The next poll reads the state, and so does the next round. */
         @Override
         public boolean mayWaitForDisk() {
-            return poll == asked && (writes.size() > outcomes.size() || onlyKey() == null);
+            return isAwaited() && (writes.size() > outcomes.size() || onlyKey() == null);
         }
     }
 
     @Override
     public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
-        if (poll != null && reply instanceof Vote vote) {
+        if (!(reply instanceof Vote vote)) {
+            return;
+        }
+        if (phase == Phase.LINGERING) {
+            votedLate(from, vote, event);
+        } else if (poll != null && !vote.lacksBase()) {
             poll.add(from, vote);
             advance(event);
+        } else if (poll != null
+                && vote.ballot().equals(lastBallot)
+                && !proposer.laggingOwners().isSending(key, from, lastBallot)) {
+            poll.sendWhole(from, lastDeadlineNanos(), event);
+        }
+    }
+
+    private void votedLate(NodeId from, Vote vote, EventContext event) {
+        if (vote.ballot().equals(lastBallot) && lateOwners.remove(from) && vote.lacksBase()) {
+            proposer.laggingOwners().missed(key, from, lastBallot, event, context);
+        }
+        if (lateOwners.isEmpty()) {
+            phase = Phase.ENDED;
         }
     }
 
     @Override
     public void progressed(NodeId node, EventContext event) {
-        if (poll != null) {
-            repeatNanos = Math.max(
-                    repeatNanos, event.nanosIn(slowMillis + context.limits().replicaTimeoutMillis()));
-            writes.forEach(write -> write.reportProgress(event));
+        if (phase == Phase.LINGERING) {
+            againNanos = patienceEndNanos(event);
+        } else if (poll != null) {
+            repeatNanos = Math.max(repeatNanos, patienceEndNanos(event));
+            reportProgress(event);
         }
+    }
+
+    private long patienceEndNanos(EventContext event) {
+        return event.nanosIn(slowMillis + context.limits().replicaTimeoutMillis());
+    }
+
+    private long reportMillis() {
+        return context.limits().replicaTimeoutMillis() / 4;
+    }
+
+    /** Keeps the nodes that have forwarded commands from turning to a rival. */
+    private void reportProgress(EventContext event) {
+        writes.forEach(write -> write.reportProgress(event));
+    }
+
+    private boolean isSlowButAdvancing(long nowNanos) {
+        return votesDueNanos == NEVER ? proposer.voteLatency().isAdvancing(nowNanos) : nowNanos < votesDueNanos;
     }
 
     private long lastDeadlineNanos() {
@@ -247,31 +335,34 @@ final class Round extends Operation {
         // With another actor, this node may have lost its own vote with a damaged file.
         boolean hasOwnVote = asked.ballot().actor() == acceptor.actor();
         boolean isDue = asked.isWon() || asked.isLost() || event.nanos() >= repeatNanos;
-        if (hasOwnVote && asked.isWon() && asked.ballot().step() > 0) {
+        if (hasOwnVote && asked.isWon() && phase == Phase.ACCEPTING) {
             asked.checkDecided();
+            lateOwners.addAll(asked.silentOnDelta());
+            writes.subList(outcomes.size(), writes.size()).forEach(write -> write.reportProgress(event));
             end(outcomes, event);
         } else if (!hasOwnVote
                 || (isDue && asked.majority().isOutdated(event.cluster().view()))) {
             pause(0, event);
         } else if (asked.isWon()) {
+            reportProgress(event);
             propose(asked.majority(), asked.ballot().next(), asked.latest(), event);
         } else if (asked.isLost() && lostPolls == MAX_LOST_POLLS) {
             event.out().count(MetricEvent.PUT_QUORUM_FAILED);
             fail(asked.whyLost(), event);
         } else if (asked.isLost()) {
-            pause(LOST_PAUSE_MILLIS << lostPolls++, event);
+            lostPolls++;
+            pause(lostPauses.nextMillis(), event);
         } else if (againNanos == NEVER && asked.outbidBy().isAbove(Ballot.NONE)) {
             // The other owners may still be enough, so the poll stays open during the pause.
             outbid(asked.outbidBy(), event);
         } else if (isDue) {
-            repeatMillis = Math.min(2 * repeatMillis, context.limits().replicaTimeoutMillis());
-            repeatNanos = event.nanosIn(slowMillis + repeatMillis);
-            asked.send(lastDeadlineNanos(), event);
+            repeatNanos = event.nanosIn(slowMillis + repeats.nextMillis());
+            asked.repeat(lastDeadlineNanos(), event);
         }
     }
 
     private void pause(long millis, EventContext event) {
-        poll = null;
+        closePoll(Phase.PAUSED);
         againNanos = event.nanosIn(millis);
     }
 
@@ -279,9 +370,9 @@ final class Round extends Operation {
     private void outbid(Ballot higher, EventContext event) {
         event.out().count(MetricEvent.STRONG_OUTBID);
         highest = highest.max(higher);
-        long mostMillis = Math.min(MAX_OUTBID_PAUSE_MILLIS, 5L << Math.min(outbidPolls++, Byte.SIZE));
-        long mixed = (id + event.nanos()) * 0x9E3779B97F4A7C15L;
-        againNanos = event.nanosIn(slowMillis + (mixed >>> Integer.SIZE) % mostMillis);
+        // The rival needs two votes for its round.
+        long rivalNanos = 2 * proposer.voteLatency().recentNanos(event.nanos());
+        againNanos = event.nanosIn(slowMillis + outbidPauses.nextJitteredMillis(id + event.nanos())) + rivalNanos;
     }
 
     private void fail(PutOutcome.Failed why, EventContext event) {
@@ -290,12 +381,15 @@ final class Round extends Operation {
 
     /** Answers the first writes, and leaves the others to the next round. */
     private void end(List<PutOutcome> answers, EventContext event) {
-        over = true;
-        poll = null;
+        closePoll(lateOwners.isEmpty() ? Phase.ENDED : Phase.LINGERING);
+        againNanos = patienceEndNanos(event);
         proposer.roundEnded(key, new ArrayList<>(writes.subList(answers.size(), writes.size())), event, context);
         for (int i = 0; i < answers.size(); i++) {
             writes.get(i).answer(answers.get(i), event);
         }
+        // A lingering round holds no values.
+        writes.clear();
+        outcomes.clear();
     }
 
     /** Ends the round if all its clients have their answers. Otherwise drops those that have, between two polls. */
@@ -306,13 +400,22 @@ final class Round extends Operation {
         if (writes.isEmpty()) {
             end(List.of(), event);
         }
-        return over;
+        return isAnswered();
     }
 
     @Override
     public void wake(EventContext event) {
-        if (over || endIfUnwanted(event)) {
+        if (phase == Phase.LINGERING && event.nanos() >= againNanos) {
+            phase = Phase.ENDED;
+        }
+        if (isAnswered() || endIfUnwanted(event)) {
             return;
+        }
+        if (poll != null && event.nanos() >= reportNanos) {
+            reportNanos = event.nanosIn(reportMillis());
+            if (isSlowButAdvancing(event.nanos())) {
+                reportProgress(event);
+            }
         }
         if (event.nanos() >= againNanos) {
             begin(event);
@@ -323,11 +426,16 @@ final class Round extends Operation {
 
     @Override
     public long wakeNanos() {
-        return poll == null ? againNanos : Math.min(againNanos, repeatNanos);
+        return poll == null ? againNanos : Math.min(againNanos, Math.min(repeatNanos, reportNanos));
+    }
+
+    @Override
+    public boolean isAnswered() {
+        return phase == Phase.LINGERING || phase == Phase.ENDED;
     }
 
     @Override
     public boolean isFinished() {
-        return over;
+        return phase == Phase.ENDED;
     }
 }

@@ -29,6 +29,9 @@ final class StrongWrite extends Operation {
     /** When to try again, if the command waits for a lock. Its release may go to another proposer. */
     private long retryNanos = NEVER;
 
+    /** No progress is reported earlier, so most commands need no report. */
+    private long reportNanos;
+
     private boolean hasMetLock;
     /** Whether some owner may hold a state with this write, or may still propose one. */
     private boolean mayHaveActed;
@@ -49,6 +52,7 @@ final class StrongWrite extends Operation {
         this.proposer = proposer;
         this.lateNanos = event.nanosIn(Proposer.FRESH_MILLIS);
         this.patientUntilNanos = event.nanosIn(waitMillis());
+        this.reportNanos = patientUntilNanos;
     }
 
     private long waitMillis() {
@@ -92,7 +96,8 @@ final class StrongWrite extends Operation {
 
     /** Tells the node that has forwarded the command that its round is advancing. */
     void reportProgress(EventContext event) {
-        if (!answered) {
+        if (!answered && event.nanos() >= reportNanos) {
+            reportNanos = event.nanosIn(waitMillis());
             request.replyTarget().progressed(event);
         }
     }

@@ -37,6 +37,13 @@
  * Writes that meet it wait at the proposer, and the key does not remember that they did. So a write that still waits
  * at its deadline is indeterminate. A locked value neither expires nor is purged.
  *
+ * <h2>Large states</h2>
+ *
+ * <p>A promise, a lock or a trim changes a few bytes of a state that may have megabytes. So an Accept and a log record
+ * carry a {@linkplain dev.gramme.protocol.message.StateDelta delta}, and a repeated Accept only names its state. An
+ * owner rebuilds the whole state and checks its digest before it votes, so the rules above are unchanged. An owner that
+ * lacks the base gets the whole state: from the round, or from {@link LaggingOwners} if that is decided already.
+ *
  * <h2>Copies</h2>
  *
  * <p>The {@linkplain dev.gramme.model.version.Register ballots} are part of a key's state. Exchanges and transfers

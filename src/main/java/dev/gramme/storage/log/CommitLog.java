@@ -1,6 +1,7 @@
 package dev.gramme.storage.log;
 
 import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.Durability;
 import dev.gramme.storage.PersistCallback;
@@ -30,6 +31,7 @@ public final class CommitLog implements AutoCloseable {
      * An encoded record. It does not refer to its mutations, or their values would take memory twice.
      *
      * @param freesSpace whether a checkpoint that carries out the mutations frees space on the disk
+     * @param bases see {@link LogRecord#bases}
      */
     private record Entry(
             ByteWriter encoded,
@@ -37,12 +39,14 @@ public final class CommitLog implements AutoCloseable {
             int bytes,
             boolean mustBeForced,
             boolean freesSpace,
+            List<Key> bases,
             PersistCallback done) {}
 
     private final Object lock = new Object();
     private final LogWriter writer;
     private final FrameBuffer frame = new FrameBuffer();
     private final CommitInterval interval = new CommitInterval();
+    private final RefusedBases refusedBases = new RefusedBases();
     private final Thread thread;
     private final int maxQueuedMutations;
     /** Many small mutations may wait, but not many large ones. */
@@ -88,6 +92,15 @@ public final class CommitLog implements AutoCloseable {
      * @return false if the queue is full. Then {@code done} is never called
      */
     public boolean append(LogRecord record, PersistCallback done) {
+        List<Key> bases = record.bases();
+        return append(lacksBase(record, bases) ? record.whole() : record, bases, done);
+    }
+
+    private boolean lacksBase(LogRecord record, List<Key> bases) {
+        return record.hasDeltas() && refusedBases.containsAny(bases);
+    }
+
+    private boolean append(LogRecord record, List<Key> bases, PersistCallback done) {
         List<Mutation> mutations = record.mutations();
         int bytes = MutationCodec.sizeHint(mutations);
         ByteWriter encoded = new ByteWriter(bytes);
@@ -97,11 +110,15 @@ public final class CommitLog implements AutoCloseable {
         synchronized (lock) {
             boolean fits =
                     queuedMutations + mutations.size() <= maxQueuedMutations && queuedBytes + bytes <= maxQueuedBytes;
-            if (closing || (queuedMutations > 0 && !fits)) {
+            // A full disk may have refused the base while the record was encoded.
+            if (closing || (queuedMutations > 0 && !fits) || lacksBase(record, bases)) {
+                refusedBases.refused(bases);
                 hasOverflowed = true;
                 return false;
             }
-            queue.add(new Entry(encoded, mutations.size(), bytes, Mutation.mustBeForced(mutations), freesSpace, done));
+            queue.add(new Entry(
+                    encoded, mutations.size(), bytes, Mutation.mustBeForced(mutations), freesSpace, bases, done));
+            refusedBases.queued(bases);
             queuedMutations += mutations.size();
             queuedBytes += bytes;
             if (queue.size() == 1) {
@@ -265,8 +282,11 @@ public final class CommitLog implements AutoCloseable {
         int reported = 0;
         try {
             PersistCallback.Outcome outcome = commit(group, false);
-            reportStatus();
             boolean full = outcome == PersistCallback.Outcome.FULL;
+            if (full) {
+                refuseQueuedWith(group);
+            }
+            reportStatus();
             for (; reported < group.size(); reported++) {
                 Entry entry = group.get(reported);
                 report(entry, full && entry.freesSpace() ? commit(List.of(entry), true) : outcome);
@@ -274,6 +294,16 @@ public final class CommitLog implements AutoCloseable {
         } finally {
             // Entries are left only after an unexpected failure.
             group.subList(reported, group.size()).forEach(entry -> report(entry, PersistCallback.Outcome.BROKEN));
+        }
+    }
+
+    /** Adds the queue to a group that the disk had no room for, because it may have deltas from the group's states. */
+    private void refuseQueuedWith(List<Entry> group) {
+        synchronized (lock) {
+            while (!queue.isEmpty()) {
+                group.addAll(takeGroup());
+            }
+            group.forEach(entry -> refusedBases.refused(entry.bases()));
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.gramme.storage.log;
 
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.record.MemtableEntry;
 import java.util.ArrayList;
@@ -19,5 +21,35 @@ public record LogRecord(List<Mutation> mutations, List<MemtableEntry> states) {
             }
         }
         return new LogRecord(mutations, states);
+    }
+
+    public boolean hasDeltas() {
+        for (Mutation mutation : mutations) {
+            if (mutation instanceof Mutation.SetState set && set.delta() != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the record with whole states in place of deltas. */
+    public LogRecord whole() {
+        List<Mutation> whole = mutations.stream()
+                .map(each -> each instanceof Mutation.SetState set
+                        ? new Mutation.SetState(set.partition(), set.key(), set.state())
+                        : each)
+                .toList();
+        return new LogRecord(whole, states);
+    }
+
+    /** The keys whose new states may become the base of a delta. */
+    List<Key> bases() {
+        List<Key> keys = new ArrayList<>(0);
+        for (Mutation mutation : mutations) {
+            if (mutation instanceof Mutation.SetState set && StateDeltas.isLarge(set.state())) {
+                keys.add(set.key());
+            }
+        }
+        return keys;
     }
 }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  *
  * <ul>
  * <li>The broken frame had been fsynced: the log is damaged. This is reported, and the rest is replayed. That is safe,
- *     because each mutation carries a whole state, so a later one is correct without the earlier ones.
+ *     because each mutation carries a whole state, or a delta that names its base by a digest.
  * <li>Nothing says so: it is an unfinished write, and is cut off with all that follows.
  * </ul>
  */
@@ -54,10 +54,12 @@ public final class LogRecovery {
     public record Segment(long number, Path file, long bytes) {}
 
     /** Receives what recovery reads, in the order of the log. */
-    @FunctionalInterface
     public interface Replay {
         /** Returns whether the mutation was needed. */
         boolean replay(long segment, Mutation mutation);
+
+        /** Returns whether the delta was needed. */
+        boolean replay(long segment, LoggedDelta delta);
     }
 
     /**
@@ -236,7 +238,10 @@ public final class LogRecovery {
         ByteReader payload = new ByteReader(in.array(), offset + frames.headerBytes(), length);
         try {
             while (payload.remaining() > 0) {
-                mutations += replay.replay(segment, MutationCodec.decode(payload, partitions)) ? 1 : 0;
+                boolean wasNeeded = MutationCodec.decodeDelta(payload, partitions) instanceof LoggedDelta delta
+                        ? replay.replay(segment, delta)
+                        : replay.replay(segment, MutationCodec.decode(payload, partitions));
+                mutations += wasNeeded ? 1 : 0;
             }
         } catch (MalformedException malformed) {
             reportDamage(

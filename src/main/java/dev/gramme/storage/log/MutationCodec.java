@@ -6,12 +6,15 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.FieldCodec;
 import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.message.StateDelta;
 import dev.gramme.storage.record.MemtableEntry;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes mutations for the log: the kind and the partition, then what the kind needs. A change of a key has the key,
@@ -31,6 +34,10 @@ public final class MutationCodec {
     private static final int SET_UPDATE = 10;
     private static final int DROP_UPDATE = 11;
     private static final int INTERNAL_PROMISE = 12;
+
+    /** Since directory format 15. */
+    private static final int SET_DELTA = 13;
+
     /** An empty bucket, an empty name and a digest. */
     private static final int LEAST_PURGED_BYTES = 10;
 
@@ -55,6 +62,8 @@ public final class MutationCodec {
 
     private static int stateSize(Mutation mutation) {
         return switch (mutation) {
+            case Mutation.SetState set
+            when set.delta() instanceof StateDelta delta -> set.key().sizeBytes() + StateDeltas.sizeHint(delta);
             case Mutation.SetState set -> set.key().sizeBytes() + StateCodec.sizeHint(set.state());
             case Mutation.SetHint hint -> hint.key().sizeBytes() + StateCodec.sizeHint(hint.state());
             case Mutation.DropHint drop -> drop.key().sizeBytes();
@@ -74,8 +83,14 @@ public final class MutationCodec {
     private static void write(ByteWriter out, Mutation mutation, Iterator<MemtableEntry> states) {
         switch (mutation) {
             case Mutation.SetState set -> {
-                start(out, SET_STATE, set);
-                states.next().writeState(out);
+                MemtableEntry whole = states.next();
+                if (set.delta() instanceof StateDelta delta) {
+                    start(out, SET_DELTA, set);
+                    StateDeltas.write(out, delta);
+                } else {
+                    start(out, SET_STATE, set);
+                    whole.writeState(out);
+                }
             }
             case Mutation.SetHint hint -> {
                 start(out, SET_HINT, hint);
@@ -114,6 +129,15 @@ public final class MutationCodec {
     private static void start(ByteWriter out, int kind, Mutation.KeyMutation mutation) {
         out.u8(kind).count(mutation.partition());
         FieldCodec.writeKey(out, mutation.key());
+    }
+
+    /** Reads the next mutation if it is a delta, and otherwise returns null. */
+    static @Nullable LoggedDelta decodeDelta(ByteReader in, int partitions) {
+        if (in.peek("the kind of a mutation") != SET_DELTA) {
+            return null;
+        }
+        in.u8("the kind of a mutation");
+        return new LoggedDelta(in.count("a partition", partitions - 1), FieldCodec.readKey(in), StateDeltas.read(in));
     }
 
     /** @throws dev.gramme.model.encoding.MalformedException if these bytes encode no mutation */

@@ -175,7 +175,7 @@ public final class StateStore implements ReplicaStore {
      *
      * @throws StoreBrokenException if the partition's file can't be read
      */
-    long digest(int partition, Key key) {
+    public long digest(int partition, Key key) {
         Decoded cached = cache(partition).get(partition, key);
         if (cached != null) {
             return cached.digest();

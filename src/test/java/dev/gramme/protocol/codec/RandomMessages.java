@@ -60,6 +60,7 @@ import dev.gramme.protocol.message.RingSnapshot;
 import dev.gramme.protocol.message.Rumour;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
+import dev.gramme.protocol.message.StateDelta;
 import dev.gramme.protocol.message.TransitionProgress;
 import dev.gramme.protocol.message.TreeReply;
 import dev.gramme.protocol.message.Vote;
@@ -185,9 +186,15 @@ final class RandomMessages {
             case 34 -> new Message.LoadRequest(number());
             case 35 -> new Message.LoadReport(number(), load());
             case 36 ->
-                switch (random.nextInt(3)) {
+                switch (random.nextInt(4)) {
                     case 0 -> new VoteRequest.Look(number(), key(), number(), number());
                     case 1 -> new VoteRequest.Prepare(number(), key(), number(), ballot(), number());
+                    case 2 ->
+                        new VoteRequest.AcceptDelta(
+                                number(),
+                                key(),
+                                number(),
+                                new StateDelta(number(), number(), ballot(), ballot(), key().name()));
                     default -> new VoteRequest.Accept(number(), key(), number(), strongState());
                 };
             case 38 -> {

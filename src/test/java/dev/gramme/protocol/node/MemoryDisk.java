@@ -67,10 +67,9 @@ public final class MemoryDisk implements ReplicaStore, DotSource {
                 epochs.put(quarantine.partition(), epoch);
             }
             case Mutation.Barrier ignored -> {}
-            case Mutation.SetPendingUpdate update ->
-                throw new UnsupportedOperationException("indexes need the simulator");
-            case Mutation.DropPendingUpdate update ->
-                throw new UnsupportedOperationException("indexes need the simulator");
+            // Only the simulator keeps an outbox on its disks.
+            case Mutation.SetPendingUpdate ignored -> {}
+            case Mutation.DropPendingUpdate ignored -> {}
             case Mutation.Purge purge -> {
                 SortedMap<Key, VersionSet> keys = partition(purge.partition());
                 for (KeyDigest named : purge.keys()) {

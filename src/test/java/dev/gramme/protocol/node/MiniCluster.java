@@ -38,6 +38,7 @@ import dev.gramme.protocol.node.background.BackgroundController;
 import dev.gramme.protocol.node.background.BackgroundPace;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -79,6 +80,11 @@ public final class MiniCluster {
     public boolean doubled;
     /** Nodes whose writes neither become durable nor fail. */
     public Predicate<NodeId> stuckDisk = node -> false;
+    /** How long writes take to become durable. */
+    public long diskMillis;
+
+    private final SortedMap<Long, List<Delivery>> slowWrites = new TreeMap<>();
+
     /** Nodes whose writes fail because the disk is full. */
     public Predicate<NodeId> refusingDisk = node -> false;
 
@@ -347,6 +353,9 @@ public final class MiniCluster {
     public void pass(long millis) {
         for (long passed = 0; passed < millis; passed += DataPlane.TICK_MILLIS) {
             nanos += DataPlane.TICK_MILLIS * 1_000_000L;
+            while (!slowWrites.isEmpty() && slowWrites.firstKey() <= nanos) {
+                queue.addAll(slowWrites.pollFirstEntry().getValue());
+            }
             ids.forEach(id -> queue.add(new Delivery(id, new Event.Tick())));
             run();
         }
@@ -386,7 +395,10 @@ public final class MiniCluster {
                 if (refusingDisk.test(at)) {
                     queue.add(new Delivery(at, new Event.PersistFailed(persist.token(), true)));
                 } else if (!stuckDisk.test(at)) {
-                    queue.add(new Delivery(at, new Event.Persisted(persist.token())));
+                    Collection<Delivery> due = diskMillis == 0
+                            ? queue
+                            : slowWrites.computeIfAbsent(nanos + diskMillis * 1_000_000, time -> new ArrayList<>());
+                    due.add(new Delivery(at, new Event.Persisted(persist.token())));
                 }
             }
             case Effect.PutDone done -> requireFirst(puts.put(done.request(), done.outcome()));

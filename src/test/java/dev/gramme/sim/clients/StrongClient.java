@@ -45,6 +45,10 @@ public final class StrongClient {
     private static final int MAX_ATTEMPTS = 4;
     private static final double LOST_ANSWER_SHARE = 0.15;
     private static final int MOST_NAMES = 4;
+
+    /** Makes a value large enough for deltas. */
+    private static final String PADDING = ",\"padding\":\"" + "x".repeat(4_200) + '"';
+
     private static final int LONG_TIMEOUT_MILLIS = 2_000;
     /** The pause before an attempt, the longest deadline and the grace period. */
     private static final long MAX_ATTEMPT_NANOS = 3_800 * Timeline.MILLI;
@@ -219,7 +223,9 @@ public final class StrongClient {
         Action action = switch (kind) {
             case READ, DELETE -> new Action.Put(Content.delete());
             case PUT, PUT_BRIEF ->
-                new Action.Put(Content.value(Bytes.utf8("{\"count\":1,\"names\":" + names + "}"), "application/json"));
+                new Action.Put(Content.value(
+                        Bytes.utf8("{\"count\":1,\"names\":" + names + (operations % 2 == 0 ? PADDING : "") + "}"),
+                        "application/json"));
             case PATCH ->
                 Change.patch(Bytes.utf8(
                                 "{" + test + "\"increment\":{\"/count\":1},\"add\":{\"/names\":" + names + "}}"))

@@ -20,10 +20,8 @@ class CostSimulationTest {
     /** Known failures, which run only if they are named. */
     private static final Set<String> KNOWN_FAILURES = Set.of(
             "LARGE_VALUES",
-            "LARGE_STRONG_VALUES",
             "LARGEST_TRANSACTION",
             "TRANSACTION_RECOVERY",
-            "TRANSACTION_OVER_LARGE_VALUES",
             "HISTORY_OF_ONE_KEY",
             "HISTORY_OF_DELETES",
             "STREAM_READER");

@@ -64,6 +64,8 @@ final class Notation {
             case VoteRequest.Look look -> "look";
             case VoteRequest.Prepare prepare -> "prepare " + ballot(prepare.ballot());
             case VoteRequest.Accept accept -> "accept " + state(accept.state());
+            case VoteRequest.AcceptDelta accept ->
+                "accept a delta at " + ballot(accept.delta().accepted());
             case Vote vote -> unlessRefused(vote.status(), vote(vote));
             // Without keys, a node that has just started asks for the fences of each partition.
             case PurgeRequest.Ask ask -> ask.keys().isEmpty() ? null : "confirm " + keys(ask.keys());

@@ -75,7 +75,7 @@ class CommitLogTest {
                         SALT,
                         Fixture.PARTITIONS,
                         LogEndMark.read(directory),
-                        (segment, mutation) -> into.add(mutation))
+                        new CollectingReplay(into))
                 .recover(1);
     }
 

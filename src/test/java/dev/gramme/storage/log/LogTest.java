@@ -66,12 +66,7 @@ class LogTest {
 
     private LogRecovery.Result recoverFrom(long firstSegment, List<Mutation> into) throws IOException {
         return new LogRecovery(
-                        recoveryDisk,
-                        log,
-                        KEY,
-                        PARTITIONS,
-                        LogEndMark.read(temporary),
-                        (segment, mutation) -> into.add(mutation))
+                        recoveryDisk, log, KEY, PARTITIONS, LogEndMark.read(temporary), new CollectingReplay(into))
                 .recover(firstSegment);
     }
 
@@ -525,7 +520,7 @@ class LogTest {
                         new LogSalt(42, "another"),
                         PARTITIONS,
                         LogEndMark.read(temporary),
-                        (segment, mutation) -> found.add(mutation))
+                        new CollectingReplay(found))
                 .recover(1);
         assertEquals(List.of(), found);
         assertTrue(result.damage().get(0).contains("another directory"));

@@ -1,0 +1,118 @@
+package dev.gramme.model.encoding;
+
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Hashes;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes bytes by the runs that they share with a base, as rsync does (Tridgell and Mackerras 1996). A delta is a
+ * sequence of steps. Each has literal bytes, and then the offset and length of a run to copy from the base.
+ */
+public final class ByteDelta {
+    /**
+     * The base is sampled at one distance and the target at the other. They are coprime, so two samples meet in any
+     * shared run that is longer than their product.
+     */
+    private static final int BASE_STEP = 128;
+
+    private static final int TARGET_STEP = 7;
+    private static final int SAMPLE_BYTES = 2 * Long.BYTES;
+    private static final int MIN_RUN_BYTES = 64;
+
+    /** A delta copies at most this multiple of its base, so that a short one can't exhaust the memory. */
+    private static final int MAX_COPIES = 2;
+
+    private record Run(int targetOffset, int baseOffset, int length) {}
+
+    private ByteDelta() {}
+
+    /** Returns null unless the delta is shorter than the target by about {@code minSavedBytes} or more. */
+    public static @Nullable Bytes between(Bytes base, Bytes target, int minSavedBytes) {
+        List<Run> runs = sharedRuns(base.array(), target.array());
+        int saved = runs.stream().mapToInt(run -> run.length - SAMPLE_BYTES).sum();
+        if (saved < minSavedBytes) {
+            return null;
+        }
+        runs.add(new Run(target.size(), 0, 0));
+        ByteWriter out = new ByteWriter(target.size() - saved + 2 * SAMPLE_BYTES);
+        int end = 0;
+        for (Run run : runs) {
+            int literal = run.targetOffset - end;
+            out.count(literal).raw(target.array(), end, literal);
+            out.count(run.baseOffset).count(run.length);
+            end = run.targetOffset + run.length;
+        }
+        return out.toBytes();
+    }
+
+    private static List<Run> sharedRuns(byte[] base, byte[] target) {
+        int[] offsets = new int[4 * Integer.highestOneBit(base.length / BASE_STEP + 1)];
+        for (int at = BASE_STEP; at + SAMPLE_BYTES <= base.length; at += BASE_STEP) {
+            int slot = hash(base, at) & (offsets.length - 1);
+            // Of equal samples, the first one begins the longest run.
+            if (offsets[slot] == 0) {
+                offsets[slot] = at;
+            }
+        }
+        List<Run> runs = new ArrayList<>();
+        long copiesLeft = (long) MAX_COPIES * base.length;
+        int end = 0;
+        for (int at = 0; at + SAMPLE_BYTES <= target.length; at = Math.max(end, at + TARGET_STEP)) {
+            int from = offsets[hash(target, at) & (offsets.length - 1)];
+            if (from == 0 || word(base, from) != word(target, at)) {
+                continue;
+            }
+            Run run = runAround(base, from, target, at, end);
+            if (run.length > copiesLeft) {
+                break;
+            }
+            if (run.length >= MIN_RUN_BYTES) {
+                runs.add(run);
+                copiesLeft -= run.length;
+                end = run.targetOffset + run.length;
+            }
+        }
+        return runs;
+    }
+
+    /** Extends a match in both directions, but not before {@code first} in the target. */
+    private static Run runAround(byte[] base, int from, byte[] target, int at, int first) {
+        int mismatch = Arrays.mismatch(base, from, base.length, target, at, target.length);
+        int after = mismatch < 0 ? target.length - at : mismatch;
+        int before = 0;
+        while (before < Math.min(from, at - first) && base[from - before - 1] == target[at - before - 1]) {
+            before++;
+        }
+        return new Run(at - before, from - before, before + after);
+    }
+
+    private static int hash(byte[] bytes, int at) {
+        return (int) Hashes.mix(word(bytes, at) * Hashes.FNV_PRIME + word(bytes, at + Long.BYTES));
+    }
+
+    private static long word(byte[] bytes, int at) {
+        return (long) ByteWriter.LONGS.get(bytes, at);
+    }
+
+    /**
+     * Returns a reader of the target.
+     *
+     * @throws MalformedException if this is no delta for a base of that size
+     */
+    public static ByteReader apply(Bytes base, Bytes delta) {
+        ByteWriter out = new ByteWriter(base.size() + delta.size());
+        long copiesLeft = (long) MAX_COPIES * base.size();
+        for (ByteReader in = new ByteReader(delta); in.remaining() > 0; ) {
+            int literal = in.slice("literal bytes").remaining();
+            out.raw(delta.array(), in.position() - literal, literal);
+            int offset = in.count("the offset of a run", base.size());
+            int length = in.count("the length of a run", (int) Math.min(copiesLeft, base.size() - offset));
+            out.raw(base.array(), offset, length);
+            copiesLeft -= length;
+        }
+        return new ByteReader(out.array(), 0, out.size());
+    }
+}

@@ -1,0 +1,128 @@
+package dev.gramme.protocol.strong;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.coordinator.CoordinatorContext;
+import dev.gramme.protocol.coordinator.Operation;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Patience;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.VoteRequest;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Sends whole states to the owners that report a missing base only after a majority has decided. Otherwise an owner
+ * that has missed one Accept would miss all later deltas too. One state at a time is in flight for a key and an owner.
+ */
+final class LaggingOwners {
+    /** Of states in flight. Anti-entropy repairs the other keys. */
+    private static final long MAX_BYTES = 8 << 20;
+
+    private record Copy(Key key, NodeId owner) {}
+
+    private final Acceptor acceptor;
+
+    /** Used only for lookups. */
+    private final Map<Copy, CatchUp> inFlight = new HashMap<>();
+
+    private long bytes;
+
+    LaggingOwners(Acceptor acceptor) {
+        this.acceptor = acceptor;
+    }
+
+    /** Whether the state with this ballot, or a later one, is on its way to the owner. */
+    boolean isSending(Key key, NodeId owner, Ballot ballot) {
+        return inFlight.get(new Copy(key, owner)) instanceof CatchUp running && !ballot.isAbove(running.sent);
+    }
+
+    /** The owner could not apply the delta with this ballot. */
+    void missed(Key key, NodeId owner, Ballot ballot, EventContext event, CoordinatorContext context) {
+        Copy copy = new Copy(key, owner);
+        if (inFlight.get(copy) instanceof CatchUp running) {
+            running.missed = running.missed.max(ballot);
+            return;
+        }
+        long ring = event.cluster().view().topology().latest().version();
+        VersionSet own = acceptor.vote(context.self(), new VoteRequest.Look(0, key, ring, 0), event)
+                .vote()
+                .state();
+        // A leader only repeats its latest Accept, which is always safe.
+        if (bytes < MAX_BYTES && acceptor.leads(own)) {
+            CatchUp catchUp = new CatchUp(copy, own, event, context);
+            inFlight.put(copy, catchUp);
+            bytes += catchUp.sizeBytes;
+            context.operations().add(catchUp);
+            event.out().send(owner, new VoteRequest.Accept(catchUp.id, key, ring, own));
+            context.operations().stepped(catchUp);
+        }
+    }
+
+    /** Waits for the vote on one whole state. */
+    private final class CatchUp extends Operation {
+        private final Copy copy;
+        private final Ballot sent;
+        private final int sizeBytes;
+        private final CoordinatorContext context;
+        private Ballot missed = Ballot.NONE;
+        private long endNanos;
+        private boolean over;
+
+        CatchUp(Copy copy, VersionSet state, EventContext event, CoordinatorContext context) {
+            super(event.cluster().partitionOf(copy.key), event);
+            this.copy = copy;
+            this.sent = Register.of(state).accepted();
+            this.sizeBytes = StateCodec.sizeHint(state);
+            this.context = context;
+            progressed(copy.owner, event);
+        }
+
+        @Override
+        public void progressed(NodeId node, EventContext event) {
+            long millis = context.limits().replicaTimeoutMillis()
+                    + event.cluster().sites().roundTripMillis();
+            endNanos = event.nanosIn(Patience.millis(millis, sizeBytes));
+        }
+
+        @Override
+        public void replied(NodeId from, Message.KeyReply reply, EventContext event) {
+            end(event);
+        }
+
+        @Override
+        public void wake(EventContext event) {
+            if (event.nanos() >= endNanos) {
+                end(event);
+            }
+        }
+
+        private void end(EventContext event) {
+            over = true;
+            inFlight.remove(copy);
+            bytes -= sizeBytes;
+            if (missed.isAbove(sent)) {
+                missed(copy.key, copy.owner, missed, event, context);
+            }
+        }
+
+        @Override
+        public long wakeNanos() {
+            return endNanos;
+        }
+
+        @Override
+        public boolean isAnswered() {
+            return true;
+        }
+
+        @Override
+        public boolean isFinished() {
+            return over;
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package dev.gramme.storage;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDeltas;
+import dev.gramme.protocol.core.FenceTimestamps;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.message.StateDelta;
+import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.storage.hint.ReappearingHints;
+import dev.gramme.storage.log.LogRecovery;
+import dev.gramme.storage.log.LoggedDelta;
+import dev.gramme.storage.partition.StateStore;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Applies the log to the memtables after a start, and finds the deltas whose base is lost.
+ *
+ * <p>Most deltas that don't apply are harmless. A checkpoint writes the newest states while the log goes on, so a file
+ * may be ahead of the replay: it may have a later vote, or lack a key that was purged or dropped afterwards.
+ */
+final class LogReplay implements LogRecovery.Replay {
+    private final StateStore states;
+    private final MutationApplier applier;
+    private final NeededSegments needed;
+    private final int hintFile;
+
+    /** By partition and key, the ballot of the latest delta that is neither applied nor superseded. */
+    private final SortedMap<Integer, Map<Key, Ballot>> unapplied = new TreeMap<>();
+
+    private final Map<Integer, StoreBrokenException> unreadable = new HashMap<>();
+
+    LogReplay(StateAndHintStores stores, NeededSegments needed) {
+        this.states = stores.states();
+        this.applier = new MutationApplier(states, stores.hints());
+        this.needed = needed;
+        this.hintFile = stores.context().partitions();
+    }
+
+    @Override
+    public boolean replay(long segment, Mutation mutation) {
+        if (segment < needed.firstOf(ReappearingHints.isOfHint(mutation) ? hintFile : mutation.partition())) {
+            return false;
+        }
+        Map<Key, Ballot> keys = unapplied.get(mutation.partition());
+        if (keys != null && mutation instanceof Mutation.SetState set) {
+            keys.remove(set.key());
+        } else if (mutation instanceof Mutation.DropPartition || mutation instanceof Mutation.QuarantinePartition) {
+            unapplied.remove(mutation.partition());
+        }
+        return applier.replay(mutation);
+    }
+
+    @Override
+    public boolean replay(long segment, LoggedDelta logged) {
+        int partition = logged.partition();
+        if (segment < needed.firstOf(partition)) {
+            return false;
+        }
+        VersionSet held = read(partition, logged.key());
+        if (StateDeltas.apply(logged.delta(), held) instanceof VersionSet state) {
+            return replay(segment, new Mutation.SetState(partition, logged.key(), state));
+        }
+        if (!isAhead(Register.of(held), logged.delta())) {
+            unapplied
+                    .computeIfAbsent(partition, first -> new HashMap<>())
+                    .put(logged.key(), logged.delta().promised());
+        }
+        return false;
+    }
+
+    /** A key that was purged may have a new promise, and nothing accepted. */
+    private static boolean isAhead(Register held, StateDelta delta) {
+        return held.promised().isAbove(delta.promised())
+                || (held.promised().equals(delta.promised())
+                        && !delta.accepted().isAbove(held.accepted()));
+    }
+
+    /** Returns an empty state if the file is unavailable. */
+    private VersionSet read(int partition, Key key) {
+        try {
+            return states.read(partition, key);
+        } catch (StoreBrokenException alreadyReported) {
+            // A damaged file has now been replaced by its intact records.
+        }
+        try {
+            return states.read(partition, key);
+        } catch (StoreBrokenException unavailable) {
+            unreadable.put(partition, unavailable);
+            return VersionSet.EMPTY;
+        }
+    }
+
+    /**
+     * Returns the partitions in which a key has stayed at an earlier state, once the whole log is replayed.
+     *
+     * @throws StoreBrokenException if a base is in a file that is only unavailable, so that a later start loses nothing
+     */
+    List<Integer> partitionsWithLostBases() {
+        List<Integer> lost = new ArrayList<>();
+        unapplied.forEach((partition, keys) -> {
+            if (!keys.isEmpty() && unreadable.get(partition) instanceof StoreBrokenException unavailable) {
+                throw unavailable;
+            }
+            if (!keys.entrySet().stream().allMatch(key -> isPurged(partition, key.getKey(), key.getValue()))) {
+                lost.add(partition);
+            }
+        });
+        return lost;
+    }
+
+    /**
+     * The log may lack the purge, but the checkpoint's mark has its fence, which is later than the key's ballots. Damage
+     * that removes a key has marked the partition by itself.
+     */
+    private boolean isPurged(int partition, Key key, Ballot promised) {
+        long fence = states.purgedFence(partition);
+        return fence != 0
+                && HybridLogicalClock.millis(promised.time()) <= FenceTimestamps.millisOf(fence)
+                && read(partition, key).register() == null;
+    }
+}

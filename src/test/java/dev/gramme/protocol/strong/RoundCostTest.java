@@ -1,0 +1,139 @@
+package dev.gramme.protocol.strong;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.model.version.Dot;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.message.Vote;
+import dev.gramme.protocol.message.VoteRequest;
+import dev.gramme.protocol.node.MiniCluster;
+import dev.gramme.protocol.node.PlaneSettings;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** How often the rounds of a large key send its value, and when they get rivals. */
+class RoundCostTest {
+    private static final Key KEY = Key.of("files", "large");
+    private static final int VALUE_BYTES = 50_000;
+    private static final int TIMEOUT_MILLIS =
+            PlaneSettings.defaults(new NodeId("n"), 1).replicaTimeoutMillis();
+
+    private final MiniCluster cluster = new MiniCluster(4, 3);
+    private final List<NodeId> owners = cluster.owners(KEY);
+    private final NodeId forwarder = cluster.nonOwner(KEY);
+    private final List<NodeId> gotValue = new ArrayList<>();
+    private List<NodeId> cutOff = List.of();
+
+    @BeforeEach
+    void writeValue() {
+        cluster.bucket(KEY.bucket(), ConflictPolicy.STRONG);
+        write("a");
+        cluster.lost = flight -> {
+            boolean isLost = cutOff.contains(flight.to());
+            if (!isLost
+                    && (flight.message() instanceof VoteRequest || flight.message() instanceof Vote)
+                    && MessageCodec.sizeHint(flight.message()) > VALUE_BYTES / 10) {
+                gotValue.add(flight.to());
+            }
+            return isLost;
+        };
+    }
+
+    private long write(String letter) {
+        return cluster.send(forwarder, cluster.command(KEY, CausalContext.EMPTY, letter.repeat(VALUE_BYTES)));
+    }
+
+    private PutOutcome.Written run(Action action) {
+        return written(
+                cluster.send(forwarder, new PutCommand(KEY, CausalContext.EMPTY, 0, action, RequestOptions.DEFAULT)));
+    }
+
+    private PutOutcome.Written written(long request) {
+        return assertInstanceOf(PutOutcome.Written.class, cluster.puts.get(request));
+    }
+
+    private void lockAndRelease() {
+        run(new Action.Release(
+                run(new Action.Lock(Bytes.utf8("t"), new Dot(9, 1), false)).dot(), null));
+    }
+
+    private void ownersAgree() {
+        owners.forEach(owner -> assertEquals(cluster.held(owners.getFirst(), KEY), cluster.held(owner, KEY)));
+    }
+
+    @Test
+    void locks_releases_and_a_new_proposer_send_no_value() {
+        lockAndRelease();
+        ownersAgree();
+        cluster.down(owners.getFirst());
+        lockAndRelease();
+        assertThat(gotValue).isEmpty();
+    }
+
+    /** The last owner answers after the decision. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void an_owner_that_has_missed_a_write_gets_the_value_once(int owner) {
+        cutOff = List.of(owners.get(owner));
+        write("b");
+        cutOff = List.of();
+        gotValue.clear();
+        lockAndRelease();
+        ownersAgree();
+        assertThat(gotValue).containsExactly(owners.get(owner));
+    }
+
+    @Test
+    void a_lost_value_is_sent_again() {
+        cutOff = owners.subList(1, 3);
+        long request = write("b");
+        cutOff = List.of();
+        cluster.pass(200);
+        written(request);
+    }
+
+    @Test
+    void silent_owners_do_not_get_the_value_again() {
+        cluster.stuckDisk = owners.subList(1, 3)::contains;
+        cluster.send(owners.getFirst(), cluster.command(KEY, CausalContext.EMPTY, "b".repeat(VALUE_BYTES)));
+        cluster.pass(2_000);
+        assertEquals(owners.subList(1, 3), gotValue);
+    }
+
+    @Test
+    void a_slow_proposer_gets_no_rival() {
+        List<Long> requests = new ArrayList<>();
+        for (int percent : List.of(80, 130, 200)) {
+            cluster.diskMillis = TIMEOUT_MILLIS * percent / 100;
+            requests.add(write("b"));
+            requests.add(write("c"));
+            cluster.pass(2 * cluster.diskMillis + 10);
+        }
+        requests.forEach(this::written);
+        assertEquals(0, cluster.count(MetricEvent.PUT_FORWARD_RETRIED));
+    }
+
+    @Test
+    void a_stalled_proposer_is_replaced() {
+        cluster.stuckDisk = owners.getFirst()::equals;
+        long request = write("b");
+        cluster.pass(TIMEOUT_MILLIS + 50);
+        written(request);
+    }
+}

@@ -1,0 +1,190 @@
+package dev.gramme.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateDeltas;
+import dev.gramme.protocol.codec.StateDigest;
+import dev.gramme.protocol.core.FenceTimestamps;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.storage.PersistCallback.Outcome;
+import dev.gramme.storage.directory.DataDirectoryException;
+import dev.gramme.storage.directory.FaultyDisk;
+import dev.gramme.storage.log.LogRecord;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Votes on a large strong key, and what a start after a crash makes of their deltas. */
+class LoggedDeltasTest {
+    private static final int PARTITION = 1;
+    private static final Key KEY = Fixture.key(PARTITION);
+    private static final long BALLOT_MILLIS = 1_800_000_000_000L;
+    private static final Version VALUE = Fixture.state(new Dot(1, 1), Fixture.randomBytes(new Random(1), 20_000))
+            .siblings()
+            .getFirst();
+
+    private final FaultyDisk disk = new FaultyDisk();
+
+    @TempDir
+    private Path directory;
+
+    private NodeStorage storage;
+
+    @BeforeEach
+    void storeFirstState() {
+        Fixture.createComplete(directory);
+        open();
+        assertEquals(Outcome.DURABLE, Fixture.persistNow(storage, new Mutation.SetState(PARTITION, KEY, state(1))));
+    }
+
+    @AfterEach
+    void stop() {
+        storage.close();
+    }
+
+    private void open() {
+        storage = NodeStorage.open(Fixture.segments(Fixture.settings(directory), 1 << 20, 1 << 20), disk);
+    }
+
+    private static VersionSet state(int step) {
+        return Register.proposed(
+                new Ballot(HybridLogicalClock.firstOf(BALLOT_MILLIS), 7, step), VALUE, Bytes.EMPTY, null, Bytes.EMPTY);
+    }
+
+    private static Mutation vote(int step) {
+        return new Mutation.SetState(PARTITION, KEY, state(step), StateDeltas.between(state(step - 1), state(step)));
+    }
+
+    /** Skips the memtable and its check of the base. */
+    private void logOnly(Mutation mutation) {
+        CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+        storage.engine.log.append(LogRecord.of(List.of(mutation)), outcome::complete);
+        assertEquals(Outcome.DURABLE, Fixture.await(outcome));
+    }
+
+    private void recovers(VersionSet expected, Integer... incomplete) {
+        storage.crash();
+        open();
+        assertEquals(expected, storage.store().read(PARTITION, KEY));
+        assertThat(Fixture.incomplete(storage)).containsExactly(incomplete);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void votes_log_no_value_and_survive_crashes(boolean isBaseInFile) {
+        if (isBaseInFile) {
+            storage.checkpoint();
+        }
+        long before = storage.status().logBytes();
+        Fixture.persistNow(storage, vote(2), new Mutation.DropPendingUpdate(PARTITION, KEY));
+        Fixture.persistNow(storage, vote(3));
+        assertThat(storage.status().logBytes() - before).isLessThan(1_000);
+        recovers(state(3));
+        Fixture.persistNow(storage, vote(4));
+        recovers(state(4));
+    }
+
+    @Test
+    void a_file_that_is_ahead_of_the_log_stays_as_it_is() {
+        Fixture.persistNow(storage, vote(2), vote(3));
+        storage.checkpoint();
+        logOnly(vote(2));
+        recovers(state(3));
+    }
+
+    @Test
+    void a_key_that_the_file_has_purged_since_is_no_loss() {
+        Fixture.persistNow(storage, vote(2));
+        long fence = FenceTimestamps.next(0, BALLOT_MILLIS, 0);
+        Fixture.persistNow(
+                storage, new Mutation.Purge(PARTITION, fence, List.of(new KeyDigest(KEY, StateDigest.of(state(2))))));
+        storage.checkpoint();
+        logOnly(vote(2));
+        recovers(VersionSet.EMPTY);
+    }
+
+    @Test
+    void a_delta_without_its_base_makes_the_partition_incomplete() {
+        logOnly(vote(3));
+        recovers(state(1), PARTITION);
+        assertThat(storage.status().damage()).singleElement().asString().contains("earlier state is lost");
+    }
+
+    @Test
+    void a_later_whole_state_or_drop_makes_up_for_a_missing_base() {
+        logOnly(vote(3));
+        logOnly(new Mutation.SetState(PARTITION, KEY, state(3)));
+        recovers(state(3));
+        logOnly(vote(5));
+        logOnly(new Mutation.DropPartition(PARTITION));
+        recovers(VersionSet.EMPTY);
+    }
+
+    @Test
+    void a_vote_is_logged_whole_if_its_base_has_just_been_quarantined() {
+        Fixture.persistNow(storage, new Mutation.QuarantinePartition(PARTITION));
+        Fixture.persistNow(storage, vote(2));
+        recovers(state(2));
+    }
+
+    @Test
+    void a_vote_is_logged_whole_if_the_log_has_refused_its_base() {
+        disk.free.set(0);
+        assertEquals(Outcome.FULL, Fixture.persistNow(storage, vote(2)));
+        disk.free.set(Long.MAX_VALUE);
+        Awaitility.await().until(storage.store()::isWritable);
+        assertEquals(Outcome.DURABLE, Fixture.persistNow(storage, vote(3)));
+        recovers(state(3));
+    }
+
+    @Test
+    void a_base_in_a_destroyed_file_makes_the_partition_incomplete() throws IOException {
+        storage.checkpoint();
+        Fixture.persistNow(storage, vote(2));
+        storage.crash();
+        Files.write(storage.engine.stores.context().partitionFile(PARTITION), new byte[30_000]);
+        open();
+        assertEquals(VersionSet.EMPTY, storage.store().read(PARTITION, KEY));
+        assertThat(Fixture.incomplete(storage)).containsExactly(PARTITION);
+    }
+
+    @Test
+    void a_base_in_an_unavailable_file_stops_the_start_and_loses_nothing() {
+        storage.checkpoint();
+        Fixture.persistNow(storage, vote(2));
+        storage.crash();
+        String file = storage.engine
+                .stores
+                .context()
+                .partitionFile(PARTITION)
+                .getFileName()
+                .toString();
+        disk.opening = name -> name.equals(file) ? new AccessDeniedException(name) : null;
+        assertThat(assertThrows(DataDirectoryException.class, this::open)).hasMessageContaining(file);
+        disk.opening = name -> null;
+        open();
+        recovers(state(2));
+    }
+}
