@@ -172,15 +172,11 @@ final class RunningNode {
                         .toList(),
                 (to, message) -> environment.bridge().transport().send(to, message));
         changes = new ChangesLoop(settings.self(), loops, control, environment, vertx);
-        peerBridge =
-                PeerBridge.open(settings, certificates, vertx, new MessageRouter(loops, control, loadReports, changes));
+        TransactionLoop transactions = new TransactionLoop(settings.self(), loops, environment, vertx);
+        peerBridge = PeerBridge.open(
+                settings, certificates, vertx, new MessageRouter(loops, control, loadReports, changes, transactions));
         openAccess = new OpenAccess(http, settings.storage().directory().toString(), environment::accessKeys);
-        environment.connect(
-                loops,
-                control,
-                peerBridge,
-                openAccess,
-                new TransactionLoop(settings.self(), loops, environment, vertx));
+        environment.connect(loops, control, peerBridge, openAccess, transactions);
         seeds = new SeedResolver(
                 settings.initialMembership().seeds(), addresses -> control.execute(new Event.SeedsResolved(addresses)));
         antiEntropy = new LocalAntiEntropy(settings.self(), control, loops, storage, environment.reports());

@@ -105,7 +105,7 @@ final class EffectRunner {
                 }
                 process.post(told.event());
             }
-            case Effect.Overdue overdue -> process.transactions().settle(overdue.key(), overdue.lock(), node.now());
+            case Effect.Overdue overdue -> process.transactions().settle(overdue.key(), overdue.lock());
             case Effect.ExchangeEnded report -> process.note(report);
             case Effect.VersionAltered altered -> process.note(altered);
             case Effect.PurgeRoundEnded report -> process.note(report);

@@ -22,6 +22,7 @@ import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ShardMessage;
+import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.node.ControlPlane;
 import dev.gramme.protocol.node.DataPlane;
 import dev.gramme.protocol.node.Effect;
@@ -138,11 +139,9 @@ public final class NodeProcess {
         this.streams = new StreamsOfProcess(
                         node, this, (to, message) -> effectRunner.run(CONTROL, new Effect.Send(to, message)))
                 .start(runId);
-        this.transactions = new Transactions(
-                node.id(),
-                runId,
-                tampering.transactions(new UnreliableClient(node, this, runId)),
-                event -> cluster.count(event, 1));
+        UnreliableClient commands = new UnreliableClient(
+                node, this, runId, (to, message) -> effectRunner.run(CONTROL, new Effect.Send(to, message)));
+        this.transactions = new Transactions(node.id(), runId, tampering.transactions(commands), commands);
         BulkDeleter deleter = cluster.bulkDeleter();
         this.bulkDeletes = deleter == null ? null : deleter.startOn(node, this, background.of(BackgroundWork.DELETES));
     }
@@ -327,6 +326,8 @@ public final class NodeProcess {
             }
         } else if (message instanceof ShardMessage about) {
             cluster.timeline().after(QUEUEING_NANOS, () -> node.run(this, () -> streams.received(from, about)));
+        } else if (message instanceof TransactionMessage about) {
+            cluster.timeline().after(QUEUEING_NANOS, () -> node.run(this, () -> transactions.received(from, about)));
         } else if (message instanceof IndexRequest request) {
             request.byLoop(partition -> DataPlane.loopOf(partition, planes.size()))
                     .forEach((loop, part) -> post(loop, new Event.Received(from, part)));
@@ -336,7 +337,7 @@ public final class NodeProcess {
     }
 
     void undeliverable(NodeId to, Message message) {
-        if (!(message instanceof ShardMessage)) {
+        if (!(message instanceof ShardMessage || message instanceof TransactionMessage)) {
             post(loopFor(message), new Event.Undeliverable(to, message));
         }
     }
@@ -364,6 +365,8 @@ public final class NodeProcess {
             case Message.PartitionRequest request -> DataPlane.loopOf(request.partition(), planes.size());
             case IndexRequest request -> RequestIds.loopOf(request.id(), planes.size());
             case Message.Control ignored -> CONTROL;
+            case TransactionMessage about ->
+                throw new IllegalArgumentException("no loop handles this message: " + about);
             case ShardMessage about -> throw new IllegalArgumentException("no loop handles this message: " + about);
             case Message.Fragment fragment -> throw new IllegalArgumentException("a fragment has left the network");
             case Message.Load load -> throw new IllegalArgumentException("no loop handles this message: " + load);

@@ -429,7 +429,7 @@ public final class SimCluster {
         return new AvailabilityRule(this);
     }
 
-    void count(MetricEvent metricEvent, long amount) {
+    public void count(MetricEvent metricEvent, long amount) {
         metricEvents.merge(metricEvent, amount, Long::sum);
     }
 

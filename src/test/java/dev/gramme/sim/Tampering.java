@@ -75,6 +75,11 @@ public interface Tampering {
         return client;
     }
 
+    /** Whether a node tells others which transactions it is working on. */
+    default boolean sendsHeartbeats() {
+        return true;
+    }
+
     /** The client with which a node changes tables. */
     default LocalClient tables(LocalClient client) {
         return client;

@@ -114,7 +114,7 @@ public sealed interface Action {
 
     /**
      * Locks a strong key for one attempt of a transaction. The outcome has the lock's dot, and shows the encoded state
-     * of the key. That lacks the bytes of the value unless the {@link Terms} ask for them.
+     * of the key. That lacks the bytes of a large value unless the {@link Terms} ask for them.
      *
      * @param waits whether to wait a moment for another lock to go, before the outcome is {@link Failure#LOCKED}
      */

@@ -8,6 +8,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ShardMessage;
+import dev.gramme.protocol.message.TransactionMessage;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -85,6 +86,7 @@ public final class FormatDowngrade {
             case Message.Load m -> m;
             case IndexRequest m -> m;
             case ShardMessage m -> m;
+            case TransactionMessage m -> m;
         };
     }
 

@@ -64,6 +64,12 @@ public final class Formats {
     /** No new message, but the owners of a partition merge their copies when their set shrinks. */
     public static final int SHRINKING = 15;
 
+    /** The messages by which nodes take turns at transactions. */
+    public static final int HEARTBEATS = 15;
+
+    /** No new message, but a lock shows a small value without being asked, and the size of a large one. */
+    public static final int LOCKED_SIZES = 15;
+
     /** The stamps of a stream's pages. Older versions refuse the positions that have them. */
     public static final int PAGE_STAMPS = 15;
 

@@ -17,6 +17,7 @@ import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.ShardMessage;
+import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.message.TreeReply;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
@@ -88,6 +89,7 @@ public final class MessageCodec {
     private static final int FRAGMENT = 45;
     private static final int PROGRESS = 46;
     private static final int SHARD = 50;
+    private static final int TRANSACTION = 55;
 
     /** Enough for nearly every message without values. */
     private static final int SMALL_MESSAGE_BYTES = 192;
@@ -172,6 +174,7 @@ public final class MessageCodec {
             case IndexRequest m -> IndexCodec.write(begin(out, INDEX_REQUEST, m.id()), m);
             case IndexReply m -> IndexCodec.write(begin(out, INDEX_REPLY, m.id()), m);
             case ShardMessage m -> ShardCodec.write(out.u8(SHARD), m);
+            case TransactionMessage m -> TransactionCodec.write(out.u8(TRANSACTION), m);
             case Message.Ping m -> GossipCodec.write(begin(out, PING, m.sequence()), m.gossip());
             case Message.Ack m -> GossipCodec.write(begin(out, ACK, m.sequence()), m.gossip());
             case Message.PingRequest m ->
@@ -267,6 +270,7 @@ public final class MessageCodec {
             case ListReply m -> ListCodec.sizeHint(m);
             case IndexRequest m -> IndexCodec.sizeHint(m);
             case ShardMessage m -> ShardCodec.sizeHint(m);
+            case TransactionMessage m -> SMALL_MESSAGE_BYTES;
             case Message.KeyRequest m -> SMALL_MESSAGE_BYTES;
             case Message.PartitionRequest m -> SMALL_MESSAGE_BYTES;
             case Message.KeyReply m -> SMALL_MESSAGE_BYTES;
@@ -346,6 +350,7 @@ public final class MessageCodec {
             case INDEX_REQUEST -> IndexCodec.readRequest(readId(in), in);
             case INDEX_REPLY -> IndexCodec.readReply(readId(in), in);
             case SHARD -> ShardCodec.read(in);
+            case TRANSACTION -> TransactionCodec.read(in);
             case PING -> new Message.Ping(readSequence(in), GossipCodec.read(in));
             case ACK -> new Message.Ack(readSequence(in), GossipCodec.read(in));
             case PING_REQUEST ->

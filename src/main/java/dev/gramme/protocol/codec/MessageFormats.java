@@ -27,6 +27,7 @@ import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.ShardMessage;
+import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.message.TreeReply;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
@@ -63,6 +64,7 @@ final class MessageFormats {
             case ShardMessage.Flush m -> Formats.FLUSHES;
             case ShardMessage.Flushed m -> Formats.FLUSHES;
             case ShardMessage m -> Formats.CHANGES;
+            case TransactionMessage m -> Formats.HEARTBEATS;
             case Message.Exchange m -> ofExchange(m);
             case Message.BucketTable m -> ofBuckets(m);
             case Message.Control m -> FIRST;

@@ -4,6 +4,7 @@ import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ShardMessage;
+import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.message.TreeReply;
 
 /** The lanes of a {@link SendQueue}, the most urgent first. The order of the constants is part of the format. */
@@ -37,6 +38,7 @@ enum Lane {
             case ListRequest m -> bySize;
             case IndexRequest m -> bySize;
             case ShardMessage m -> bySize;
+            case TransactionMessage m -> bySize;
             case Message.PartitionRequest m -> TRANSFERS;
             case Message.KeyReply m -> bySize;
             case Message.KeyRequest m -> bySize;

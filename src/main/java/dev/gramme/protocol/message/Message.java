@@ -25,7 +25,8 @@ public sealed interface Message
                 Message.Load,
                 Message.Fragment,
                 IndexRequest,
-                ShardMessage {
+                ShardMessage,
+                TransactionMessage {
 
     /** A request about one key, handled by the loop that owns the key's partition. */
     sealed interface KeyRequest extends Message permits CoordinatePut, ReplicaPut, ReplicaGet, VoteRequest, Requests {

@@ -17,6 +17,7 @@ import dev.gramme.protocol.message.PurgeRequest;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.ShardMessage;
+import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.message.VoteRequest;
 import dev.gramme.protocol.replica.PeerRequestHandler;
 import dev.gramme.protocol.replica.Replica;
@@ -71,6 +72,7 @@ record DataMessageHandler(
             case Message.Control control -> throw misrouted(control);
             case Message.Fragment fragment -> throw misrouted(fragment);
             case Message.Load load -> throw misrouted(load);
+            case TransactionMessage about -> throw misrouted(about);
         }
     }
 
@@ -119,6 +121,7 @@ record DataMessageHandler(
             case Message.Control control -> throw misrouted(control);
             case Message.Fragment fragment -> throw misrouted(fragment);
             case Message.Load load -> throw misrouted(load);
+            case TransactionMessage about -> throw misrouted(about);
         }
     }
 

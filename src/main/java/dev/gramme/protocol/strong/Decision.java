@@ -26,7 +26,6 @@ import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.core.ValueChange;
 import java.util.Objects;
@@ -153,10 +152,9 @@ public final class Decision {
         } else if (!lock.attempt().equals(asked.attempt())) {
             return LOCKED;
         }
-        Content shown = showsValue || !hasValue() ? current.content() : Content.value(Bytes.EMPTY, "");
-        Bytes state = StateCodec.encode(Register.alone(new Version(current.dot(), current.time(), shown)));
-        itemBytes += state.size();
-        return written(new Version(lock.dot(), current.time(), Content.value(state, "")), true);
+        Content shown = LockedValue.encode(current, showsValue);
+        itemBytes += shown.value().size();
+        return written(new Version(lock.dot(), current.time(), shown), true);
     }
 
     private PutOutcome release(Action.Release release, long time) {

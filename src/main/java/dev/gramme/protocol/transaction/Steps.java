@@ -12,103 +12,78 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
-import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Version;
-import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.core.FanOut;
+import dev.gramme.protocol.core.InternalClient;
+import dev.gramme.protocol.core.RetryPolicy;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.BiConsumer;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Sends the commands of one run or one sweep, within its deadline. All of them may be repeated, and are if they fail.
- */
+/** Sends the commands of transactions. All of them may be repeated, and are if they fail. */
 final class Steps {
-    private static final int FIRST_PAUSE_MILLIS = 20;
-
     /** A node refuses writes for half a second after a pause. Trying for longer would only keep other keys locked. */
-    private static final int MAX_RETRIES = 5;
+    private static final RetryPolicy RETRIES = new RetryPolicy(5, 20, 320, RetryPolicy::isTransient);
 
-    /**
-     * A step that has begun may end this long after the deadline. Cutting it off would leave its lock to the sweep, and
-     * the transactions that wait for that key would then miss their deadlines too.
-     */
-    private static final int GRACE_MILLIS = 400;
+    /** Stands for the size of an old value at a node that has not locked the key itself. */
+    static final int UNKNOWN_BYTES = 256 << 10;
 
-    private final LocalClient client;
+    private final InternalClient client;
+    private final Transactions.Node node;
     private final Supplier<Bytes> idempotencyKeys;
-    private final long deadlineNanos;
-    private Now now;
+    private final LongSupplier timeoutMillis;
 
-    Steps(LocalClient client, Supplier<Bytes> idempotencyKeys, Now now, int timeoutMillis) {
+    /** @param timeoutMillis is asked for each command */
+    Steps(InternalClient client, Transactions.Node node, Supplier<Bytes> idempotencyKeys, LongSupplier timeoutMillis) {
         this.client = client;
+        this.node = node;
         this.idempotencyKeys = idempotencyKeys;
-        this.now = now;
-        this.deadlineNanos = now.nanos() + timeoutMillis * EventContext.NANOS_PER_MILLI;
+        this.timeoutMillis = timeoutMillis;
     }
 
-    /** Returns steps with a deadline of their own, for the work that follows an answer. */
-    Steps afterwards() {
-        return new Steps(client, idempotencyKeys, now, RequestOptions.DEFAULT_TIMEOUT_MILLIS);
+    Steps withTimeout(LongSupplier millis) {
+        return new Steps(client, node, idempotencyKeys, millis);
     }
 
-    boolean isLate() {
-        return now.nanos() - deadlineNanos >= 0;
-    }
-
-    private RequestOptions options() {
-        long leftMillis = Math.clamp(
-                (deadlineNanos - now.nanos()) / EventContext.NANOS_PER_MILLI + GRACE_MILLIS,
-                1,
-                RequestOptions.MAX_TIMEOUT_MILLIS);
-        return RequestOptions.DEFAULT.withTimeoutMillis((int) leftMillis).withTtlSeconds(TimeToLive.UNLIMITED);
-    }
-
-    void after(int millis, Runnable then) {
-        client.after(millis, at -> {
-            now = at;
-            then.run();
-        });
+    void after(long millis, Runnable then) {
+        client.after((int) millis, now -> then.run());
     }
 
     /** @param requestTime 0 for now */
     void send(Key key, Action action, Terms terms, long requestTime, Consumer<PutOutcome> then) {
-        send(new PutCommand(key, CausalContext.EMPTY, 0, action, options(), requestTime, terms), 0, then);
-    }
-
-    private void send(PutCommand command, int retries, Consumer<PutOutcome> then) {
-        client.put(command.withOptions(options()), (outcome, at) -> {
-            now = at;
-            boolean isFinal = outcome instanceof PutOutcome.Written
-                    || (outcome instanceof PutOutcome.Failed failed
-                            && failed.failure().isSameEverywhere());
-            if (isFinal || retries == MAX_RETRIES || isLate()) {
-                then.accept(outcome);
-            } else {
-                after(FIRST_PAUSE_MILLIS << retries, () -> send(command, retries + 1, then));
-            }
-        });
+        RequestOptions options = RequestOptions.DEFAULT
+                .withTimeoutMillis(Math.clamp(timeoutMillis.getAsLong(), 1, RequestOptions.MAX_TIMEOUT_MILLIS))
+                .withTtlSeconds(TimeToLive.UNLIMITED);
+        PutCommand command = new PutCommand(key, CausalContext.EMPTY, 0, action, options, requestTime, terms);
+        client.put(command, RETRIES, node.now(), (outcome, now) -> then.accept(outcome));
     }
 
     static boolean isRefused(PutOutcome outcome, Failure why) {
         return outcome instanceof PutOutcome.Failed failed && failed.failure() == why;
     }
 
-    /** @param then receives null if there is no record */
-    void read(Key key, Consumer<TransactionRecord.@Nullable Stored> then, Consumer<PutOutcome> otherwise) {
+    void readVersion(Key key, Consumer<Version> then, Consumer<PutOutcome> otherwise) {
         send(key, new Action.Read(), Terms.NONE, 0, outcome -> {
             if (outcome instanceof PutOutcome.Written written && written.shown() != null) {
-                Version found = new Version(written.dot(), written.time(), written.shown());
-                then.accept(found.content().tombstone() ? null : TransactionRecord.Stored.decode(key, found));
+                then.accept(new Version(written.dot(), written.time(), written.shown()));
             } else {
                 otherwise.accept(outcome);
             }
         });
+    }
+
+    /** @param then receives null if there is no record */
+    void read(Key key, Consumer<TransactionRecord.@Nullable Stored> then, Consumer<PutOutcome> otherwise) {
+        readVersion(
+                key,
+                found -> then.accept(found.content().tombstone() ? null : TransactionRecord.Stored.decode(key, found)),
+                otherwise);
     }
 
     /** @param replaced the version that the record must have; null if there must be none */
@@ -118,7 +93,7 @@ final class Steps {
             TransactionRecord record,
             long rememberedMillis,
             Consumer<PutOutcome> then) {
-        replace(key, replaced, record.encode(rememberedMillis, now.wallMillis()), then);
+        replace(key, replaced, record.encode(rememberedMillis, node.now().wallMillis()), then);
     }
 
     void abort(Key key, Dot attempt, Consumer<PutOutcome> then) {
@@ -130,56 +105,64 @@ final class Steps {
         send(key, put, Terms.replacing(replaced), 0, then);
     }
 
-    /** Begins a step for all parts at once, and hands on their outcomes in the same order. */
-    <T> void all(List<T> parts, BiConsumer<T, Consumer<PutOutcome>> step, Consumer<List<PutOutcome>> then) {
-        SortedMap<Integer, PutOutcome> outcomes = new TreeMap<>();
-        IntStream.range(0, parts.size())
-                .forEach(i -> step.accept(parts.get(i), outcome -> {
-                    outcomes.put(i, outcome);
-                    if (outcomes.size() == parts.size()) {
-                        then.accept(List.copyOf(outcomes.values()));
-                    }
-                }));
-        if (parts.isEmpty()) {
-            then.accept(List.of());
-        }
+    /**
+     * Makes those releases of a decided record that have not succeeded yet.
+     *
+     * @param released the locks that are known to be gone. Further ones are added
+     * @param oldBytes the size of a key's present value, which its owners read and a history keeps
+     * @param otherwise receives the first outcome of a release that may not have happened
+     */
+    void release(
+            TransactionRecord.Stored stored,
+            Set<Dot> released,
+            ToIntFunction<Key> oldBytes,
+            Runnable then,
+            Consumer<PutOutcome> otherwise) {
+        // The values get the time of the commit. Otherwise a recovery on an older disk would outdate a later backup.
+        release(stored.record().releases(), stored.time(), released, oldBytes, then, otherwise);
     }
 
-    /** @param otherwise receives the first outcome of a release that may not have happened */
-    void release(List<TransactionRecord.Release> releases, Runnable then, Consumer<PutOutcome> otherwise) {
-        release(releases, 0, then, otherwise);
+    /** Makes releases that write nothing. */
+    void drop(
+            List<TransactionRecord.Release> releases,
+            ToIntFunction<Key> oldBytes,
+            Runnable then,
+            Consumer<PutOutcome> otherwise) {
+        release(releases, 0, new HashSet<>(), oldBytes, then, otherwise);
     }
 
     private void release(
-            List<TransactionRecord.Release> releases, long time, Runnable then, Consumer<PutOutcome> otherwise) {
-        all(
-                releases,
-                (release, done) -> send(release.key(), release.action(), Terms.NONE, time, done),
-                outcomes -> outcomes.stream()
-                        .filter(outcome -> !(outcome instanceof PutOutcome.Written))
-                        .findFirst()
-                        .ifPresentOrElse(otherwise, then));
+            List<TransactionRecord.Release> releases,
+            long time,
+            Set<Dot> released,
+            ToIntFunction<Key> oldBytes,
+            Runnable then,
+            Consumer<PutOutcome> otherwise) {
+        List<PutOutcome> failures = new ArrayList<>();
+        FanOut.all(
+                releases.stream()
+                        .filter(release -> !released.contains(release.action().lock()))
+                        .toList(),
+                release -> (long) InternalClient.sizeBytes(release.action()) + oldBytes.applyAsInt(release.key()),
+                (release, ended) -> send(release.key(), release.action(), Terms.NONE, time, outcome -> {
+                    if (outcome instanceof PutOutcome.Written) {
+                        released.add(release.action().lock());
+                    } else {
+                        failures.add(outcome);
+                    }
+                    ended.run();
+                }),
+                () -> failures.stream().findFirst().ifPresentOrElse(otherwise, then));
     }
 
-    /** Makes the releases of a record that is no longer open. {@code then} need not wait for the record's end. */
-    void finish(TransactionRecord.Stored stored, Runnable then, Consumer<PutOutcome> otherwise) {
-        TransactionRecord record = stored.record();
-        // The values get the time of the commit. Otherwise a recovery on an older disk would outdate a later backup.
-        release(
-                record.releases(),
-                stored.time(),
-                () -> {
-                    if (record.state() == TransactionRecord.State.DECIDED) {
-                        afterwards()
-                                .write(
-                                        stored.key(),
-                                        stored.version(),
-                                        record.ended(),
-                                        stored.rememberedMillis(),
-                                        ended -> {});
-                    }
-                    then.run();
-                },
-                otherwise);
+    /** Ends a decided record, unless another node has. All its releases must have succeeded. */
+    void end(TransactionRecord.Stored stored, Runnable then, Consumer<PutOutcome> otherwise) {
+        write(stored.key(), stored.version(), stored.record().ended(), stored.rememberedMillis(), outcome -> {
+            if (RetryPolicy.isTransient(outcome)) {
+                otherwise.accept(outcome);
+            } else {
+                then.run();
+            }
+        });
     }
 }

@@ -15,6 +15,7 @@ import dev.gramme.protocol.codec.CommandCodec;
 import dev.gramme.protocol.codec.FieldCodec;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.core.InternalClient;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -47,6 +48,17 @@ public record TransactionRecord(
 
     static Key keyOf(Bytes name) {
         return new Key(Catalogue.TRANSACTIONS, name);
+    }
+
+    static boolean isAt(Key key) {
+        return key.bucket().equals(Catalogue.TRANSACTIONS);
+    }
+
+    /** Returns the size of the new values. */
+    long valueBytes() {
+        return releases.stream()
+                .mapToLong(release -> InternalClient.sizeBytes(release.action))
+                .sum();
     }
 
     static TransactionRecord open(Bytes digest) {

@@ -1,283 +1,401 @@
 package dev.gramme.protocol.transaction;
 
-import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
-import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.version.Ballot;
-import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
-import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Register;
-import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.core.Backoff;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.FanOut;
 import dev.gramme.protocol.strong.Decision;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
-import java.util.SequencedMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
-/** Coordinates one request for a transaction, by the steps in the package's essay. */
-final class TransactionRun {
-    /** Bounds the values that arrive before their size is checked. */
-    private static final int LOCKS_AT_ONCE = 25;
+/**
+ * Coordinates one request for a transaction, by the steps in the package's essay. The client's deadline limits the
+ * steps before the decision. After that it only limits the answer, and the work goes on.
+ */
+final class TransactionRun implements TransactionQueue.Entry {
+    /**
+     * A step that has begun may end this long after the deadline. Cutting it off would leave its lock to the sweep, and
+     * the transactions that wait for that key would then miss their deadlines too.
+     */
+    private static final int GRACE_MILLIS = 350;
 
-    /** The same at first, and while the values are large. */
-    private static final int FEW_LOCKS = 4;
-
-    private static final int LARGE_BYTES = 64 << 10;
-
-    /** Between two looks at the record of an earlier request that is still running. */
+    /** Between two looks at an earlier request that is still running, or at the free memory. */
     private static final int LOOK_MILLIS = 50;
 
-    /** A lock, and the state that its key keeps until the release. */
-    private record Held(Dot lock, VersionSet state) {}
+    /** Then the owners take over. They may reach keys that this node can't. */
+    private static final int MAX_RELEASE_TRIES = 3;
+
+    /** Is told of a run's progress. */
+    interface Listener {
+        void answered(TransactionRun run);
+
+        void ended(TransactionRun run);
+    }
+
+    private enum State {
+        /** No decision of this request can appear. */
+        UNDECIDED,
+        /** A decision has been sent or found. */
+        DECIDED,
+        /** The client has its answer. */
+        ANSWERED
+    }
 
     private final Transaction transaction;
+    private final LockedKeys keys;
     private final Key record;
-    private final Catalogue buckets;
-    private final NodeId self;
-    private final Steps steps;
-
-    /** Is told the size of the values that this run holds, and says whether the node has room for them. */
-    private final LongPredicate hasRoom;
-
-    private final Consumer<Transaction.Outcome> done;
+    private final Transactions.Node node;
+    private final Heartbeats heartbeats;
+    private final Steps untilDeadline;
+    private final Steps beyondDeadline;
+    private final ValueMemory.Reservation memory;
+    private final Listener listener;
+    private final Consumer<Transaction.Outcome> client;
+    private final long deadlineNanos;
 
     /** Locks wait for their turn by this time, in all attempts. */
     private final long beganTime;
 
-    private final List<Transaction.Operation> inKeyOrder;
+    /** Used only for lookups. */
+    private final Set<Dot> released = new HashSet<>();
 
-    /** The locks of the present attempt: always those of the first keys. */
-    private final SequencedMap<Key, Held> held = new LinkedHashMap<>();
-
+    private final Backoff releasePauses = new Backoff(250, 1_000);
+    private State state = State.UNDECIDED;
     private Dot attempt = Register.NEVER_WRITTEN;
+    private Heartbeats.@Nullable Heartbeat heartbeat;
+    private int releaseTries;
 
     TransactionRun(
-            Transaction transaction,
-            Catalogue buckets,
-            NodeId self,
+            LockedKeys keys,
+            Transactions.Node node,
+            Heartbeats heartbeats,
             Steps steps,
-            LongPredicate hasRoom,
-            Now now,
-            Consumer<Transaction.Outcome> done) {
-        this.transaction = transaction;
+            ValueMemory.Reservation memory,
+            Listener listener,
+            Consumer<Transaction.Outcome> client) {
+        this.transaction = keys.transaction();
+        this.keys = keys;
         this.record = TransactionRecord.keyOf(transaction.name());
-        this.buckets = buckets;
-        this.self = self;
-        this.steps = steps;
-        this.hasRoom = hasRoom;
-        this.done = done;
-        this.beganTime = HybridLogicalClock.firstOf(now.wallMillis());
-        this.inKeyOrder = transaction.operations().stream()
-                .sorted(Comparator.comparing(Transaction.Operation::key))
-                .toList();
+        this.node = node;
+        this.heartbeats = heartbeats;
+        this.memory = memory;
+        this.listener = listener;
+        this.client = client;
+        this.deadlineNanos = node.nanosIn(transaction.timeoutMillis());
+        this.beganTime = HybridLogicalClock.firstOf(node.now().wallMillis());
+        this.untilDeadline = steps.withTimeout(() -> leftMillis() + GRACE_MILLIS);
+        this.beyondDeadline = steps.withTimeout(() -> Math.max(leftMillis(), RequestOptions.DEFAULT_TIMEOUT_MILLIS));
     }
 
-    void open() {
-        if (steps.isLate()) {
-            done.accept(late("the transaction was aborted because it took too long", false));
-            return;
+    private long leftMillis() {
+        return (deadlineNanos - node.now().nanos()) / EventContext.NANOS_PER_MILLI;
+    }
+
+    private boolean isLate() {
+        return node.hasPassed(deadlineNanos);
+    }
+
+    @Override
+    public boolean tryReserve() {
+        return memory.tryResize(keys.memoryBytes());
+    }
+
+    @Override
+    public void refuse(String why) {
+        endWith(new Transaction.Failed(Failure.OVERLOADED, why, false));
+    }
+
+    @Override
+    public void start() {
+        if (heartbeats.coverRecord(transaction.name())) {
+            untilDeadline.after(LOOK_MILLIS, this::look);
+        } else {
+            untilDeadline.write(record, null, TransactionRecord.open(transaction.digest()), 0, this::opened);
         }
-        steps.write(record, null, TransactionRecord.open(transaction.digest()), 0, outcome -> {
-            if (outcome instanceof PutOutcome.Written written && !written.dot().equals(Decision.OUTDATED)) {
-                attempt = written.dot();
-                lock(LOCKS_AT_ONCE);
-            } else if (outcome instanceof PutOutcome.Written || Steps.isRefused(outcome, Failure.CONDITION_FAILED)) {
-                look();
-            } else {
-                fail(outcome, false);
-            }
-        });
     }
 
-    /** Goes on from the record of another request with the same name. */
+    private void startAgain() {
+        stopHeartbeat();
+        if (isLate()) {
+            endWith(late("the transaction was aborted because it took too long", false));
+        } else {
+            state = State.UNDECIDED;
+            start();
+        }
+    }
+
+    private void opened(PutOutcome outcome) {
+        if (outcome instanceof PutOutcome.Written written && !written.dot().equals(Decision.OUTDATED)) {
+            attempt = written.dot();
+            heartbeat = heartbeats.forCoordinator(transaction.name(), attempt);
+            lock(keys.next());
+        } else if (outcome instanceof PutOutcome.Written || Steps.isRefused(outcome, Failure.CONDITION_FAILED)) {
+            look();
+        } else {
+            endWith(failure(outcome, false));
+        }
+    }
+
+    /** Goes on from the record of another request with the same name, once nobody is at work on it. */
     private void look() {
-        steps.read(
-                record,
-                stored -> {
-                    if (stored == null) {
-                        open();
-                    } else if (!stored.record().digest().equals(transaction.digest())) {
-                        done.accept(new Transaction.Failed(
-                                Failure.IDEMPOTENCY_KEY_REUSED,
-                                "the idempotency key was already used for a different transaction",
-                                false));
-                    } else if (stored.record().state() != TransactionRecord.State.OPEN) {
-                        finish(stored, stored.record().outcomes());
-                    } else if (steps.isLate()) {
-                        done.accept(late("an earlier request with this idempotency key is still running", true));
-                    } else {
-                        steps.after(LOOK_MILLIS, this::look);
-                    }
-                },
-                failed -> fail(failed, true));
+        if (heartbeats.coverRecord(transaction.name())) {
+            lookLater();
+        } else {
+            untilDeadline.read(record, this::foundEarlier, this::leaveToOwners);
+        }
+    }
+
+    private void lookLater() {
+        if (isLate()) {
+            endWith(late("an earlier request with this idempotency key is still running", true));
+        } else {
+            untilDeadline.after(LOOK_MILLIS, this::look);
+        }
+    }
+
+    private void foundEarlier(TransactionRecord.@Nullable Stored stored) {
+        if (stored == null) {
+            startAgain();
+        } else if (!stored.record().digest().equals(transaction.digest())) {
+            endWith(new Transaction.Failed(
+                    Failure.IDEMPOTENCY_KEY_REUSED,
+                    "the idempotency key was already used for a different transaction",
+                    false));
+        } else if (stored.record().state() == TransactionRecord.State.ENDED) {
+            endWith(new Transaction.Decided(stored.record().outcomes()));
+        } else if (stored.record().state() == TransactionRecord.State.OPEN
+                || heartbeats.coverRecord(transaction.name())) {
+            lookLater();
+        } else {
+            state = State.DECIDED;
+            heartbeat = heartbeats.forCoordinator(
+                    transaction.name(), stored.record().attempt());
+            finish(stored, stored.record().outcomes());
+        }
     }
 
     /** Locks the next keys. It may wait only for a single one, because then it holds no later key. */
-    private void lock(int atOnce) {
-        long bytes = held.values().stream()
-                .mapToLong(
-                        each -> Decision.versionOf(each.state).content().value().size())
-                .sum();
-        int most = Math.min(atOnce, bytes < (long) LARGE_BYTES * held.size() ? LOCKS_AT_ONCE : FEW_LOCKS);
-        List<Transaction.Operation> next =
-                inKeyOrder.subList(held.size(), Math.min(inKeyOrder.size(), held.size() + most));
-        if (bytes > Transaction.MAX_BYTES) {
+    private void lock(List<Transaction.Operation> next) {
+        // An older proposer does not tell the size of a value that it leaves out.
+        boolean asksForValues =
+                !node.view().nodesNotUnderstanding(Formats.LOCKED_SIZES).isEmpty();
+        if (keys.readBytes() > Transaction.MAX_BYTES) {
             abandon(tooLarge("reads"));
-        } else if (bytes > LARGE_BYTES && !hasRoom.test(bytes)) {
-            abandon(new Transaction.Failed(
-                    Failure.OVERLOADED, "other transactions leave no memory for its values", false));
+        } else if (asksForValues && !tryReserve()) {
+            abandon(noMemory());
         } else if (next.isEmpty()) {
-            decide();
-        } else if (steps.isLate()) {
+            awaitMemory(node.nanosIn(Math.min(leftMillis() / 2, Sweep.PATIENCE_MILLIS)));
+        } else if (isLate()) {
             abandon(late(next.getFirst().key() + " could not be locked before the deadline", false));
         } else {
-            Action lock = new Action.Lock(transaction.name(), attempt, next.size() == 1);
-            steps.all(
-                    next,
-                    (operation, then) -> {
-                        Terms terms = new Terms(!(operation.command().action() instanceof Action.Put), null, null);
-                        steps.send(operation.key(), lock, terms, beganTime, then);
-                    },
-                    outcomes -> locked(next, outcomes));
+            sendLocks(next, asksForValues);
         }
     }
 
-    private void locked(List<Transaction.Operation> asked, List<PutOutcome> outcomes) {
+    private void sendLocks(List<Transaction.Operation> next, boolean asksForValues) {
+        Action lock = new Action.Lock(transaction.name(), attempt, next.size() == 1);
+        SortedMap<Key, PutOutcome> outcomes = new TreeMap<>();
+        for (Transaction.Operation operation : next) {
+            Terms terms = new Terms(asksForValues && LockedKeys.needsValue(operation), null, null);
+            untilDeadline.send(operation.key(), lock, terms, beganTime, outcome -> {
+                outcomes.put(operation.key(), outcome);
+                if (outcomes.size() == next.size()) {
+                    locked(outcomes);
+                }
+            });
+        }
+    }
+
+    private void locked(SortedMap<Key, PutOutcome> outcomes) {
         PutOutcome obstacle = null;
         List<TransactionRecord.Release> tooEarly = new ArrayList<>();
-        for (int i = 0; i < asked.size(); i++) {
-            Key key = asked.get(i).key();
-            if (!(outcomes.get(i) instanceof PutOutcome.Written lock)) {
-                obstacle = obstacle == null || Steps.isRefused(obstacle, Failure.LOCKED) ? outcomes.get(i) : obstacle;
+        for (Map.Entry<Key, PutOutcome> each : outcomes.entrySet()) {
+            if (!(each.getValue() instanceof PutOutcome.Written lock)) {
+                obstacle = obstacle == null || Steps.isRefused(obstacle, Failure.LOCKED) ? each.getValue() : obstacle;
             } else if (obstacle == null) {
-                held.put(
-                        key,
-                        new Held(
-                                lock.dot(),
-                                StateCodec.decode(
-                                        Objects.requireNonNull(lock.shown()).value())));
+                keys.locked(each.getKey(), lock);
             } else {
-                tooEarly.add(TransactionRecord.Release.withoutWrite(key, lock.dot()));
+                tooEarly.add(TransactionRecord.Release.withoutWrite(each.getKey(), lock.dot()));
             }
         }
         if (obstacle == null) {
-            lock(LOCKS_AT_ONCE);
+            lock(keys.next());
         } else if (Steps.isRefused(obstacle, Failure.LOCKED)) {
             // These releases must be certain: otherwise one could drop a lock that this attempt has taken again.
-            steps.release(tooEarly, () -> lock(1), failed -> abandon(failure(failed, false)));
+            untilDeadline.drop(tooEarly, keys::oldBytes, () -> lock(keys.next().subList(0, 1)), this::abandonAfter);
         } else {
-            drop(tooEarly);
-            abandon(failure(obstacle, false));
+            drop(tooEarly, () -> {});
+            abandonAfter(obstacle);
         }
     }
 
-    /** Carries out each command on the value that its key has, as the key's proposer would. */
-    private void decide() {
-        List<PutOutcome> outcomes = new ArrayList<>();
-        List<TransactionRecord.Release> writes = new ArrayList<>();
-        long bytes = 0;
-        for (Transaction.Operation operation : transaction.operations()) {
-            Held key = Objects.requireNonNull(held.get(operation.key()));
-            BucketProperties bucket = bucketOf(operation.key(), buckets);
-            // The proposer has decided that the value has not expired, so no time is given.
-            Decision decision = new Decision(key.state, bucket, self, 0, key::lock, 0);
-            outcomes.add(decision.carryOut(operation.command()));
-            Content after = Decision.versionOf(decision.proposal(Ballot.NONE)).content();
-            writes.add(new TransactionRecord.Release(
-                    operation.key(), new Action.Release(key.lock, operation.writes() ? after : null)));
-            bytes += operation.writes() ? after.value().size() : 0;
+    /** The wait is short, because those that hold the memory may be waiting for these locks. */
+    private void awaitMemory(long untilNanos) {
+        if (keys.unread().isEmpty() || tryReserve()) {
+            readLargeValues();
+        } else if (node.hasPassed(untilNanos)) {
+            abandon(noMemory());
+        } else {
+            untilDeadline.after(LOOK_MILLIS, () -> awaitMemory(untilNanos));
         }
-        boolean commits = new Transaction.Decided(outcomes).isCommitted();
-        if (commits && bytes > Transaction.MAX_BYTES) {
+    }
+
+    /** A value can only have changed since its lock if the attempt was aborted, and then its decision fails. */
+    private void readLargeValues() {
+        List<PutOutcome> failures = new ArrayList<>();
+        FanOut.all(
+                keys.unread(),
+                keys::oldBytes,
+                (key, ended) -> untilDeadline.readVersion(
+                        key,
+                        version -> {
+                            keys.read(key, version);
+                            ended.run();
+                        },
+                        failed -> {
+                            failures.add(failed);
+                            ended.run();
+                        }),
+                () -> failures.stream().findFirst().ifPresentOrElse(this::abandonAfter, this::decide));
+    }
+
+    private void decide() {
+        LockedKeys.Result result = keys.decide(attempt);
+        if (result.record().valueBytes() > Transaction.MAX_BYTES) {
             abandon(tooLarge("writes"));
         } else {
-            commit(
-                    TransactionRecord.decided(
-                            transaction.digest(),
-                            attempt,
-                            transaction.mayBeRepeated() ? outcomes : List.of(),
-                            commits ? writes : List.of()),
-                    outcomes);
+            state = State.DECIDED;
+            beyondDeadline.write(
+                    record,
+                    attempt,
+                    result.record(),
+                    transaction.rememberedMillis(),
+                    outcome -> commitEnded(result, outcome));
         }
     }
 
-    /** The bucket of a table that was deleted meanwhile may be forgotten. */
-    static BucketProperties bucketOf(Key key, Catalogue buckets) {
-        return buckets.getOrDefault(key.bucket(), BucketProperties.defaults(key.bucket(), 1));
+    private void commitEnded(LockedKeys.Result result, PutOutcome outcome) {
+        if (outcome instanceof PutOutcome.Written written) {
+            finish(
+                    new TransactionRecord.Stored(
+                            record, written.dot(), written.time(), transaction.rememberedMillis(), result.record()),
+                    result.outcomes());
+        } else if (Steps.isRefused(outcome, Failure.CONDITION_FAILED)) {
+            // The record's key may have forgotten that an earlier copy of this write has succeeded.
+            beyondDeadline.read(record, stored -> foundAfterRefusal(stored, result.outcomes()), this::leaveToOwners);
+        } else {
+            // The locks must stay, because the decision may still appear.
+            leaveToOwners(outcome);
+        }
     }
 
-    private void commit(TransactionRecord decided, List<PutOutcome> outcomes) {
-        steps.write(record, attempt, decided, transaction.rememberedMillis(), outcome -> {
-            if (outcome instanceof PutOutcome.Written written) {
-                finishOwn(
-                        new TransactionRecord.Stored(
-                                record, written.dot(), written.time(), transaction.rememberedMillis(), decided),
-                        outcomes);
-            } else if (!Steps.isRefused(outcome, Failure.CONDITION_FAILED)) {
-                // The locks must stay, because the decision may still appear.
-                fail(outcome, true);
-            } else {
-                // The record's key may have forgotten that an earlier copy of this write has succeeded.
-                steps.read(
-                        record,
-                        stored -> {
-                            if (stored != null && stored.record().attempt().equals(attempt)) {
-                                finishOwn(stored, outcomes);
-                            } else {
-                                dropAll();
-                                open();
-                            }
-                        },
-                        failed -> fail(failed, true));
-            }
-        });
+    private void foundAfterRefusal(TransactionRecord.@Nullable Stored stored, List<PutOutcome> outcomes) {
+        if (stored != null && stored.record().attempt().equals(attempt)) {
+            finish(stored, outcomes);
+        } else {
+            drop(keys.drops(), () -> {});
+            keys.forgetLocks();
+            startAgain();
+        }
     }
 
-    private void finishOwn(TransactionRecord.Stored stored, List<PutOutcome> outcomes) {
+    private void finish(TransactionRecord.Stored stored, List<PutOutcome> outcomes) {
         if (stored.record().state() == TransactionRecord.State.ENDED) {
-            dropAll();
+            answer(new Transaction.Decided(outcomes));
+            drop(keys.drops(), this::end);
+        } else {
+            beyondDeadline.release(
+                    stored,
+                    released,
+                    keys::oldBytes,
+                    () -> allReleased(stored, outcomes),
+                    failed -> releaseFailed(stored, outcomes, failed));
         }
-        finish(stored, outcomes);
     }
 
     /** An earlier answer would let a read or a backup that begins after it miss a part of the transaction. */
-    private void finish(TransactionRecord.Stored stored, List<PutOutcome> outcomes) {
-        steps.finish(stored, () -> done.accept(new Transaction.Decided(outcomes)), failed -> fail(failed, true));
+    private void allReleased(TransactionRecord.Stored stored, List<PutOutcome> outcomes) {
+        beyondDeadline.end(stored, this::end, this::leaveToOwners);
+        answer(new Transaction.Decided(outcomes));
+    }
+
+    private void releaseFailed(TransactionRecord.Stored stored, List<PutOutcome> outcomes, PutOutcome failed) {
+        if (++releaseTries == MAX_RELEASE_TRIES) {
+            leaveToOwners(failed);
+        } else {
+            beyondDeadline.after(releasePauses.nextMillis(), () -> finish(stored, outcomes));
+        }
+    }
+
+    private void abandonAfter(PutOutcome cause) {
+        abandon(failure(cause, false));
     }
 
     /** Gives up an attempt that has sent no decision. No other node can decide it. */
     private void abandon(Transaction.Outcome why) {
-        dropAll();
-        steps.afterwards().abort(record, attempt, aborted -> {});
-        done.accept(why);
+        answer(why);
+        drop(keys.drops(), () -> beyondDeadline.abort(record, attempt, aborted -> end()));
     }
 
-    private void dropAll() {
-        drop(held.entrySet().stream()
-                .map(each -> TransactionRecord.Release.withoutWrite(each.getKey(), each.getValue().lock))
-                .toList());
-        held.clear();
+    /** The sweep finds the locks that this misses. */
+    private void drop(List<TransactionRecord.Release> releases, Runnable then) {
+        beyondDeadline.drop(releases, keys::oldBytes, then, failed -> then.run());
     }
 
-    /** The sweep drops the locks that this misses. */
-    private void drop(List<TransactionRecord.Release> releases) {
-        steps.afterwards().release(releases, () -> {}, failed -> {});
+    private void leaveToOwners(PutOutcome cause) {
+        endWith(failure(cause, true));
     }
 
-    private void fail(PutOutcome cause, boolean mayHaveActed) {
-        done.accept(failure(cause, mayHaveActed));
+    void answerIfLate() {
+        if (state == State.DECIDED && leftMillis() + GRACE_MILLIS <= 0) {
+            answer(late("the transaction was still committing at the deadline", true));
+        }
+    }
+
+    private void answer(Transaction.Outcome outcome) {
+        if (state != State.ANSWERED) {
+            state = State.ANSWERED;
+            listener.answered(this);
+            client.accept(outcome);
+        }
+    }
+
+    private void endWith(Transaction.Outcome outcome) {
+        end();
+        answer(outcome);
+    }
+
+    private void end() {
+        stopHeartbeat();
+        memory.release();
+        listener.ended(this);
+    }
+
+    private void stopHeartbeat() {
+        if (heartbeat != null) {
+            heartbeat.stop();
+        }
+    }
+
+    private static Transaction.Failed noMemory() {
+        return new Transaction.Failed(
+                Failure.OVERLOADED, "other transactions leave no memory for its values: try again later", false);
     }
 
     private static Transaction.Failed failure(PutOutcome cause, boolean mayHaveActed) {

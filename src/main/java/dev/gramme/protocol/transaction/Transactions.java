@@ -5,99 +5,125 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
-import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.InternalClient;
 import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.message.TransactionMessage;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
 
 /**
  * The transactions of a node: coordinates those of its clients, and settles those that other nodes left. Not
  * thread-safe.
  */
 public final class Transactions {
-    static final int MAX_RUNNING = 1_024;
+    /** Those that wait, run, or finish their work after the answer. */
+    static final int MAX_RUNS = 1_024;
 
-    /** The large values that running transactions have read. */
-    static final int MAX_HELD_BYTES = 32 << 20;
+    private static final int TICK_MILLIS = 50;
 
-    /** Transactions that are being settled. The {@link Sweep} reports further ones again. */
-    static final int MAX_SETTLING = 256;
+    /** Port: the node on which the transactions run. */
+    public interface Node {
+        ClusterView view();
 
-    private final NodeId self;
-    private final LocalClient client;
-    private final Consumer<MetricEvent> metrics;
-    private final long runId;
+        Now now();
 
-    /** By attempt, the locks to drop once it is settled. Used only for lookups. */
-    private final Map<Dot, Set<TransactionRecord.Release>> settling = new HashMap<>();
+        /** Sends a message to another node. It may be lost. */
+        void send(NodeId to, TransactionMessage message);
 
-    private long writes;
-    private int running;
-    private long heldBytes;
+        void count(MetricEvent event);
 
-    /** @param runId differs from that of this node's other runs */
-    public Transactions(NodeId self, long runId, LocalClient client, Consumer<MetricEvent> metrics) {
-        this.self = self;
-        this.runId = runId;
-        this.client = client;
-        this.metrics = metrics;
+        default long nanosIn(long millis) {
+            return now().nanos() + millis * EventContext.NANOS_PER_MILLI;
+        }
+
+        default boolean hasPassed(long nanos) {
+            return now().nanos() >= nanos;
+        }
     }
 
-    private Steps steps(Now now, int timeoutMillis) {
-        return new Steps(
-                client,
-                () -> new ByteWriter(32)
-                        .text(self.name())
-                        .int64(runId)
-                        .varint(++writes)
-                        .toBytes(),
-                now,
-                timeoutMillis);
+    private final NodeId self;
+    private final long runId;
+    private final Node node;
+    private final Steps steps;
+    private final Heartbeats heartbeats;
+    private final Recoveries recoveries;
+    private final TransactionQueue queue;
+    private final ValueMemory memory = new ValueMemory();
+    private final Set<TransactionRun> runs = new LinkedHashSet<>();
+    private final TransactionRun.Listener listener = new TransactionRun.Listener() {
+        @Override
+        public void answered(TransactionRun run) {
+            queue.answered(run);
+        }
+
+        @Override
+        public void ended(TransactionRun run) {
+            runs.remove(run);
+        }
+    };
+
+    private long writes;
+    private boolean isTickScheduled;
+
+    /** @param runId differs from that of this node's other runs */
+    public Transactions(NodeId self, long runId, LocalClient client, Node node) {
+        this.self = self;
+        this.runId = runId;
+        this.node = node;
+        this.steps = new Steps(
+                new InternalClient(client),
+                node,
+                this::nextIdempotencyKey,
+                () -> RequestOptions.DEFAULT_TIMEOUT_MILLIS);
+        this.heartbeats = new Heartbeats(self, node);
+        this.recoveries = new Recoveries(self, node, heartbeats, steps);
+        this.queue = new TransactionQueue(node);
+    }
+
+    private Bytes nextIdempotencyKey() {
+        return new ByteWriter(32)
+                .text(self.name())
+                .int64(runId)
+                .varint(++writes)
+                .toBytes();
     }
 
     /** Carries out a transaction. The caller has checked that its buckets are strong. */
-    public void run(
-            Transaction transaction, ClusterView view, Catalogue buckets, Now now, Consumer<Transaction.Outcome> then) {
-        long[] ownBytes = {0};
-        LongPredicate hasRoom = bytes -> {
-            heldBytes += bytes - ownBytes[0];
-            ownBytes[0] = bytes;
-            return heldBytes <= MAX_HELD_BYTES;
-        };
+    public void run(Transaction transaction, Catalogue buckets, Consumer<Transaction.Outcome> then) {
         Consumer<Transaction.Outcome> done = outcome -> {
-            heldBytes -= ownBytes[0];
-            running--;
-            metrics.accept(eventOf(outcome));
+            node.count(eventOf(outcome));
             then.accept(outcome);
         };
-        String objection = view.objectionTo("a transaction", Formats.TRANSACTIONS);
-        if (++running > MAX_RUNNING) {
+        String objection = node.view().objectionTo("a transaction", Formats.TRANSACTIONS);
+        if (runs.size() >= MAX_RUNS) {
             done.accept(new Transaction.Failed(
-                    Failure.OVERLOADED, MAX_RUNNING + " transactions are running at this node already", false));
+                    Failure.OVERLOADED,
+                    MAX_RUNS + " transactions are in progress at this node: try again later",
+                    false));
         } else if (!objection.isEmpty()) {
             done.accept(new Transaction.Failed(Failure.UNAVAILABLE, objection, false));
         } else {
-            Steps steps = steps(now, transaction.timeoutMillis());
-            new TransactionRun(withExpiries(transaction, buckets, now), buckets, self, steps, hasRoom, now, done)
-                    .open();
+            LockedKeys keys = new LockedKeys(withExpiries(transaction, buckets, node.now()), buckets, self);
+            TransactionRun run =
+                    new TransactionRun(keys, node, heartbeats, steps, memory.emptyReservation(), listener, done);
+            runs.add(run);
+            queue.add(run, transaction);
+            scheduleTick();
         }
     }
 
@@ -105,7 +131,7 @@ public final class Transactions {
         List<Transaction.Operation> operations = new ArrayList<>();
         for (Transaction.Operation operation : asked.operations()) {
             PutCommand command = operation.command();
-            BucketProperties bucket = TransactionRun.bucketOf(command.key(), buckets);
+            BucketProperties bucket = LockedKeys.bucketOf(command.key(), buckets);
             long expires = command.action().expiresMillis() != 0
                     ? command.action().expiresMillis()
                     : TimeToLive.expiresMillis(command.options().ttlSeconds(), bucket.ttlSeconds(), now.wallMillis());
@@ -127,52 +153,32 @@ public final class Transactions {
     }
 
     /** Settles what the {@link Sweep} has found overdue at {@code key}. If that fails, the sweep reports it again. */
-    public void settle(Key key, KeyLock lock, Now now) {
-        boolean isFirst = !settling.containsKey(lock.attempt());
-        if (isFirst && settling.size() >= MAX_SETTLING) {
-            return;
+    public void settle(Key key, KeyLock lock) {
+        recoveries.foundHere(new TransactionMessage.LockedKey(key, lock));
+        scheduleTick();
+    }
+
+    public void received(NodeId from, TransactionMessage message) {
+        switch (message) {
+            case TransactionMessage.Working working -> heartbeats.received(from, working);
+            case TransactionMessage.Overdue overdue -> overdue.locks().forEach(recoveries::take);
         }
-        Set<TransactionRecord.Release> drops =
-                settling.computeIfAbsent(lock.attempt(), attempt -> new LinkedHashSet<>());
-        if (!key.bucket().equals(Catalogue.TRANSACTIONS)) {
-            drops.add(TransactionRecord.Release.withoutWrite(key, lock.dot()));
-        }
-        if (isFirst) {
-            settle(
-                    TransactionRecord.keyOf(lock.transaction()),
-                    lock.attempt(),
-                    steps(now, RequestOptions.DEFAULT_TIMEOUT_MILLIS));
+        scheduleTick();
+    }
+
+    private void scheduleTick() {
+        if (!isTickScheduled && (!runs.isEmpty() || recoveries.isBusy() || heartbeats.isBusy())) {
+            isTickScheduled = true;
+            steps.after(TICK_MILLIS, this::tick);
         }
     }
 
-    private void settle(Key record, Dot attempt, Steps steps) {
-        Consumer<PutOutcome> giveUp = failed -> settling.remove(attempt);
-        Runnable drop = () ->
-                steps.release(List.copyOf(Objects.requireNonNull(settling.remove(attempt))), () -> {}, failed -> {});
-        steps.read(
-                record,
-                stored -> {
-                    if (stored != null && stored.record().state() == TransactionRecord.State.DECIDED) {
-                        metrics.accept(MetricEvent.TRANSACTION_RECOVERED);
-                        steps.finish(stored, drop, giveUp);
-                    } else if (stored != null
-                            && stored.record().state() == TransactionRecord.State.OPEN
-                            && stored.version().equals(attempt)) {
-                        steps.abort(record, attempt, outcome -> {
-                            if (outcome instanceof PutOutcome.Written) {
-                                metrics.accept(MetricEvent.TRANSACTION_ABORTED);
-                                drop.run();
-                            } else if (Steps.isRefused(outcome, Failure.CONDITION_FAILED)) {
-                                // The coordinator may have decided just now.
-                                settle(record, attempt, steps);
-                            } else {
-                                giveUp.accept(outcome);
-                            }
-                        });
-                    } else {
-                        drop.run();
-                    }
-                },
-                giveUp);
+    private void tick() {
+        queue.tick();
+        List.copyOf(runs).forEach(TransactionRun::answerIfLate);
+        recoveries.tick();
+        heartbeats.tick();
+        isTickScheduled = false;
+        scheduleTick();
     }
 }

@@ -6,14 +6,15 @@
  *
  * <h2>The protocol</h2>
  *
- * <p>The node that was asked coordinates ({@code TransactionRun}):
+ * <p>The node that was asked coordinates ({@code TransactionRun}), once its {@link TransactionQueue} admits it:
  *
  * <ol>
  *   <li><b>Open.</b> It creates the transaction's <em>record</em>, a key of a hidden bucket. The dot of that version
  *       names the <em>attempt</em>. If the record exists, an earlier request had the same idempotency key, and the node
  *       answers with its outcome.
  *   <li><b>Lock.</b> It locks the keys, and gets their values. It waits for a key only while it holds no later one in
- *       the order of keys, so transactions do not deadlock.
+ *       the order of keys, so transactions do not deadlock. A lock shows only the size of a large value, which is
+ *       read when all keys are locked and memory is reserved.
  *   <li><b>Decide.</b> It computes the outcome, and replaces the record by it if the record is still that of its
  *       attempt. This write is the commit. Read-only and refused transactions write a decision too: nothing else shows
  *       that they held all their locks at one moment.
@@ -25,9 +26,22 @@
  *
  * <h2>Recovery after a coordinator fails</h2>
  *
- * <p>Each owner watches the locks and unfinished records that it stores ({@link Sweep}). After two seconds it reads the
- * record. It aborts an open one by a conditional delete, and carries out the last two steps for a decided one. Only
- * after that does it drop the lock.
+ * <p>Each owner watches the locks and unfinished records that it stores ({@link Sweep}). After two seconds it reports
+ * them to the owners of the record. One of those reads the record ({@link Recovery}). It aborts an open one by a
+ * conditional delete, and carries out the last two steps for a decided one. Only after that does it drop the locks.
+ *
+ * <p>That is safe for any number of nodes at once, but a decided record holds all new values. These rules keep the cost
+ * to a small multiple of its size:
+ *
+ * <ul>
+ *   <li>A node that works on a transaction for long sends {@link Heartbeats}. While they arrive, no other node reads
+ *       the record, whether for recovery or for a repeated request.
+ *   <li>A coordinator finishes a decided transaction, even if the deadline has made it answer.
+ *   <li>The record's owners take turns in the order of the ring, and each backs off after a failure.
+ *   <li>A further try keeps the record, and repeats only the releases that have failed.
+ * </ul>
+ *
+ * <p>Nodes of version 0.4 know none of these rules, and settle whatever they find overdue.
  *
  * <h2>Late messages</h2>
  *

@@ -4,13 +4,19 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.message.IndexRequest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ShardMessage;
+import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.node.Event;
 
 /**
  * Picks the loop for each message between nodes. A message about a key or a partition goes to the loop that owns the
  * partition. An answer goes to the loop whose number is part of its id. All others go to the control loop.
  */
-public record MessageRouter(DataLoops loops, ControlLoop control, LoadReports loadReports, ChangesLoop changes) {
+public record MessageRouter(
+        DataLoops loops,
+        ControlLoop control,
+        LoadReports loadReports,
+        ChangesLoop changes,
+        TransactionLoop transactions) {
 
     public void received(NodeId from, Message message) {
         switch (message) {
@@ -27,6 +33,7 @@ public record MessageRouter(DataLoops loops, ControlLoop control, LoadReports lo
                         .forEach((loop, part) -> loops.all().get(loop).offer(new Event.Received(from, part)));
             case ShardMessage.Flush flush -> loops.all().forEach(loop -> loop.offer(new Event.Received(from, flush)));
             case ShardMessage about -> changes.received(from, about);
+            case TransactionMessage about -> transactions.received(from, about);
             case Message.Control ignored -> control.offer(new Event.Received(from, message), message);
             case Message.Fragment fragment -> throw new IllegalArgumentException("a fragment has left the transport");
             case Message.Load load -> loadReports.received(from, load);
@@ -40,6 +47,9 @@ public record MessageRouter(DataLoops loops, ControlLoop control, LoadReports lo
             case Message.PartitionRequest request ->
                 loops.ofRequestId(request.id()).offer(new Event.Undeliverable(to, message));
             case IndexRequest request -> loops.ofRequestId(request.id()).offer(new Event.Undeliverable(to, message));
+            case TransactionMessage ignored -> {
+                // Both kinds are repeated for as long as they apply.
+            }
             case ShardMessage ignored -> {
                 // Notices are sent again after their deadline, and readers also poll.
             }

@@ -1,6 +1,10 @@
 package dev.gramme.runtime.loops;
 
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Now;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.transaction.Sweep;
 import dev.gramme.protocol.transaction.Transaction;
@@ -23,14 +27,12 @@ public final class TransactionLoop implements TransactionCoordinator {
     public TransactionLoop(NodeId self, RequestCoordinator coordinator, NodeEnvironment environment, Vertx vertx) {
         this.environment = environment;
         this.client = new LoopClient(coordinator, vertx, environment.stopOnFailureOf("a transaction"));
-        this.transactions =
-                new Transactions(self, new SecureRandom().nextLong(), client, event -> environment.observed(event, 1));
+        this.transactions = new Transactions(self, new SecureRandom().nextLong(), client, new ThisNode());
     }
 
     @Override
     public Uni<Transaction.Outcome> run(Transaction transaction) {
-        return LoopRequest.ask(done -> client.run(() ->
-                transactions.run(transaction, environment.view(), environment.buckets(), LoopClient.now(), done)));
+        return LoopRequest.ask(done -> client.run(() -> transactions.run(transaction, environment.buckets(), done)));
     }
 
     /** This node stores a transaction that may have written only some of its values. */
@@ -48,6 +50,32 @@ public final class TransactionLoop implements TransactionCoordinator {
 
     void settle(Effect.Overdue overdue) {
         noteUnfinished();
-        client.run(() -> transactions.settle(overdue.key(), overdue.lock(), LoopClient.now()));
+        client.run(() -> transactions.settle(overdue.key(), overdue.lock()));
+    }
+
+    void received(NodeId from, TransactionMessage message) {
+        client.run(() -> transactions.received(from, message));
+    }
+
+    private final class ThisNode implements Transactions.Node {
+        @Override
+        public ClusterView view() {
+            return environment.view();
+        }
+
+        @Override
+        public Now now() {
+            return LoopClient.now();
+        }
+
+        @Override
+        public void send(NodeId to, TransactionMessage message) {
+            environment.bridge().send(to, message);
+        }
+
+        @Override
+        public void count(MetricEvent event) {
+            environment.observed(event, 1);
+        }
     }
 }

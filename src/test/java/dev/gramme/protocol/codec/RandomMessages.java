@@ -61,6 +61,7 @@ import dev.gramme.protocol.message.Rumour;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.protocol.message.StateDelta;
+import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.message.TransitionProgress;
 import dev.gramme.protocol.message.TreeReply;
 import dev.gramme.protocol.message.Vote;
@@ -76,7 +77,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates random messages of every type, with small and extreme values, from a seed. */
 final class RandomMessages {
-    static final int TYPES = 46;
+    static final int TYPES = 47;
 
     private final RandomGenerator random;
 
@@ -86,6 +87,16 @@ final class RandomMessages {
 
     Message next() {
         return next(random.nextInt(TYPES));
+    }
+
+    private TransactionMessage aboutTransactions() {
+        Bytes name = Bytes.utf8("t" + text());
+        Dot attempt = new Dot(7, 1 + random.nextInt(1_000));
+        return random.nextBoolean()
+                ? new TransactionMessage.Working(List.of(
+                        new TransactionMessage.Attempt(name, attempt), new TransactionMessage.Attempt(name, null)))
+                : new TransactionMessage.Overdue(List.of(
+                        new TransactionMessage.LockedKey(recordKey(), new KeyLock(name, attempt, new Dot(8, 2)))));
     }
 
     private ShardMessage aboutShard() {
@@ -208,6 +219,7 @@ final class RandomMessages {
             case 45 -> new Message.Fragment(number(), random.nextInt(5), count(), count(), Bytes.utf8(text()));
             case 44 -> new Message.Progress(number());
             case 43 -> aboutShard();
+            case 46 -> aboutTransactions();
             case 42 ->
                 new IndexRequest(
                         number(),

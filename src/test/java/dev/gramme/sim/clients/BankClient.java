@@ -123,8 +123,7 @@ public final class BankClient {
         ask(
                 (process, reply) -> {
                     SimNode node = cluster.node(process.node());
-                    process.transactions()
-                            .run(transaction, process.view(), Catalogue.of(node.buckets()), node.now(), reply);
+                    process.transactions().run(transaction, Catalogue.of(node.buckets()), reply);
                 },
                 then);
     }

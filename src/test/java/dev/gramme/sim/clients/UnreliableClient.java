@@ -7,9 +7,15 @@ import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.transaction.Sweep;
+import dev.gramme.protocol.transaction.Transactions;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.engine.Randomness;
@@ -18,18 +24,21 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Carries the commands of transactions from a process to itself. Now and then it holds one back until the sweep has
- * given up on its transaction, or sends a late copy. Faults of the network do that too, but too rarely.
+ * Carries the commands of transactions from a process to itself. Now and then it holds one back, and loses the
+ * node's heartbeats until the owners have given up on it, or sends a late copy. Faults do that too, but too rarely.
  */
-public final class UnreliableClient implements LocalClient {
+public final class UnreliableClient implements LocalClient, Transactions.Node {
     private static final double STALLED_SHARE = 0.003;
     private static final double COPIED_SHARE = 0.003;
 
     private final SimNode node;
     private final NodeProcess process;
     private final Randomness random;
+    private final BiConsumer<NodeId, Message> sender;
+    private int stalled;
 
-    public UnreliableClient(SimNode node, NodeProcess process, long runId) {
+    public UnreliableClient(SimNode node, NodeProcess process, long runId, BiConsumer<NodeId, Message> sender) {
+        this.sender = sender;
         this.node = node;
         this.process = process;
         this.random = node.cluster().random().fork("commands of " + node.id() + " in run " + runId);
@@ -39,7 +48,8 @@ public final class UnreliableClient implements LocalClient {
     public void put(PutCommand command, BiConsumer<PutOutcome, Now> then) {
         Consumer<Now> send = now -> process.put(command, outcome -> after(0, at -> then.accept(outcome, at)));
         if (random.chance(STALLED_SHARE)) {
-            after(Sweep.PATIENCE_MILLIS + random.below(600), send);
+            stalled++;
+            after(Sweep.PATIENCE_MILLIS + random.below(900), send.andThen(now -> stalled--));
         } else {
             send.accept(node.now());
         }
@@ -63,5 +73,28 @@ public final class UnreliableClient implements LocalClient {
     @Override
     public void list(ListCommand command, BiConsumer<ListOutcome, Now> then) {
         throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public ClusterView view() {
+        return process.view();
+    }
+
+    @Override
+    public Now now() {
+        return node.now();
+    }
+
+    @Override
+    public void send(NodeId to, TransactionMessage message) {
+        if ((stalled == 0 && node.cluster().tampering().sendsHeartbeats())
+                || message instanceof TransactionMessage.Overdue) {
+            sender.accept(to, message);
+        }
+    }
+
+    @Override
+    public void count(MetricEvent event) {
+        node.cluster().count(event, 1);
     }
 }

@@ -13,7 +13,7 @@ enum CostCase {
     DOCUMENTS(5, RequestCases::documents),
     RECORDS(10, RequestCases::records),
     LISTINGS(8, RequestCases::listings),
-    LARGEST_TRANSACTION(12, TransactionCases::largest),
+    LARGEST_TRANSACTION(10, TransactionCases::largest),
     TRANSACTION_RECOVERY(15, TransactionCases::recovery),
     TRANSACTION_OVER_LARGE_VALUES(12, TransactionCases::largeOldValues),
     TRANSACTIONS_ON_ONE_KEY(25, TransactionCases::oneHotKey),

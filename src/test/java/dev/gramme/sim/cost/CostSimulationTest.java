@@ -20,8 +20,6 @@ class CostSimulationTest {
     /** Known failures, which run only if they are named. */
     private static final Set<String> KNOWN_FAILURES = Set.of(
             "LARGE_VALUES",
-            "LARGEST_TRANSACTION",
-            "TRANSACTION_RECOVERY",
             "HISTORY_OF_ONE_KEY",
             "HISTORY_OF_DELETES",
             "STREAM_READER");

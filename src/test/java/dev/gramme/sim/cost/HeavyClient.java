@@ -140,9 +140,7 @@ final class HeavyClient {
                 .toList();
         Transaction transaction =
                 new Transaction(newName(), newName(), operations, RequestOptions.DEFAULT_TIMEOUT_MILLIS, 60_000);
-        node.process()
-                .transactions()
-                .run(transaction, node.process().view(), Catalogue.of(node.buckets()), node.now(), then);
+        node.process().transactions().run(transaction, Catalogue.of(node.buckets()), then);
     }
 
     /** A request counts as a kilobyte at least, for its headers and its key's bookkeeping. */

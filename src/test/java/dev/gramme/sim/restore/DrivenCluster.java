@@ -106,10 +106,7 @@ final class DrivenCluster {
 
     void begin(NodeProcess process, Transaction transaction, Consumer<Transaction.Outcome> answer) {
         SimNode node = cluster.node(process.node());
-        node.run(
-                process,
-                () -> process.transactions()
-                        .run(transaction, process.view(), Catalogue.of(node.buckets()), node.now(), answer));
+        node.run(process, () -> process.transactions().run(transaction, Catalogue.of(node.buckets()), answer));
     }
 
     /** Returns the value of a key; empty if it has none. */

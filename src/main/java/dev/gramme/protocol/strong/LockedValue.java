@@ -1,0 +1,48 @@
+package dev.gramme.protocol.strong;
+
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import dev.gramme.protocol.codec.StateCodec;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * A key's value as its lock shows it. A large value is left out unless it was asked for, so that a transaction can
+ * check its limits and reserve memory before any such value travels.
+ *
+ * @param version with an empty value if that is left out
+ * @param sizeBytes of the stored value; 0 if an older node has left it out, as those do with small values too
+ */
+public record LockedValue(Version version, int sizeBytes) {
+    public static final int MAX_UNASKED_BYTES = 8 << 10;
+
+    /** Older nodes ignore this metadata. */
+    private static final String SIZE = "size";
+
+    static Content encode(Version current, boolean isAsked) {
+        int size = current.content().value().size();
+        if (isAsked || size <= MAX_UNASKED_BYTES || current.content().tombstone()) {
+            return Content.value(StateCodec.encode(Register.alone(current)), "");
+        }
+        Version empty = new Version(current.dot(), current.time(), Content.value(Bytes.EMPTY, ""));
+        return new Content(
+                false,
+                StateCodec.encode(Register.alone(empty)),
+                "",
+                new TreeMap<>(Map.of(SIZE, Integer.toString(size))),
+                Bytes.EMPTY);
+    }
+
+    public static LockedValue decode(Content shown) {
+        Version version = Decision.versionOf(StateCodec.decode(shown.value()));
+        String size = shown.metadata().get(SIZE);
+        return new LockedValue(version, size == null ? version.content().value().size() : Integer.parseInt(size));
+    }
+
+    /** Also true for a value that is really empty. */
+    public boolean mayBeLeftOut() {
+        return !version.content().tombstone() && version.content().value().isEmpty();
+    }
+}

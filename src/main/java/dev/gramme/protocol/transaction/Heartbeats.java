@@ -1,0 +1,137 @@
+package dev.gramme.protocol.transaction;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.KeyLock;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.message.TransactionMessage;
+import dev.gramme.protocol.message.TransactionMessage.Attempt;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Knows which transactions some node is working on, and announces those of this node. A heartbeat only saves others
+ * the work: it grants no right, and lapses unless it is renewed.
+ */
+final class Heartbeats {
+    /** A coordinator's first announcement also waits this long, so most transactions end without one. */
+    private static final int RENEWAL_MILLIS = 300;
+
+    private static final int LAPSE_MILLIS = 1_500;
+
+    private record Heard(Map<Bytes, List<Attempt>> byTransaction, long lapseNanos) {}
+
+    private final NodeId self;
+    private final Transactions.Node node;
+    private final Set<Heartbeat> own = new LinkedHashSet<>();
+    private final Map<NodeId, Heard> heard = new TreeMap<>();
+    private List<Attempt> announced = List.of();
+    private long announceNanos = Long.MIN_VALUE;
+
+    Heartbeats(NodeId self, Transactions.Node node) {
+        this.self = self;
+        this.node = node;
+    }
+
+    /** Tells the other nodes about one piece of work, until it is stopped. */
+    final class Heartbeat {
+        private final Attempt attempt;
+        private final long quietUntilNanos;
+
+        private Heartbeat(Attempt attempt, int quietMillis) {
+            this.attempt = attempt;
+            this.quietUntilNanos = node.nanosIn(quietMillis);
+        }
+
+        void stop() {
+            own.remove(this);
+        }
+    }
+
+    /** Covers the record, and the locks of one attempt. Those of earlier attempts are left to recovery. */
+    Heartbeat forCoordinator(Bytes transaction, Dot attempt) {
+        return add(new Heartbeat(new Attempt(transaction, attempt), RENEWAL_MILLIS));
+    }
+
+    /** Covers the record and all locks. It is announced with the next tick, before the next owner's turn. */
+    Heartbeat forRecovery(Bytes transaction) {
+        announceNanos = Long.MIN_VALUE;
+        return add(new Heartbeat(new Attempt(transaction, null), 0));
+    }
+
+    private Heartbeat add(Heartbeat heartbeat) {
+        own.add(heartbeat);
+        return heartbeat;
+    }
+
+    boolean coverRecord(Bytes transaction) {
+        return cover(transaction, attempt -> true);
+    }
+
+    boolean cover(TransactionMessage.LockedKey locked) {
+        KeyLock lock = locked.lock();
+        return TransactionRecord.isAt(locked.key())
+                ? coverRecord(lock.transaction())
+                : cover(
+                        lock.transaction(),
+                        attempt -> attempt.dot() == null || lock.attempt().equals(attempt.dot()));
+    }
+
+    private boolean cover(Bytes transaction, Predicate<Attempt> counts) {
+        for (Heartbeat heartbeat : own) {
+            if (heartbeat.attempt.transaction().equals(transaction) && counts.test(heartbeat.attempt)) {
+                return true;
+            }
+        }
+        heard.values().removeIf(each -> node.hasPassed(each.lapseNanos));
+        return heard.values().stream()
+                .flatMap(each -> each.byTransaction.getOrDefault(transaction, List.of()).stream())
+                .anyMatch(counts);
+    }
+
+    void received(NodeId from, TransactionMessage.Working working) {
+        heard.put(
+                from,
+                new Heard(
+                        working.attempts().stream().collect(Collectors.groupingBy(Attempt::transaction)),
+                        node.nanosIn(LAPSE_MILLIS + node.view().sites().roundTripMillis())));
+    }
+
+    /** All members are told, because a client may repeat its request at any of them. */
+    void tick() {
+        if (!node.hasPassed(announceNanos)) {
+            return;
+        }
+        List<Attempt> attempts = own.stream()
+                .filter(heartbeat -> node.hasPassed(heartbeat.quietUntilNanos))
+                .map(heartbeat -> heartbeat.attempt)
+                .toList();
+        if (attempts.isEmpty() && announced.isEmpty()) {
+            return;
+        }
+        announced = attempts;
+        announceNanos = node.nanosIn(RENEWAL_MILLIS);
+        ClusterView view = node.view();
+        for (NodeId member : view.liveness().keySet()) {
+            if (!member.equals(self) && takesPart(member, view)) {
+                node.send(member, new TransactionMessage.Working(attempts));
+            }
+        }
+    }
+
+    /** An older node neither sends nor understands heartbeats. */
+    static boolean takesPart(NodeId member, ClusterView view) {
+        return view.mayAnswer(member) && view.understands(member, Formats.HEARTBEATS);
+    }
+
+    boolean isBusy() {
+        return !own.isEmpty() || !announced.isEmpty();
+    }
+}

@@ -1,0 +1,160 @@
+package dev.gramme.protocol.transaction;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Ballot;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Register;
+import dev.gramme.model.version.Version;
+import dev.gramme.protocol.core.InternalClient;
+import dev.gramme.protocol.strong.Decision;
+import dev.gramme.protocol.strong.LockedValue;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** The keys of a transaction: those that its present attempt has locked, their values, and the outcome. */
+final class LockedKeys {
+    private static final int MAX_LOCKS_AT_ONCE = 25;
+
+    /** The same before any size is known. */
+    private static final int FIRST_LOCKS = 4;
+
+    /** The owners read a value to lock its key, even if they do not send it. */
+    private static final int MAX_BYTES_AT_ONCE = 4 << 20;
+
+    /** The outcomes for the client, and the record that makes them true. */
+    record Result(List<PutOutcome> outcomes, TransactionRecord record) {}
+
+    private record Held(Dot lock, LockedValue value) {}
+
+    private final Transaction transaction;
+    private final Catalogue buckets;
+    private final NodeId self;
+    private final List<Transaction.Operation> inKeyOrder;
+
+    /** Always those of the first keys. */
+    private final Map<Key, Held> held = new LinkedHashMap<>();
+
+    LockedKeys(Transaction transaction, Catalogue buckets, NodeId self) {
+        this.transaction = transaction;
+        this.buckets = buckets;
+        this.self = self;
+        this.inKeyOrder = transaction.operations().stream()
+                .sorted(Comparator.comparing(Transaction.Operation::key))
+                .toList();
+    }
+
+    Transaction transaction() {
+        return transaction;
+    }
+
+    /** Returns the operations whose keys may be locked together next; empty if all are locked. */
+    List<Transaction.Operation> next() {
+        int largest = held.keySet().stream().mapToInt(this::oldBytes).reduce(1, Math::max);
+        int atOnce = held.isEmpty() ? FIRST_LOCKS : Math.clamp(MAX_BYTES_AT_ONCE / largest, 1, MAX_LOCKS_AT_ONCE);
+        return inKeyOrder.subList(held.size(), Math.min(inKeyOrder.size(), held.size() + atOnce));
+    }
+
+    void locked(Key key, PutOutcome.Written lock) {
+        held.put(key, new Held(lock.dot(), LockedValue.decode(Objects.requireNonNull(lock.shown()))));
+    }
+
+    /** Returns the keys whose values are needed, and have not come with their locks. */
+    List<Key> unread() {
+        return inKeyOrder.stream()
+                .filter(LockedKeys::needsValue)
+                .map(Transaction.Operation::key)
+                .filter(key -> heldAt(key).value.mayBeLeftOut())
+                .toList();
+    }
+
+    void read(Key key, Version version) {
+        held.put(
+                key,
+                new Held(
+                        heldAt(key).lock,
+                        new LockedValue(version, version.content().value().size())));
+    }
+
+    private Held heldAt(Key key) {
+        return Objects.requireNonNull(held.get(key));
+    }
+
+    static boolean needsValue(Transaction.Operation operation) {
+        return !(operation.command().action() instanceof Action.Put);
+    }
+
+    /** Returns the size of the key's stored value. */
+    int oldBytes(Key key) {
+        return held.containsKey(key) ? heldAt(key).value.sizeBytes() : Steps.UNKNOWN_BYTES;
+    }
+
+    /** Returns the size of the needed values among the locked keys, whether or not they have been read yet. */
+    long readBytes() {
+        return inKeyOrder.stream().mapToLong(this::readBytes).sum();
+    }
+
+    private long readBytes(Transaction.Operation operation) {
+        return needsValue(operation) && held.containsKey(operation.key()) ? oldBytes(operation.key()) : 0;
+    }
+
+    /** Estimates the memory for the values, as far as the locks have shown them. The record copies each new value. */
+    long memoryBytes() {
+        long written = inKeyOrder.stream()
+                .filter(Transaction.Operation::writes)
+                .mapToLong(operation ->
+                        InternalClient.sizeBytes(operation.command().action()) + readBytes(operation))
+                .sum();
+        long shown = (long) inKeyOrder.size() * LockedValue.MAX_UNASKED_BYTES;
+        return Math.max(shown, readBytes()) + 2 * Math.min(written, Transaction.MAX_BYTES);
+    }
+
+    /** Carries out each command on the value that its key has, as the key's proposer would. */
+    Result decide(Dot attempt) {
+        List<PutOutcome> outcomes = new ArrayList<>();
+        List<TransactionRecord.Release> writes = new ArrayList<>();
+        for (Transaction.Operation operation : transaction.operations()) {
+            Held key = heldAt(operation.key());
+            BucketProperties bucket = bucketOf(operation.key(), buckets);
+            // The proposer has decided that the value has not expired, so no time is given.
+            Decision decision = new Decision(Register.alone(key.value.version()), bucket, self, 0, key::lock, 0);
+            outcomes.add(decision.carryOut(operation.command()));
+            Content after = Decision.versionOf(decision.proposal(Ballot.NONE)).content();
+            writes.add(new TransactionRecord.Release(
+                    operation.key(), new Action.Release(key.lock, operation.writes() ? after : null)));
+        }
+        boolean commits = new Transaction.Decided(outcomes).isCommitted();
+        return new Result(
+                outcomes,
+                TransactionRecord.decided(
+                        transaction.digest(),
+                        attempt,
+                        transaction.mayBeRepeated() ? outcomes : List.of(),
+                        commits ? writes : List.of()));
+    }
+
+    /** The bucket of a table that was deleted meanwhile may be forgotten. */
+    static BucketProperties bucketOf(Key key, Catalogue buckets) {
+        return buckets.getOrDefault(key.bucket(), BucketProperties.defaults(key.bucket(), 1));
+    }
+
+    /** Returns the releases that drop all locks and write nothing. */
+    List<TransactionRecord.Release> drops() {
+        return held.entrySet().stream()
+                .map(each -> TransactionRecord.Release.withoutWrite(each.getKey(), each.getValue().lock))
+                .toList();
+    }
+
+    void forgetLocks() {
+        held.clear();
+    }
+}

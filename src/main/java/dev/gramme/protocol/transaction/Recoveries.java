@@ -1,0 +1,105 @@
+package dev.gramme.protocol.transaction;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.message.TransactionMessage;
+import dev.gramme.protocol.message.TransactionMessage.LockedKey;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Passes overdue locks to the owners of their transactions' records, who take turns at the {@link Recovery}. */
+final class Recoveries {
+    /** The {@link Sweep} reports further ones again. */
+    static final int MAX_TRANSACTIONS = 1_024;
+
+    /** The same for the locks in one message. */
+    private static final int MAX_LOCKS = 1_024;
+
+    /** Each owner waits this much longer than the one before it, whose heartbeat arrives meanwhile. */
+    private static final int TURN_MILLIS = 300;
+
+    private final NodeId self;
+    private final Transactions.Node node;
+    private final Heartbeats heartbeats;
+    private final Steps steps;
+
+    /** Apart from that of coordinators, who may be waiting for the very locks that recovery drops. */
+    private final ValueMemory memory = new ValueMemory();
+
+    private final Map<Bytes, Recovery> recoveries = new LinkedHashMap<>();
+    private final Map<NodeId, List<LockedKey>> unsent = new TreeMap<>();
+
+    Recoveries(NodeId self, Transactions.Node node, Heartbeats heartbeats, Steps steps) {
+        this.self = self;
+        this.node = node;
+        this.heartbeats = heartbeats;
+        this.steps = steps;
+    }
+
+    /** Takes a report of this node's sweep. */
+    void foundHere(LockedKey locked) {
+        List<NodeId> owners = ownersOfRecord(locked);
+        // Each owner of a record watches its own copy.
+        boolean isRecord = TransactionRecord.isAt(locked.key());
+        if (isRecord || owners.isEmpty() || owners.contains(self)) {
+            take(locked);
+        }
+        if (!isRecord && !heartbeats.cover(locked)) {
+            owners.stream().filter(owner -> !owner.equals(self)).forEach(owner -> pass(locked, owner));
+        }
+    }
+
+    private void pass(LockedKey locked, NodeId owner) {
+        List<LockedKey> locks = unsent.computeIfAbsent(owner, first -> new ArrayList<>());
+        if (locks.size() < MAX_LOCKS) {
+            locks.add(locked);
+        }
+    }
+
+    /** Settles the lock when this node's turn comes, unless another node is at work on it. */
+    void take(LockedKey locked) {
+        Bytes name = locked.lock().transaction();
+        recoveries.computeIfPresent(name, (same, earlier) -> earlier.isOver() ? null : earlier);
+        if (!recoveries.containsKey(name) && (recoveries.size() >= MAX_TRANSACTIONS || heartbeats.cover(locked))) {
+            return;
+        }
+        long ownersBefore = ownersOfRecord(locked).stream()
+                .takeWhile(owner -> !owner.equals(self))
+                .count();
+        recoveries
+                .computeIfAbsent(
+                        name,
+                        first -> new Recovery(name, node, heartbeats, steps, memory.emptyReservation(), this::advance))
+                .report(
+                        locked,
+                        ownersBefore * (TURN_MILLIS + node.view().sites().roundTripMillis()));
+    }
+
+    private List<NodeId> ownersOfRecord(LockedKey locked) {
+        ClusterView view = node.view();
+        int partition =
+                view.ring().partitionOf(TransactionRecord.keyOf(locked.lock().transaction()));
+        return view.topology().settled().owners(partition).stream()
+                .filter(owner -> Heartbeats.takesPart(owner, view))
+                .toList();
+    }
+
+    void tick() {
+        unsent.forEach((owner, locks) -> node.send(owner, new TransactionMessage.Overdue(locks)));
+        unsent.clear();
+        advance();
+    }
+
+    private void advance() {
+        recoveries.values().forEach(Recovery::advance);
+        recoveries.values().removeIf(Recovery::isOver);
+    }
+
+    boolean isBusy() {
+        return !recoveries.isEmpty() || !unsent.isEmpty();
+    }
+}

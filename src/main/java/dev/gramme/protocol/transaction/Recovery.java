@@ -1,0 +1,193 @@
+package dev.gramme.protocol.transaction;
+
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Dot;
+import dev.gramme.protocol.core.Backoff;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.message.TransactionMessage.LockedKey;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Settles the overdue locks and the record of one transaction. It keeps its progress from one try to the next. */
+final class Recovery {
+    private static final int FIRST_PAUSE_MILLIS = 500;
+    private static final int MAX_PAUSE_MILLIS = 8_000;
+
+    /** The {@link Sweep} repeats its reports each second. If they stop for this long, another node has succeeded. */
+    private static final int FORGET_MILLIS = 3_000;
+
+    private enum State {
+        /** For this node's turn, for the end of a pause, or for memory. */
+        WAITING,
+        WORKING,
+        OVER
+    }
+
+    private final Bytes name;
+    private final Key record;
+    private final Transactions.Node node;
+    private final Heartbeats heartbeats;
+    private final Steps steps;
+    private final ValueMemory.Reservation memory;
+    private final Runnable onMemoryFreed;
+    private final Backoff pauses = new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
+    private final Set<LockedKey> reported = new LinkedHashSet<>();
+
+    /** Used only for lookups. */
+    private final Set<Dot> released = new HashSet<>();
+
+    /** Those that were reported before the record was read. A later lock may belong to a later, live attempt. */
+    private List<LockedKey> judged = List.of();
+
+    private State state = State.WAITING;
+    private TransactionRecord.@Nullable Stored decided;
+    private Heartbeats.@Nullable Heartbeat heartbeat;
+    private long timeoutMillis = RequestOptions.DEFAULT_TIMEOUT_MILLIS;
+    private long forgetNanos;
+    private long beganNanos;
+
+    Recovery(
+            Bytes name,
+            Transactions.Node node,
+            Heartbeats heartbeats,
+            Steps steps,
+            ValueMemory.Reservation memory,
+            Runnable onMemoryFreed) {
+        this.name = name;
+        this.record = TransactionRecord.keyOf(name);
+        this.node = node;
+        this.heartbeats = heartbeats;
+        this.steps = steps.withTimeout(() -> timeoutMillis);
+        this.memory = memory;
+        this.onMemoryFreed = onMemoryFreed;
+    }
+
+    /** @param turnMillis how long to leave the transaction to the owners that come before this node */
+    void report(LockedKey locked, long turnMillis) {
+        if (!heartbeats.cover(locked) || state == State.WORKING) {
+            if (reported.isEmpty() && pauses.isDue(node.nanosIn(turnMillis))) {
+                pauses.pause(turnMillis, node.now().nanos());
+            }
+            reported.add(locked);
+            forgetNanos = node.nanosIn(FORGET_MILLIS);
+        }
+    }
+
+    boolean isOver() {
+        return state == State.OVER;
+    }
+
+    /** Begins the next try, if it is due and no other node is at work. */
+    void advance() {
+        if (state != State.WAITING) {
+            return;
+        }
+        reported.removeIf(heartbeats::cover);
+        if (!released.isEmpty() && heartbeats.coverRecord(name)) {
+            // The other node may fail too.
+            forgetNanos = node.nanosIn(FORGET_MILLIS);
+        }
+        if (node.hasPassed(forgetNanos)) {
+            forgetRecord();
+            state = State.OVER;
+        } else if (!reported.isEmpty()
+                && pauses.isDue(node.now().nanos())
+                && (decided != null || memory.tryResize(Transaction.MAX_BYTES))) {
+            begin();
+        }
+    }
+
+    private void begin() {
+        state = State.WORKING;
+        heartbeat = heartbeats.forRecovery(name);
+        beganNanos = node.now().nanos();
+        if (decided != null) {
+            finish(decided);
+        } else {
+            judged = List.copyOf(reported);
+            steps.read(record, this::found, this::failed);
+        }
+    }
+
+    private void found(TransactionRecord.@Nullable Stored stored) {
+        memory.tryResize(stored == null ? 0 : stored.record().valueBytes());
+        if (stored != null && stored.record().state() == TransactionRecord.State.DECIDED) {
+            node.count(MetricEvent.TRANSACTION_RECOVERED);
+            decided = stored;
+            finish(stored);
+        } else if (stored != null
+                && stored.record().state() == TransactionRecord.State.OPEN
+                && judged.stream().anyMatch(each -> each.lock().attempt().equals(stored.version()))) {
+            steps.abort(record, stored.version(), this::abortEnded);
+        } else {
+            dropLocks();
+        }
+        onMemoryFreed.run();
+    }
+
+    private void abortEnded(PutOutcome outcome) {
+        if (outcome instanceof PutOutcome.Written) {
+            node.count(MetricEvent.TRANSACTION_ABORTED);
+            dropLocks();
+        } else {
+            // The coordinator may have decided just now.
+            failed(outcome);
+        }
+    }
+
+    private void finish(TransactionRecord.Stored stored) {
+        steps.release(
+                stored,
+                released,
+                key -> Steps.UNKNOWN_BYTES,
+                () -> steps.end(stored, this::dropLocks, this::failed),
+                this::failed);
+    }
+
+    private void dropLocks() {
+        forgetRecord();
+        reported.removeIf(each -> released.contains(each.lock().dot()));
+        // The sweep reports a lock again if this fails, or if one owner has missed its release.
+        judged.forEach(reported::remove);
+        List<TransactionRecord.Release> drops = judged.stream()
+                .filter(each -> !TransactionRecord.isAt(each.key())
+                        && !released.contains(each.lock().dot()))
+                .map(each -> TransactionRecord.Release.withoutWrite(
+                        each.key(), each.lock().dot()))
+                .toList();
+        released.clear();
+        steps.drop(drops, key -> Steps.UNKNOWN_BYTES, this::succeeded, this::failed);
+    }
+
+    private void succeeded() {
+        Objects.requireNonNull(heartbeat).stop();
+        state = reported.isEmpty() ? State.OVER : State.WAITING;
+    }
+
+    private void failed(PutOutcome why) {
+        Objects.requireNonNull(heartbeat).stop();
+        state = State.WAITING;
+        long nowNanos = node.now().nanos();
+        pauses.failed(nowNanos);
+        forgetNanos = node.nanosIn(FORGET_MILLIS);
+        // The size of a record is unknown until it has arrived, so a try that ran out of time gets more.
+        timeoutMillis = Math.max(
+                RequestOptions.DEFAULT_TIMEOUT_MILLIS, 2 * (nowNanos - beganNanos) / EventContext.NANOS_PER_MILLI);
+        if (decided == null || memory.isScarce()) {
+            forgetRecord();
+        }
+    }
+
+    private void forgetRecord() {
+        decided = null;
+        memory.release();
+    }
+}

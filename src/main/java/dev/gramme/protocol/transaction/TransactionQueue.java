@@ -1,0 +1,182 @@
+package dev.gramme.protocol.transaction;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.core.EventContext;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/**
+ * Admission control for the transactions of one node. Few run at a time, so that those meet their deadlines under any
+ * load. The others wait here, where they cost nothing, and are refused if too little time would be left for them.
+ */
+final class TransactionQueue {
+    /** A transaction takes a slot for each key, and two for its record. */
+    static final int SLOTS = 192;
+
+    /** More would only wait for the key's lock, in slots that transactions on other keys could use. */
+    static final int MAX_RUNNING_PER_KEY = 4;
+
+    /** Leaves room at the node for transactions on other keys. */
+    static final int MAX_PER_KEY = 768;
+
+    /** Between sites, a transaction spends most of its time waiting for the network. */
+    private static final int SLOTS_PER_ROUND_TRIP_MILLI = 16;
+
+    /** The moving average of the duration covers about so many transactions. */
+    private static final int AVERAGED = 32;
+
+    /** A transaction as the queue sees it. */
+    interface Entry {
+        /** Returns whether it has got the memory that it needs to start. */
+        boolean tryReserve();
+
+        /** Must not answer before it returns. */
+        void start();
+
+        void refuse(String why);
+    }
+
+    private static final class Ticket {
+        final Entry entry;
+        final List<Key> keys;
+        final int slots;
+        final long timeoutNanos;
+        final long arrivedNanos;
+
+        /** The keys at which too many others are ahead of it. */
+        int busyKeys;
+
+        boolean isRunning;
+        long startedNanos;
+
+        Ticket(Entry entry, Transaction transaction, long nowNanos) {
+            this.entry = entry;
+            this.keys = transaction.operations().stream()
+                    .map(Transaction.Operation::key)
+                    .toList();
+            this.slots = Math.min(keys.size() + 2, SLOTS / 3);
+            this.timeoutNanos = transaction.timeoutMillis() * EventContext.NANOS_PER_MILLI;
+            this.arrivedNanos = nowNanos;
+        }
+    }
+
+    private final Transactions.Node node;
+    private final Map<Entry, Ticket> tickets = new LinkedHashMap<>();
+
+    /** The running and waiting transactions of each key, the oldest first. Used only for lookups. */
+    private final Map<Key, List<Ticket>> lines = new HashMap<>();
+
+    /** Those that wait only for slots or memory. */
+    private final Set<Ticket> ready = new LinkedHashSet<>();
+
+    private int readySlots;
+    private int usedSlots;
+    private long averageNanos;
+
+    TransactionQueue(Transactions.Node node) {
+        this.node = node;
+    }
+
+    /** Starts or refuses the entry, now or later. */
+    void add(Entry entry, Transaction transaction) {
+        Ticket ticket = new Ticket(entry, transaction, node.now().nanos());
+        long expectedWaitNanos = usedSlots < slots() ? 0 : averageNanos * readySlots / slots();
+        if (expectedWaitNanos > ticket.timeoutNanos / 4) {
+            entry.refuse("this node gets more transactions than it can run: try again later");
+            return;
+        }
+        for (Key key : ticket.keys) {
+            if (lines.getOrDefault(key, List.of()).size() >= MAX_PER_KEY) {
+                entry.refuse(MAX_PER_KEY + " transactions are waiting for " + key + ": spread them over several keys");
+                return;
+            }
+        }
+        tickets.put(entry, ticket);
+        for (Key key : ticket.keys) {
+            List<Ticket> line = lines.computeIfAbsent(key, first -> new ArrayList<>(2));
+            line.add(ticket);
+            ticket.busyKeys += line.size() > MAX_RUNNING_PER_KEY ? 1 : 0;
+        }
+        noteIfReady(ticket);
+        startReady();
+    }
+
+    /** Frees the slots of an entry that has answered its client. */
+    void answered(Entry entry) {
+        Ticket ticket = tickets.get(entry);
+        if (ticket != null) {
+            averageNanos += (node.now().nanos() - ticket.startedNanos - averageNanos) / AVERAGED;
+            usedSlots -= ticket.slots;
+            remove(ticket);
+            startReady();
+        }
+    }
+
+    void tick() {
+        long nowNanos = node.now().nanos();
+        List<Ticket> expired = tickets.values().stream()
+                .filter(ticket -> !ticket.isRunning && hasWaitedTooLong(ticket, nowNanos))
+                .toList();
+        for (Ticket ticket : expired) {
+            remove(ticket);
+            ticket.entry.refuse("the transaction has waited too long behind others at this node: try again later");
+        }
+        startReady();
+    }
+
+    /** A transaction needs a third of its timeout to run, and more if others have recently taken longer. */
+    private boolean hasWaitedTooLong(Ticket ticket, long nowNanos) {
+        long neededNanos = Math.clamp(2 * averageNanos, ticket.timeoutNanos / 3, ticket.timeoutNanos * 3 / 4);
+        return nowNanos - ticket.arrivedNanos > ticket.timeoutNanos - neededNanos;
+    }
+
+    private void startReady() {
+        for (Iterator<Ticket> waiting = ready.iterator(); waiting.hasNext() && usedSlots < slots(); ) {
+            Ticket ticket = waiting.next();
+            long nowNanos = node.now().nanos();
+            if (!hasWaitedTooLong(ticket, nowNanos) && ticket.entry.tryReserve()) {
+                waiting.remove();
+                readySlots -= ticket.slots;
+                usedSlots += ticket.slots;
+                ticket.isRunning = true;
+                ticket.startedNanos = nowNanos;
+                ticket.entry.start();
+            }
+        }
+    }
+
+    private int slots() {
+        return SLOTS + SLOTS_PER_ROUND_TRIP_MILLI * node.view().sites().roundTripMillis();
+    }
+
+    private void noteIfReady(Ticket ticket) {
+        if (ticket.busyKeys == 0) {
+            ready.add(ticket);
+            readySlots += ticket.slots;
+        }
+    }
+
+    private void remove(Ticket ticket) {
+        tickets.remove(ticket.entry);
+        readySlots -= ready.remove(ticket) ? ticket.slots : 0;
+        for (Key key : ticket.keys) {
+            List<Ticket> line = Objects.requireNonNull(lines.get(key));
+            int place = line.indexOf(ticket);
+            line.remove(place);
+            if (line.isEmpty()) {
+                lines.remove(key);
+            } else if (place < MAX_RUNNING_PER_KEY && line.size() >= MAX_RUNNING_PER_KEY) {
+                Ticket next = line.get(MAX_RUNNING_PER_KEY - 1);
+                next.busyKeys--;
+                noteIfReady(next);
+            }
+        }
+    }
+}

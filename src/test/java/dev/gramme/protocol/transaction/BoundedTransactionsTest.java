@@ -1,0 +1,203 @@
+package dev.gramme.protocol.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Terms;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Views;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.core.InternalClient;
+import dev.gramme.protocol.core.MetricEvent;
+import java.util.Collections;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class BoundedTransactionsTest {
+    private static final int LARGE = 1_000_000;
+
+    private final TransactionNodes nodes = new TransactionNodes();
+    private int names;
+    private long busyUntilMillis;
+
+    @Test
+    void a_lock_that_begins_just_before_the_deadline_is_not_cut_off() {
+        List<Transaction.Outcome> answer = nodes.run(1, transaction(TransactionNodes.ROUND_MILLIS + 1, puts(0, 2, 1)));
+        nodes.pass(100);
+        assertThat(answer).matches(BoundedTransactionsTest::isCommitted);
+    }
+
+    @Test
+    void a_slow_coordinator_answers_at_the_deadline_and_finishes_alone() {
+        nodes.delayMillis = command -> 10 + InternalClient.sizeBytes(command.action()) / 400;
+        Transaction large = transaction(5_000, puts(0, 3, LARGE));
+        List<Transaction.Outcome> answer = nodes.run(1, large);
+        nodes.pass(5_400);
+        assertThat(answer).singleElement().matches(outcome -> ((Transaction.Failed) outcome).mayHaveActed());
+
+        nodes.pass(4_000);
+        List<Transaction.Outcome> retry = nodes.run(2, large);
+        nodes.pass(5_000);
+        assertThat(retry).matches(BoundedTransactionsTest::isCommitted);
+        assertThat(nodes.unfinished()).isEmpty();
+        assertThat(releasesOf(0)).isOne();
+        assertThat(nodes.shownBytes).isLessThan(LARGE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {25, 3_000})
+    void the_locks_of_a_dead_coordinator_go_within_three_seconds(int lifeMillis) {
+        crashBeforeDecision(lifeMillis);
+        assertThat(nodes.unfinished()).hasSize(3);
+        nodes.pass(3_000);
+        assertThat(nodes.unfinished()).isEmpty();
+    }
+
+    @Test
+    void a_node_settles_its_own_locks_if_the_owners_of_the_record_are_older() {
+        SortedMap<NodeId, Integer> older = new TreeMap<>();
+        nodes.view.liveness().keySet().forEach(id -> older.put(id, Formats.TRANSACTIONS));
+        nodes.view = Views.of(nodes.view.topology(), nodes.view.liveness(), new TreeSet<>(), older, new TreeMap<>());
+        crashBeforeDecision(1_000);
+        nodes.pass(2_000);
+        assertThat(nodes.unfinished()).isEmpty();
+    }
+
+    private void crashBeforeDecision(int lifeMillis) {
+        nodes.delayMillis = command -> InternalClient.sizeBytes(command.action()) > 1_000 ? 4_000 : 10;
+        nodes.run(1, transaction(5_000, puts(0, 2, 1_000)));
+        nodes.pass(lifeMillis);
+        nodes.crash(1);
+    }
+
+    @Test
+    void only_one_owner_finishes_the_decision_of_a_dead_coordinator() {
+        nodes.delayMillis = command -> command.action() instanceof Action.Release ? 4_000 : 10;
+        nodes.run(1, transaction(5_000, puts(0, 4, LARGE)));
+        nodes.pass(100);
+        nodes.crash(1);
+        nodes.pass(20_000);
+        assertThat(nodes.unfinished()).isEmpty();
+        assertThat(nodes.events).containsOnlyOnce(MetricEvent.TRANSACTION_RECOVERED);
+    }
+
+    @Test
+    void while_one_key_is_unavailable_no_node_reads_the_record_or_releases_another_key_twice() {
+        nodes.fails = command ->
+                command.action() instanceof Action.Release && command.key().equals(key(1));
+        nodes.run(1, transaction(5_000, puts(0, 2, LARGE)));
+        nodes.pass(120_000);
+        assertThat(releasesOf(0)).as("the coordinator and three owners").isEqualTo(4);
+        assertThat(nodes.shownBytes).isLessThan(7 * LARGE);
+
+        nodes.fails = command -> false;
+        nodes.pass(10_000);
+        assertThat(nodes.unfinished()).isEmpty();
+    }
+
+    @Test
+    void large_values_are_read_only_if_they_are_within_the_limit() {
+        puts(0, 9, LARGE).forEach(put -> nodes.apply(put.command()));
+        List<Transaction.Operation> gets = IntStream.range(0, 9)
+                .mapToObj(i -> Transaction.Operation.get(key(i)))
+                .toList();
+        List<Transaction.Outcome> nine = nodes.run(1, transaction(5_000, gets));
+        nodes.pass(500);
+        assertThat(nine).singleElement().isInstanceOf(Transaction.TooLarge.class);
+        assertThat(nodes.shownBytes).isLessThan(LARGE);
+
+        List<Transaction.Outcome> eight = nodes.run(1, transaction(5_000, gets.subList(0, 8)));
+        nodes.pass(500);
+        assertThat(((Transaction.Decided) eight.getFirst()).outcomes())
+                .hasSize(8)
+                .allMatch(outcome ->
+                        ((PutOutcome.Written) outcome).shown().value().size() == LARGE);
+    }
+
+    @Test
+    void a_large_transaction_waits_for_memory_and_a_small_one_overtakes_it() {
+        List<List<Transaction.Outcome>> answers = Stream.of(
+                        puts(0, 6, LARGE), puts(6, 6, LARGE), puts(12, 6, LARGE), puts(18, 1, 1))
+                .map(puts -> nodes.run(1, transaction(5_000, puts)))
+                .toList();
+        assertThat(nodes.commands).extracting(open -> open.key().name().text()).containsExactly("t1", "t2", "t4");
+        nodes.pass(1_000);
+        assertThat(answers).allMatch(BoundedTransactionsTest::isCommitted);
+    }
+
+    @Test
+    void a_hot_key_causes_no_aborts_and_delays_no_other_key() {
+        List<List<Transaction.Outcome>> hot = IntStream.range(0, 600)
+                .mapToObj(i -> nodes.run(1, transaction(60_000, puts(0, 1, 1))))
+                .toList();
+        List<Transaction.Outcome> other = nodes.run(1, transaction(5_000, puts(1, 1, 1)));
+        nodes.pass(4 * TransactionNodes.ROUND_MILLIS);
+        assertThat(other).matches(BoundedTransactionsTest::isCommitted);
+        nodes.pass(30_000);
+        assertThat(hot).allMatch(BoundedTransactionsTest::isCommitted);
+        assertThat(nodes.events).doesNotContain(MetricEvent.TRANSACTION_ABORTED);
+    }
+
+    /** The store takes 2 ms for each of a transaction's five commands, one at a time: 100 transactions a second. */
+    @Test
+    void under_overload_every_transaction_that_starts_commits() {
+        nodes.delayMillis = command -> {
+            busyUntilMillis = Math.max(busyUntilMillis, nodes.millis()) + 2;
+            return busyUntilMillis - nodes.millis();
+        };
+        for (int i = 0; i < 5_000; i++) {
+            nodes.run(1 + i % 3, transaction(5_000, puts(i, 1, 1)));
+            nodes.pass(3);
+        }
+        assertThat(Collections.frequency(nodes.events, MetricEvent.TRANSACTION_COMMITTED))
+                .isGreaterThan(1_300);
+        nodes.pass(5_000);
+        assertThat(nodes.unfinished()).isEmpty();
+        assertThat(nodes.commands.size())
+                .isEqualTo(5 * Collections.frequency(nodes.events, MetricEvent.TRANSACTION_COMMITTED));
+    }
+
+    private long releasesOf(int key) {
+        return nodes.commands.stream()
+                .filter(command -> command.action() instanceof Action.Release
+                        && command.key().equals(key(key)))
+                .count();
+    }
+
+    private static boolean isCommitted(List<? extends Transaction.Outcome> answers) {
+        return answers.size() == 1
+                && answers.getFirst() instanceof Transaction.Decided decided
+                && decided.isCommitted();
+    }
+
+    private Transaction transaction(int timeoutMillis, List<Transaction.Operation> operations) {
+        Bytes name = Bytes.utf8("t" + ++names);
+        return new Transaction(name, name, operations, timeoutMillis, 60_000);
+    }
+
+    private static Key key(int number) {
+        return Key.of("bank", "k" + number);
+    }
+
+    private static List<Transaction.Operation> puts(int firstKey, int count, int sizeBytes) {
+        Content value = Content.value(Bytes.of(new byte[sizeBytes]), "").withIdempotencyKey(Bytes.utf8("put"));
+        return IntStream.range(firstKey, firstKey + count)
+                .mapToObj(i -> new PutCommand(key(i), CausalContext.EMPTY, 0, value, RequestOptions.DEFAULT))
+                .map(put -> new Transaction.Operation(put.withMode(Terms.NONE), true))
+                .toList();
+    }
+}
