@@ -19,7 +19,7 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.codec.MessageCodec;
-import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.core.InternalClient;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +41,7 @@ public final class TableAgreement {
     /** Each failed attempt means that another change of the table has succeeded. */
     private static final int MAX_ATTEMPTS = 32;
 
-    /** Port: the catalogue of this node. It calls back as a {@link LocalClient} does. */
+    /** Port: the catalogue of this node. It calls back as an {@link InternalClient} does. */
     public interface Node {
         Catalogue catalogue();
 
@@ -80,7 +80,7 @@ public final class TableAgreement {
     public record Failed(Failure failure, String detail, boolean mayHaveActed) implements Outcome {}
 
     private final Node node;
-    private final LocalClient client;
+    private final InternalClient client;
     private final String prefix;
     private final Key key;
     private final String id;
@@ -93,7 +93,7 @@ public final class TableAgreement {
      * @param id of this change and no other
      */
     public TableAgreement(
-            Node node, LocalClient client, String prefix, String id, Change change, Consumer<Outcome> done) {
+            Node node, InternalClient client, String prefix, String id, Change change, Consumer<Outcome> done) {
         this.node = node;
         this.client = client;
         this.prefix = prefix;
@@ -104,7 +104,7 @@ public final class TableAgreement {
     }
 
     /** Brings this node's catalogue up to date about the table in a bucket, if the outcome is {@link Agreed}. */
-    public static void refresh(Node node, LocalClient client, String bucket, Consumer<Outcome> done) {
+    public static void refresh(Node node, InternalClient client, String bucket, Consumer<Outcome> done) {
         new TableAgreement(node, client, TableBuckets.prefixOf(bucket), "", present -> null, done).begin();
     }
 

@@ -45,7 +45,7 @@ public final class InternalClient {
 
     /** Reads a key from a majority of its owners, whatever its bucket's default is. */
     public void getFromMajority(Key key, Ring ring, BiConsumer<GetOutcome, Now> then) {
-        int majority = ring.owners(ring.partitionOf(key)).size() / 2 + 1;
+        int majority = ring.majority();
         get(
                 new GetCommand(key, new RequestOptions(majority, 0, true, RequestOptions.DEFAULT_TIMEOUT_MILLIS, null)),
                 then);

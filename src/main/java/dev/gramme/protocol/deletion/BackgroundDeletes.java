@@ -10,6 +10,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.InternalClient;
 import dev.gramme.protocol.core.LocalClient;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,7 +42,7 @@ public final class BackgroundDeletes {
     private final NodeId self;
     private final int partitions;
     private final DeletionSettings settings;
-    private final LocalClient client;
+    private final InternalClient client;
     private final BackgroundBudget budget;
     private final DeleteRecords records;
     private final SortedMap<String, DeleteRun> runs = new TreeMap<>();
@@ -53,9 +54,9 @@ public final class BackgroundDeletes {
         this.self = self;
         this.partitions = partitions;
         this.settings = settings;
-        this.client = client;
+        this.client = new InternalClient(client);
         this.budget = budget;
-        this.records = new DeleteRecords(client, settings.requestMillis());
+        this.records = new DeleteRecords(this.client, settings.requestMillis());
     }
 
     /** Begins to look for deletes that this node must carry on. */

@@ -16,7 +16,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.ReplacedWrites;
 import dev.gramme.model.version.Version;
-import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.core.InternalClient;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -53,10 +53,10 @@ final class DeleteRecords {
     private static final int DONE_SECONDS =
             (int) TimeUnit.MILLISECONDS.toSeconds(ReplacedWrites.REPLACED_WINDOW_MILLIS);
 
-    private final LocalClient client;
+    private final InternalClient client;
     private final RequestOptions options;
 
-    DeleteRecords(LocalClient client, int requestMillis) {
+    DeleteRecords(InternalClient client, int requestMillis) {
         this.client = client;
         this.options = RequestOptions.DEFAULT.withTimeoutMillis(requestMillis).withTtlSeconds(TimeToLive.UNLIMITED);
     }

@@ -20,7 +20,7 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.BackgroundBudget;
-import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.core.InternalClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +43,7 @@ final class DeleteRun {
     private final NodeId self;
     private final int partitions;
     private final DeletionSettings settings;
-    private final LocalClient client;
+    private final InternalClient client;
     private final DeleteRecords records;
     private final BackgroundBudget budget;
     private BackgroundDelete delete;
@@ -57,7 +57,7 @@ final class DeleteRun {
             NodeId self,
             int partitions,
             DeletionSettings settings,
-            LocalClient client,
+            InternalClient client,
             DeleteRecords records,
             BackgroundBudget budget,
             BackgroundDelete delete) {

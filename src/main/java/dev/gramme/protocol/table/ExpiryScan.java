@@ -23,7 +23,7 @@ import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.catalogue.TableAgreement;
-import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.core.InternalClient;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -44,7 +44,7 @@ final class ExpiryScan {
     private final String id;
     private final TableAgreement.Node node;
     private final Supplier<ClusterView> view;
-    private final LocalClient client;
+    private final InternalClient client;
     private final LongConsumer done;
     private final List<Integer> partitions;
     private final Iterator<BucketProperties> buckets;
@@ -60,7 +60,7 @@ final class ExpiryScan {
             String id,
             TableAgreement.Node node,
             Supplier<ClusterView> view,
-            LocalClient client,
+            InternalClient client,
             LongConsumer done) {
         this.id = id;
         this.node = node;

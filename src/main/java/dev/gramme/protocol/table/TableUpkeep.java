@@ -7,6 +7,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.core.InternalClient;
 import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
 import java.util.Iterator;
@@ -31,7 +32,7 @@ public final class TableUpkeep {
     private final NodeId self;
     private final TableAgreement.Node node;
     private final Supplier<ClusterView> view;
-    private final LocalClient client;
+    private final InternalClient client;
     private final DeletedTables deletedTables;
     private final long runId;
 
@@ -53,7 +54,7 @@ public final class TableUpkeep {
         this.runId = runId;
         this.node = node;
         this.view = view;
-        this.client = client;
+        this.client = new InternalClient(client);
         this.deletedTables = new DeletedTables(node, view, deletes);
     }
 

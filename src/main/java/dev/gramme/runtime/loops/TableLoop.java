@@ -4,6 +4,7 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.core.InternalClient;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
@@ -59,8 +60,8 @@ public final class TableLoop {
             }
         };
         String id = UUID.randomUUID().toString();
-        Uni<TableAgreement.Outcome> outcome =
-                LoopRequest.ask(done -> loop.run(new TableAgreement(node, loop, prefix, id, guarded, done)::begin));
+        Uni<TableAgreement.Outcome> outcome = LoopRequest.ask(
+                done -> loop.run(new TableAgreement(node, new InternalClient(loop), prefix, id, guarded, done)::begin));
         return outcome.invoke(() -> {
             if (refusal.get() instanceof RuntimeException refused) {
                 throw refused;

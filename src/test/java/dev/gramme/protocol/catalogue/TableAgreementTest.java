@@ -12,6 +12,7 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Now;
+import dev.gramme.protocol.core.InternalClient;
 import dev.gramme.protocol.core.LocalClient;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,8 +68,8 @@ class TableAgreementTest {
         BesideOlderMember node = new BesideOlderMember();
         List<TableAgreement.Outcome> outcomes = new ArrayList<>();
 
-        new TableAgreement(node, node, PREFIX, "create", present -> table, outcomes::add).begin();
-        new TableAgreement(node, node, PREFIX, "delete", present -> null, outcomes::add).begin();
+        new TableAgreement(node, new InternalClient(node), PREFIX, "create", present -> table, outcomes::add).begin();
+        new TableAgreement(node, new InternalClient(node), PREFIX, "delete", present -> null, outcomes::add).begin();
 
         assertThat(outcomes)
                 .containsExactly(new TableAgreement.Refused(OBJECTION), new TableAgreement.Agreed(null, null));

@@ -11,6 +11,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Now;
 import dev.gramme.protocol.catalogue.TableAgreement;
+import dev.gramme.protocol.core.InternalClient;
 import dev.gramme.protocol.core.LocalClient;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.sim.NodeProcess;
@@ -33,7 +34,7 @@ public class TablesOfProcess implements TableAgreement.Node, LocalClient {
 
     public void change(String table, String id, TableAgreement.Change change, Consumer<TableAgreement.Outcome> done) {
         LocalClient client = node.cluster().tampering().tables(this);
-        new TableAgreement(this, client, TableBuckets.prefix(table), id, change, done).begin();
+        new TableAgreement(this, new InternalClient(client), TableBuckets.prefix(table), id, change, done).begin();
     }
 
     @Override
