@@ -12,26 +12,26 @@ import java.util.stream.IntStream;
 final class TransactionCases {
     private TransactionCases() {}
 
-    private static List<PutCommand> largestWrites(HeavyClient client) {
-        return IntStream.range(0, 20)
+    private static List<PutCommand> writes(HeavyClient client, int count) {
+        return IntStream.range(0, count)
                 .mapToObj(i -> client.put(client.key(i), client.value(400_000)))
                 .toList();
     }
 
-    static void largest(CostSimulation run) {
+    static void largeWrites(CostSimulation run, int count) {
         HeavyClient client = new HeavyClient(run, HeavyClient.bucket(ConflictPolicy.STRONG));
         run.measureFromHere();
         client.run(
                 1,
                 1,
-                (number, ended) -> client.transact(run.first(), largestWrites(client), outcome -> ended.accept(true)));
+                (number, ended) -> client.transact(run.first(), writes(client, count), outcome -> ended.accept(true)));
     }
 
     /** The coordinator crashes as soon as two owners have stored its decision. */
     static void recovery(CostSimulation run) {
         HeavyClient client = new HeavyClient(run, HeavyClient.bucket(ConflictPolicy.STRONG));
         run.measureFromHere();
-        client.transact(run.last(), largestWrites(client), outcome -> {});
+        client.transact(run.last(), writes(client, 20), outcome -> {});
         run.await(
                 "the commit",
                 () -> run.cluster.metricEvents().getOrDefault(MetricEvent.TRANSACTION_COMMIT_STORED, 0L) >= 2);

@@ -41,6 +41,7 @@ class MutantsTest {
             Map.entry(Mutant.KEEPS_ACTOR_AFTER_DROP, 3L),
             Map.entry(Mutant.LETS_INCOMPLETE_OWNERS_VOTE, 14L),
             Map.entry(Mutant.READS_WITHOUT_DECIDING, 3L),
+            Map.entry(Mutant.COMMITS_WITHOUT_CONDITION, 2L),
             Map.entry(Mutant.IGNORES_CONTRADICTIONS, 15L),
             Map.entry(Mutant.NEVER_CHECKS_ENTRIES, 13L),
             Map.entry(Mutant.OVERWRITES_INSTEAD_OF_MERGING, 3L),
