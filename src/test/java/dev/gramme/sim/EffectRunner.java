@@ -145,7 +145,8 @@ final class EffectRunner {
         }
         if (send.to().equals(node.id())) {
             boolean isOfStreams = send.message() instanceof ShardMessage
-                    || (send.message() instanceof Message.ReplicaPutReply
+                    || ((send.message() instanceof Message.ReplicaPutReply
+                                    || send.message() instanceof Message.Progress)
                             && Catalogue.of(node.buckets()).hasAny(Catalogue.Kind.STREAMED));
             if (!(send.message() instanceof IndexRequest || send.message() instanceof IndexReply || isOfStreams)) {
                 throw new IllegalStateException(node.id() + " sends to itself: " + send.message());

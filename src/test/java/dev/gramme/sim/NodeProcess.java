@@ -320,7 +320,7 @@ public final class NodeProcess {
                 cluster.acknowledgements().requested(from, node.id(), put);
             }
         }
-        if (message instanceof ShardMessage.Flush) {
+        if (message instanceof ShardMessage.Flush || message instanceof ShardMessage.Pace) {
             for (int loop = 0; loop < planes.size(); loop++) {
                 post(loop, new Event.Received(from, message));
             }

@@ -130,6 +130,12 @@ public sealed interface Action {
     /**
      * Drops the unsent changes of a strong key up to this one. Without one, the outcome shows the oldest changes: see
      * {@link dev.gramme.protocol.core.UnsentChanges}.
+     *
+     * @param maxBytes of the changes to show, even if that leaves none; 0 for the answer of version 0.4
      */
-    record Trim(@Nullable Dot last) implements Repeatable {}
+    record Trim(@Nullable Dot last, int maxBytes) implements Repeatable {
+        public Trim(@Nullable Dot last) {
+            this(last, 0);
+        }
+    }
 }

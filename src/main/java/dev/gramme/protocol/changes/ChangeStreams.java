@@ -128,6 +128,8 @@ public final class ChangeStreams {
                     barrier.answered(from, flushed);
                 }
             }
+            case ShardMessage.Pace pace ->
+                throw new IllegalArgumentException("only a data plane handles this message: " + pace);
             case ShardMessage.Flush flush ->
                 throw new IllegalArgumentException("only a data plane handles this message: " + flush);
         }
@@ -143,7 +145,7 @@ public final class ChangeStreams {
             answer.accept(false);
         } else {
             notices += count;
-            publisher.changed(from, changed.keys(), answer.andThen(answered -> notices -= count));
+            publisher.changed(from, changed, answer.andThen(answered -> notices -= count));
         }
     }
 

@@ -10,18 +10,16 @@ import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.changes.WaitingKeys.Waiting;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.core.ValueChange;
+import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +38,9 @@ final class Publisher {
     private static final int HELD_MILLIS = 5;
     private static final int PAGE_SECONDS = Page.KEPT_SECONDS + Page.GRACE_SECONDS;
 
-    /** A history takes two rounds for each key, so only one page may wait there. */
+    /** Well below the time for which owners wait for an answer. */
+    private static final long REPORT_NANOS = 500 * EventContext.NANOS_PER_MILLI;
+
     private static final int MAX_WAITING_KEYS = 8 * Page.MAX_ENTRIES;
 
     /**
@@ -54,6 +54,7 @@ final class Publisher {
     private final Shard shard;
     private final boolean isHistory;
     private final Requests requests;
+    private final Backpressure backpressure;
     private final WaitingKeys waiting = new WaitingKeys();
     private final SortedSet<NodeId> watchers = new TreeSet<>();
 
@@ -73,7 +74,17 @@ final class Publisher {
 
     private long lastPublished;
     private long beganNanos;
+    private long reportedNanos;
     private boolean isRunning;
+
+    /** Whether the page in progress has left changes for the next one. */
+    private boolean isPageFull;
+
+    /** Whether several keys compete for its room. A single busy key holds back its own writers. */
+    private boolean isContended;
+
+    /** How many entries the page in progress has added to the shard. */
+    private int published;
 
     /** Whether the page in progress is the last one. */
     private boolean isClosing;
@@ -82,16 +93,18 @@ final class Publisher {
         this.shard = shard;
         this.isHistory = isHistory;
         this.requests = requests;
+        this.backpressure = new Backpressure(shard, requests.node);
+        this.reportedNanos = requests.nowNanos();
     }
 
-    /** Whether further keys would wait so long that their owners send them again. */
+    /** Whether further keys must stay in the outboxes of their owners. */
     boolean isFull() {
-        return waiting.size() >= (isHistory ? Page.MAX_ENTRIES : MAX_WAITING_KEYS);
+        return waiting.size() >= MAX_WAITING_KEYS;
     }
 
     /** @param answer is told once whether all keys are in pages */
-    void changed(NodeId from, List<Key> keys, Consumer<Boolean> answer) {
-        waiting.add(from, keys, answer, requests.nowNanos());
+    void changed(NodeId from, ShardMessage.Changed changed, Consumer<Boolean> answer) {
+        waiting.add(from, changed.keys(), answer, () -> reportProgress(from, changed.id()), requests.nowNanos());
         if (!isRunning) {
             next();
         }
@@ -117,7 +130,16 @@ final class Publisher {
         }
     }
 
+    private void reportProgress(NodeId owner, long id) {
+        if (requests.node.view().understands(owner, Formats.FRAGMENTS)) {
+            requests.node.send(owner, new Message.Progress(id));
+        }
+    }
+
     private void next() {
+        isPageFull = false;
+        isContended = false;
+        published = 0;
         isRunning = waiting.size() > 0 || !closers.isEmpty();
         beganNanos = requests.nowNanos();
         taken = waiting.take(requests.node.view(), beganNanos);
@@ -210,44 +232,22 @@ final class Publisher {
             }
             return;
         }
-        List<Page.Entry> entries = new ArrayList<>();
-        if (!isHistory) {
-            taken.forEach(each -> entries.add(new Page.Entry(each.key, null)));
-            publish(before, entries);
-            return;
+        if (isHistory) {
+            new PageFill(taken, requests, page -> filled(before, page)).goOn();
+        } else {
+            publish(
+                    before,
+                    taken.stream().map(each -> new Page.Entry(each.key, null)).toList());
         }
-        List<Waiting> asked = taken;
-        List<Waiting> unfinished = new ArrayList<>();
-        Requests.forEach(
-                asked.size(),
-                0,
-                (i, ended) -> requests.trim(
-                        asked.get(i).key,
-                        new Action.Trim(null),
-                        outcome -> ended.accept(addChanges(asked.get(i), outcome, entries, unfinished))),
-                begun -> {
-                    unfinished.addAll(asked.subList(begun, asked.size()));
-                    taken = new ArrayList<>(asked);
-                    taken.removeAll(unfinished);
-                    unfinished.forEach(waiting::putBack);
-                    publish(before, entries);
-                });
     }
 
-    /** Adds those unsent changes of a key for which the page has room, and returns the size of all that were shown. */
-    private static int addChanges(Waiting key, PutOutcome outcome, List<Page.Entry> entries, List<Waiting> unfinished) {
-        if (!(outcome instanceof PutOutcome.Written written && written.shown() instanceof Content shown)) {
-            key.end(false);
-            return 0;
-        }
-        UnsentChanges.Oldest oldest = UnsentChanges.Oldest.decode(shown.value());
-        boolean hasRoom = entries.stream().mapToInt(Page.Entry::sizeBytes).sum() < Page.MAX_BYTES;
-        int count = hasRoom ? Math.min(oldest.changes().size(), Page.MAX_ENTRIES - entries.size()) : 0;
-        oldest.changes().subList(0, count).forEach(change -> entries.add(new Page.Entry(key.key, change)));
-        if (count < oldest.changes().size() || !oldest.areAll()) {
-            unfinished.add(key);
-        }
-        return shown.value().size();
+    private void filled(Settled before, PageFill.Result page) {
+        taken = page.finished();
+        page.unfinished().forEach(waiting::putBack);
+        page.unread().reversed().forEach(waiting::putBackFirst);
+        isContended = !page.unread().isEmpty() || page.unfinished().size() > 1;
+        isPageFull = isContended || !page.unfinished().isEmpty();
+        publish(before, page.entries());
     }
 
     private void publish(Settled before, List<Page.Entry> entries) {
@@ -292,6 +292,7 @@ final class Publisher {
         requests.put(shard.head(), page.encode(), seconds, Terms.replacing(before.dot), outcome -> {
             if (outcome instanceof PutOutcome.Written written) {
                 lastPublished = page.number();
+                published = entries.size();
                 watchers.forEach(watcher -> requests.node.send(watcher, new ShardMessage.Published(shard)));
                 watchers.clear();
                 reminded.clear();
@@ -330,7 +331,16 @@ final class Publisher {
                 closers.remove().accept(isPublished);
             }
         }
-        long leftMillis = PAGE_MILLIS - (requests.nowNanos() - beganNanos) / EventContext.NANOS_PER_MILLI;
-        requests.after(leftMillis > 0 && waiting.size() < Page.MAX_ENTRIES ? (int) leftMillis : 1, this::next);
+        long nowNanos = requests.nowNanos();
+        long pageMillis = (nowNanos - beganNanos) / EventContext.NANOS_PER_MILLI;
+        if (isHistory) {
+            backpressure.pageEnded(published, isContended, pageMillis, waiting);
+        }
+        if (waiting.delayNanos(nowNanos) >= REPORT_NANOS && nowNanos - reportedNanos >= REPORT_NANOS) {
+            reportedNanos = nowNanos;
+            waiting.reportProgress();
+        }
+        boolean mayPause = pageMillis < PAGE_MILLIS && !isPageFull && waiting.size() < Page.MAX_ENTRIES;
+        requests.after(mayPause ? (int) (PAGE_MILLIS - pageMillis) : 1, this::next);
     }
 }

@@ -3,15 +3,18 @@ package dev.gramme.protocol.changes;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.UnsentChanges;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The changed keys that wait for a page of one shard, and the owners that wait for the publisher's answer. */
 final class WaitingKeys {
@@ -24,9 +27,11 @@ final class WaitingKeys {
     /** The notices of one message, which has one answer. */
     private static final class Batch {
         private final Consumer<Boolean> answer;
+        private final Runnable progress;
         private int left;
 
-        Batch(int size, Consumer<Boolean> answer) {
+        Batch(int size, Consumer<Boolean> answer, Runnable progress) {
+            this.progress = progress;
             this.left = size;
             this.answer = answer;
         }
@@ -38,6 +43,13 @@ final class WaitingKeys {
         private final long sinceNanos;
         private final Set<NodeId> senders = new HashSet<>();
         private final List<Batch> batches = new ArrayList<>();
+
+        /** The changes that the last read of a history's key has left; null if they are not known. */
+        UnsentChanges.@Nullable Rest rest;
+
+        /** The newest change at the first read after all notices. Later ones have notices of their own. */
+        @Nullable
+        Dot lastNoticed;
 
         private Waiting(Key key, long sinceNanos) {
             this.key = key;
@@ -58,15 +70,19 @@ final class WaitingKeys {
         }
     }
 
-    private final Map<Key, Waiting> all = new LinkedHashMap<>();
+    private final SequencedMap<Key, Waiting> all = new LinkedHashMap<>();
 
-    /** @param answer is told once whether all keys are in pages */
-    void add(NodeId from, List<Key> keys, Consumer<Boolean> answer, long nowNanos) {
-        Batch batch = new Batch(keys.size(), answer);
+    /**
+     * @param answer is told once whether all keys are in pages
+     * @param progress tells the sender to keep waiting
+     */
+    void add(NodeId from, List<Key> keys, Consumer<Boolean> answer, Runnable progress, long nowNanos) {
+        Batch batch = new Batch(keys.size(), answer, progress);
         for (Key key : keys) {
             Waiting waiting = all.computeIfAbsent(key, first -> new Waiting(key, nowNanos));
             waiting.senders.add(from);
             waiting.batches.add(batch);
+            waiting.lastNoticed = null;
         }
     }
 
@@ -75,7 +91,28 @@ final class WaitingKeys {
         Waiting newer = all.put(taken.key, taken);
         if (newer != null) {
             taken.batches.addAll(newer.batches);
+            taken.lastNoticed = null;
         }
+    }
+
+    /** Lets a key that has not had its turn come first in the next page. */
+    void putBackFirst(Waiting taken) {
+        putBack(taken);
+        all.putFirst(taken.key, taken);
+    }
+
+    /** How long the next key has waited; 0 if there is none. */
+    long delayNanos(long nowNanos) {
+        return all.isEmpty() ? 0 : nowNanos - all.firstEntry().getValue().sinceNanos;
+    }
+
+    /** Keeps the owners from sending their notices again. */
+    void reportProgress() {
+        all.values().stream()
+                .flatMap(waiting -> waiting.batches.stream())
+                .distinct()
+                .filter(batch -> batch.left > 0)
+                .forEach(batch -> batch.progress.run());
     }
 
     int size() {

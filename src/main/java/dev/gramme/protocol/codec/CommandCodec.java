@@ -36,6 +36,7 @@ public final class CommandCodec {
     private static final int LOCK = 5;
     private static final int RELEASE = 6;
     private static final int TRIM = 7;
+    private static final int SIZED_TRIM = 8;
 
     private static final int WRITTEN = 0;
     private static final int FAILED = 1;
@@ -110,7 +111,7 @@ public final class CommandCodec {
                     case Action.Restore restore -> RESTORE;
                     case Action.Lock lock -> LOCK;
                     case Action.Release release -> RELEASE;
-                    case Action.Trim trim -> TRIM;
+                    case Action.Trim trim -> trim.maxBytes() == 0 ? TRIM : SIZED_TRIM;
                 };
                 StrongCodec.writeTags(out.flag(false).flag(true).count(kind), terms.match());
                 StrongCodec.writeTags(out, terms.noneMatch());
@@ -124,6 +125,9 @@ public final class CommandCodec {
                 } else if (command.action() instanceof Action.Trim trim) {
                     out.flag(trim.last() != null);
                     Optional.ofNullable(trim.last()).ifPresent(last -> writeDot(out, last));
+                    if (kind == SIZED_TRIM) {
+                        out.count(trim.maxBytes());
+                    }
                 }
             }
         }
@@ -151,7 +155,9 @@ public final class CommandCodec {
             mode = new WriteMode.AfterRead(StateCodec.read(in), fence);
         }
         if (format >= Formats.STRONG_BUCKETS && in.flag("whether the bucket is strong")) {
-            int kind = in.count("kind of command", format >= Formats.TRANSACTIONS ? TRIM : READ);
+            int lastKind =
+                    format >= Formats.PACED_HISTORIES ? SIZED_TRIM : format >= Formats.TRANSACTIONS ? TRIM : READ;
+            int kind = in.count("kind of command", lastKind);
             Terms.Tags match = StrongCodec.readTags(in);
             Terms.Tags noneMatch = StrongCodec.readTags(in);
             mode = new Terms(kind == WRITE_AND_SHOW || (kind == LOCK && in.flag("shown")), match, noneMatch);
@@ -171,7 +177,10 @@ public final class CommandCodec {
             }
             case LOCK -> new Action.Lock(in.bytes("transaction"), readDot(in), in.flag("whether a lock waits"));
             case RELEASE -> new Action.Release(readDot(in), in.flag("whether a release writes") ? content : null);
-            case TRIM -> new Action.Trim(in.flag("whether changes are dropped") ? readDot(in) : null);
+            case TRIM, SIZED_TRIM ->
+                new Action.Trim(
+                        in.flag("whether changes are dropped") ? readDot(in) : null,
+                        kind == TRIM ? 0 : in.count("bytes of changes", Integer.MAX_VALUE));
             default -> actionOf(content);
         };
     }

@@ -81,6 +81,9 @@ public final class Formats {
     /** An Accept that has only the difference from the previous state. */
     public static final int DELTAS = 15;
 
+    /** Reads of unsent changes with a limit in bytes, and the message by which a publisher slows writers down. */
+    public static final int PACED_HISTORIES = 15;
+
     /** Fragments of large messages, and reports of progress. */
     public static final int FRAGMENTS = 15;
 

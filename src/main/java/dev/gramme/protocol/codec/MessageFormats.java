@@ -61,6 +61,7 @@ final class MessageFormats {
             case Message.Replies m -> ofBundle(m.all());
             case IndexRequest m -> Formats.INDEXES;
             case IndexReply m -> Formats.INDEXES;
+            case ShardMessage.Pace m -> Formats.PACED_HISTORIES;
             case ShardMessage.Flush m -> Formats.FLUSHES;
             case ShardMessage.Flushed m -> Formats.FLUSHES;
             case ShardMessage m -> Formats.CHANGES;
@@ -185,7 +186,7 @@ final class MessageFormats {
             case Action.Read read -> Formats.STRONG_BUCKETS;
             case Action.Restore restore -> Formats.RESTORES;
             case Action.Lock lock -> Formats.TRANSACTIONS;
-            case Action.Trim trim -> Formats.CHANGES;
+            case Action.Trim trim -> trim.maxBytes() == 0 ? Formats.CHANGES : Formats.PACED_HISTORIES;
             case Action.Release release -> Formats.TRANSACTIONS;
         };
         int ofMode = switch (put.mode()) {

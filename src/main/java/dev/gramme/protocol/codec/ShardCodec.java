@@ -15,6 +15,7 @@ final class ShardCodec {
     private static final int PUBLISHED = 2;
     private static final int FLUSH = 3;
     private static final int FLUSHED = 4;
+    private static final int PACE = 5;
 
     private ShardCodec() {}
 
@@ -26,6 +27,7 @@ final class ShardCodec {
                 FieldCodec.writeKeys(out.u8(CHANGED).varint(changed.id()), changed.keys());
             case ShardMessage.Watch watch -> out.u8(WATCH).varint(watch.page());
             case ShardMessage.Published published -> out.u8(PUBLISHED);
+            case ShardMessage.Pace pace -> out.u8(PACE).count(pace.published()).count(pace.millis());
             case ShardMessage.Flush flush -> out.u8(FLUSH).int64(flush.id()).varint(flush.ring());
             case ShardMessage.Flushed flushed ->
                 out.u8(FLUSHED)
@@ -46,7 +48,7 @@ final class ShardCodec {
 
     static ShardMessage read(ByteReader in) {
         Shard shard = new Shard(in.text("bucket"), in.int64("a stream"), in.count("a shard", ChangeStream.MAX_SHARDS));
-        return switch (in.count("the kind of a message about a shard", FLUSHED)) {
+        return switch (in.count("the kind of a message about a shard", PACE)) {
             case CHANGED -> new ShardMessage.Changed(MessageCodec.readId(in), shard, FieldCodec.readKeys(in));
             case WATCH -> new ShardMessage.Watch(shard, in.varint("a page"));
             case FLUSH -> new ShardMessage.Flush(in.int64("an id"), shard, in.varint("a ring"));
@@ -57,6 +59,9 @@ final class ShardCodec {
                         in.count("a loop", Integer.MAX_VALUE),
                         in.count("loops", Integer.MAX_VALUE),
                         in.flag("complete"));
+            case PACE ->
+                new ShardMessage.Pace(
+                        shard, in.count("changes", Integer.MAX_VALUE), in.count("a duration", Integer.MAX_VALUE));
             default -> new ShardMessage.Published(shard);
         };
     }

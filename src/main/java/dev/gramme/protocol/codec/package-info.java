@@ -71,7 +71,8 @@
  *       time for each bucket, and the whole catalogue. Local quorums, the locks and commands of transactions, and the
  *       messages and properties of change streams are in this format too, and so are the transport's GMAC tags.
  *   <li><b>Format 15</b> adds GMAC tags under short-lived subkeys. It also marks internal purges; older members take
- *       part in them as in any other.
+ *       part in them as in any other. Accepts can be deltas, and a publisher limits its reads and paces writers; older
+ *       members get whole states, and are not paced.
  * </ul>
  */
 @NullMarked

@@ -20,6 +20,7 @@ import dev.gramme.protocol.coordinator.put.SharedVersions;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.LocalReplica;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ShardMessage;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -237,5 +238,10 @@ public final class Coordinator {
     /** Whether a request on {@code partition} is in progress that began under an older fence. */
     public boolean hasOlderRequests(int partition, long fence) {
         return operations.isAnyOlderThan(partition, fence);
+    }
+
+    /** See {@link Proposer#pace}. */
+    public void pace(ShardMessage.Pace pace, EventContext event) {
+        context.proposer().pace(pace, event, context);
     }
 }

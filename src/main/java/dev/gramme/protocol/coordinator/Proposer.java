@@ -3,6 +3,7 @@ package dev.gramme.protocol.coordinator;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.message.ShardMessage;
 import org.jspecify.annotations.Nullable;
 
 /** Port: carries out requests on the keys of strong buckets. The package {@code strong} implements it. */
@@ -34,4 +35,7 @@ public interface Proposer {
 
     /** Returns the refusal for a key of this partition when too many of its owners are down. */
     PutOutcome.Failed noMajority(int partition, EventContext event);
+
+    /** Slows down the writes of a history whose publisher is behind. */
+    void pace(ShardMessage.Pace pace, EventContext event, CoordinatorContext context);
 }

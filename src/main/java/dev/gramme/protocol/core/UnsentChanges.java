@@ -13,6 +13,7 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.CommandCodec;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +36,16 @@ public final class UnsentChanges {
     public static final PutOutcome FULL = new PutOutcome.Failed(
             Failure.OVERLOADED, "the key has 4 MiB of changes that its history has not published yet: try again soon");
 
-    /** A publisher is shown changes until they have this size. */
+    public static final PutOutcome BEHIND = new PutOutcome.Failed(
+            Failure.OVERLOADED, "the bucket is written faster than its history is published: try again soon");
+
+    /** Changes of this size nearly fill a page, which also has their new versions. */
+    private static final int CROWDED_BYTES = 384 << 10;
+
+    /** If a change stays unsent for longer, its stream has stalled, and waiting for it would be in vain. */
+    private static final int STALLED_MILLIS = 5_000;
+
+    /** A publisher that names no limit is shown changes until they have this size. */
     private static final int SHOWN_BYTES = 256 << 10;
 
     private static final Dot AFTER_END = new Dot(1, 1);
@@ -44,23 +54,52 @@ public final class UnsentChanges {
      * The oldest unsent changes of a key.
      *
      * @param areAll whether no others follow
+     * @param rest null if they are all, or if the read had no limit
      */
-    public record Oldest(List<ValueChange> changes, boolean areAll) {
+    public record Oldest(
+            List<ValueChange> changes,
+            boolean areAll,
+            @Nullable Rest rest) {
+        private static final int SOME = 0;
+        private static final int ALL = 1;
+        private static final int WITH_REST = 2;
+
         public Bytes encode() {
-            ByteWriter out = new ByteWriter(256).flag(areAll);
+            ByteWriter out = new ByteWriter(256);
+            if (rest == null) {
+                out.count(areAll ? ALL : SOME);
+            } else {
+                CommandCodec.writeDot(out.count(WITH_REST).count(rest.nextBytes).count(rest.bytes), rest.newest);
+            }
             changes.forEach(change -> change.write(out));
             return out.toBytes();
         }
 
         public static Oldest decode(Bytes bytes) {
             ByteReader in = new ByteReader(bytes);
-            Oldest oldest = new Oldest(new ArrayList<>(), in.flag("all changes"));
+            int kind = in.count("the kind of changes", WITH_REST);
+            Rest rest = kind == WITH_REST
+                    ? new Rest(
+                            in.count("a size", Integer.MAX_VALUE),
+                            in.count("a size", Integer.MAX_VALUE),
+                            CommandCodec.readDot(in))
+                    : null;
+            Oldest oldest = new Oldest(new ArrayList<>(), kind == ALL, rest);
             while (in.remaining() > 0) {
                 oldest.changes.add(ValueChange.read(in));
             }
             return oldest;
         }
     }
+
+    /**
+     * The changes that a read had no room for.
+     *
+     * @param nextBytes the size of the first one
+     * @param bytes the size of all
+     * @param newest the id of the last one
+     */
+    public record Rest(int nextBytes, int bytes, Dot newest) {}
 
     /** 0 if the bucket has no history. */
     private final long stream;
@@ -122,6 +161,17 @@ public final class UnsentChanges {
         return change != null && !change.id().equals(AFTER_END);
     }
 
+    /** Whether a refusal comes from a history, so that another proposer would not help. */
+    public static boolean isBackpressure(PutOutcome outcome) {
+        return outcome.equals(FULL) || outcome.equals(BEHIND);
+    }
+
+    /** Whether a write had better wait for the next trim. */
+    public boolean isCrowded(Version current, long wallMillis) {
+        return (changes.size() >= CROWDED_BYTES || isFull(current))
+                && Math.abs(wallMillis - ValueChange.readWallMillis(reader())) < STALLED_MILLIS;
+    }
+
     public boolean isFull(Version current) {
         return changes.size() > 0 && changes.size() + current.content().value().size() >= MAX_BYTES;
     }
@@ -151,18 +201,35 @@ public final class UnsentChanges {
         }
     }
 
-    public Oldest oldest(Version current) {
-        List<ValueChange> shown = new ArrayList<>();
+    /** @param maxBytes see {@link dev.gramme.model.request.Action.Trim} */
+    public Oldest oldest(Version current, int maxBytes) {
+        List<ValueChange> all = publishable(current);
+        int count = 0;
+        long bytes = 0;
+        while (count < all.size()
+                && (maxBytes == 0 ? bytes < SHOWN_BYTES : bytes + all.get(count).sizeBytes() <= maxBytes)) {
+            bytes += all.get(count++).sizeBytes();
+        }
+        List<ValueChange> others = all.subList(count, all.size());
+        Rest rest = maxBytes == 0 || others.isEmpty()
+                ? null
+                : new Rest(
+                        others.getFirst().sizeBytes(),
+                        others.stream().mapToInt(ValueChange::sizeBytes).sum(),
+                        others.getLast().id());
+        return new Oldest(List.copyOf(all.subList(0, count)), others.isEmpty(), rest);
+    }
+
+    private List<ValueChange> publishable(Version current) {
+        List<ValueChange> all = new ArrayList<>();
         ByteReader in = reader();
         ValueChange next = in.remaining() == 0 ? null : ValueChange.readWithoutAfter(in);
-        for (int bytes = 0;
-                next != null && isPublishable(next) && bytes < SHOWN_BYTES;
-                bytes += shown.getLast().sizeBytes()) {
+        while (next != null && isPublishable(next)) {
             ValueChange change = next;
             next = in.remaining() == 0 ? null : ValueChange.readWithoutAfter(in);
-            shown.add(change.leadingTo(next == null ? current : next.before()));
+            all.add(change.leadingTo(next == null ? current : next.before()));
         }
-        return new Oldest(shown, !isPublishable(next));
+        return all;
     }
 
     private ByteReader reader() {

@@ -41,6 +41,12 @@ public record ValueChange(Dot id, long wallMillis, boolean isExpiry, Version bef
         return new ValueChange(id, wallMillis, isExpiry, before, before);
     }
 
+    /** Reads a change only as far as its time. */
+    static long readWallMillis(ByteReader in) {
+        CommandCodec.readDot(in);
+        return in.int64("the time of a change");
+    }
+
     private static Version readVersion(ByteReader in) {
         return StateCodec.read(in).siblings().getFirst();
     }

@@ -3,7 +3,10 @@ package dev.gramme.protocol.message;
 import dev.gramme.model.ring.Key;
 import java.util.List;
 
-/** A message about a shard of a stream. Planes handle only {@link Flush}. A node sends these to itself too. */
+/**
+ * A message about a shard of a stream. Planes handle only {@link Flush} and {@link Pace}. A node sends these to itself
+ * too.
+ */
 public sealed interface ShardMessage extends Message {
     Shard shard();
 
@@ -32,4 +35,12 @@ public sealed interface ShardMessage extends Message {
      * @param isComplete false if it may have lost notices, or knows of owners that were not asked
      */
     record Flushed(long id, Shard shard, int loop, int loops, boolean isComplete) implements ShardMessage {}
+
+    /**
+     * Tells each data plane that the publisher of a history is behind.
+     *
+     * @param published how many changes its last page had
+     * @param millis for how long writers are slowed down, unless another message follows; 0 to end that
+     */
+    record Pace(Shard shard, int published, int millis) implements ShardMessage {}
 }

@@ -67,6 +67,7 @@ record DataMessageHandler(
             case Message.TransferRequest request -> handoffs.transferSource().handle(from, request, context);
             case PurgeRequest request -> purge.handle(from, request, context);
             case IndexRequest request -> indexes.asked(from, request, context);
+            case ShardMessage.Pace pace -> coordinator.pace(pace, context);
             case ShardMessage.Flush flush -> notices.flush(from, flush, context);
             case ShardMessage about -> throw misrouted(about);
             case Message.Control control -> throw misrouted(control);

@@ -123,7 +123,7 @@ public final class DataPlane {
         this.coordinator = new Coordinator(
                 coordinatorLimits,
                 replica,
-                new LocalProposer(acceptor),
+                new LocalProposer(acceptor, loop, settings.loops()),
                 view.topology().epoch());
         int partitions = view.topology().settled().partitions();
         QuarantinePlanner quarantine =

@@ -122,7 +122,7 @@ public final class Decision {
                 lock != null ? LOCKED : unsent.isFull(current) ? UnsentChanges.FULL : restore(restore);
             case Action.Lock asked -> lock(asked, ((Terms) command.mode()).isShown());
             case Action.Release release -> release(release, command.requestTime());
-            case Action.Trim trim -> trim(trim.last());
+            case Action.Trim trim -> trim(trim);
         };
     }
 
@@ -169,12 +169,17 @@ public final class Decision {
         return written(current, false);
     }
 
-    private PutOutcome trim(@Nullable Dot last) {
-        if (last != null) {
+    /** See {@link UnsentChanges#isCrowded}. */
+    boolean isCrowded() {
+        return unsent.isCrowded(current, wallMillis);
+    }
+
+    private PutOutcome trim(Action.Trim trim) {
+        if (trim.last() instanceof Dot last) {
             unsent.trim(last);
             return written(current, false);
         }
-        return withResult(unsent.oldest(current).encode());
+        return withResult(unsent.oldest(current, trim.maxBytes()).encode());
     }
 
     private PutOutcome restore(Action.Restore restore) {
@@ -383,6 +388,11 @@ public final class Decision {
     /** Returns the outcome of a read that has found more than half of the owners with this state. */
     public static PutOutcome found(VersionSet settled, NodeId reader, int votes) {
         return written(versionOf(settled), true, reader, votes);
+    }
+
+    /** Returns the outcome of such a read of the unsent changes. */
+    static PutOutcome found(UnsentChanges.Oldest oldest, NodeId reader, int votes) {
+        return written(new Version(OUTDATED, 0, Content.value(oldest.encode(), "")), true, reader, votes);
     }
 
     private PutOutcome written(Version version, boolean isShown) {

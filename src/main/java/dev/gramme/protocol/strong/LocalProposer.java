@@ -3,6 +3,7 @@ package dev.gramme.protocol.strong;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
@@ -15,6 +16,7 @@ import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.ShardMessage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,16 +32,18 @@ import org.jspecify.annotations.Nullable;
 public final class LocalProposer implements Proposer {
     private final Acceptor acceptor;
     private final LaggingOwners laggingOwners;
+    private final PacedWrites pacedWrites;
     private final VoteLatency voteLatency = new VoteLatency();
 
     /** Used only for lookups. */
     private final Map<Key, Round> rounds = new HashMap<>();
 
-    /** The commands that wait for the lock of a key. They count as operations, which bounds them. */
+    /** The commands that wait for a release or a trim. They count as operations, which bounds them. */
     private final Map<Key, List<StrongWrite>> parked = new HashMap<>();
 
     /** @param acceptor of the same loop: a proposer always votes itself before it asks others */
-    public LocalProposer(Acceptor acceptor) {
+    public LocalProposer(Acceptor acceptor, int loop, int loops) {
+        this.pacedWrites = new PacedWrites(this, loop, loops);
         this.acceptor = acceptor;
         this.laggingOwners = new LaggingOwners(acceptor);
     }
@@ -59,17 +63,32 @@ public final class LocalProposer implements Proposer {
     @Override
     public void get(
             GetRequest.Requester requester, GetCommand command, EventContext event, CoordinatorContext context) {
-        StrongRead.start(requester, command, acceptor, event, context);
+        StrongRead.start(requester, command, this, event, context);
     }
 
     @Override
     public boolean look(PutRequest read, EventContext event, CoordinatorContext context) {
         // The read shares the next round, if there is one.
-        return !rounds.containsKey(read.key()) && StrongRead.look(read, acceptor, event, context);
+        return !rounds.containsKey(read.key()) && StrongRead.look(read, this, event, context);
     }
 
     @Override
     public PutOutcome.@Nullable Failed propose(
+            PutRequest request, boolean mayHaveActed, EventContext event, CoordinatorContext context) {
+        boolean readsChanges =
+                ((PutCommand) request.write()).action() instanceof Action.Trim trim && trim.last() == null;
+        return readsChanges && look(request, event, context)
+                ? null
+                : proposeInRound(request, mayHaveActed, event, context);
+    }
+
+    @Override
+    public void pace(ShardMessage.Pace pace, EventContext event, CoordinatorContext context) {
+        pacedWrites.pace(pace, event, context);
+    }
+
+    /** As {@link #propose}, but without trying a read first. */
+    PutOutcome.@Nullable Failed proposeInRound(
             PutRequest request, boolean mayHaveActed, EventContext event, CoordinatorContext context) {
         PutOutcome.Failed refusal = context.operations().isFull()
                 ? Admission.overloaded(event)
@@ -80,8 +99,11 @@ public final class LocalProposer implements Proposer {
         StrongWrite write = new StrongWrite(request, mayHaveActed, this, event, context);
         context.operations().add(write);
         context.operations().stepped(write);
+        if (pacedWrites.takes(write, event)) {
+            return null;
+        }
         List<StrongWrite> writes = new ArrayList<>(List.of(write));
-        if (write.command().action() instanceof Action.Release) {
+        if (write.freesKey()) {
             writes.addAll(unpark(request.key()));
         }
         enqueue(request.key(), writes, event, context);
@@ -109,7 +131,7 @@ public final class LocalProposer implements Proposer {
         return writes;
     }
 
-    /** Commands that met the lock while its release was in flight go on with the next tick. */
+    /** Commands that began to wait while a release or a trim was in flight go on with the next tick. */
     void released(Key key, EventContext event) {
         List<StrongWrite> writes = parked.get(key);
         if (writes != null) {

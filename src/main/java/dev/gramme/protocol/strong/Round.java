@@ -174,7 +174,15 @@ final class Round extends Operation {
                 acceptor::mint,
                 event.now().wallMillis());
         while (outcomes.size() < Math.min(writes.size(), MAX_COMMANDS) && !decision.isFull()) {
-            outcomes.add(writes.get(outcomes.size()).carryOut(decision, event));
+            StrongWrite next = writes.get(outcomes.size());
+            if (decision.isCrowded() && next.awaitsTrim(event)) {
+                writes.remove(outcomes.size());
+            } else {
+                outcomes.add(next.carryOut(decision, event));
+            }
+        }
+        if (endIfUnwanted(event)) {
+            return;
         }
         List<StrongWrite> taken = List.copyOf(writes.subList(0, outcomes.size()));
         VersionSet proposal = decision.proposal(ballot);

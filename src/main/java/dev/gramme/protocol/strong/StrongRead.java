@@ -22,6 +22,7 @@ import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.coordinator.ReplyTarget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Vote;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.Nullable;
 final class StrongRead extends Operation {
 
     private final PutRequest request;
+    private final LocalProposer proposer;
     private final Acceptor acceptor;
     private final CoordinatorContext context;
     private final Majority majority;
@@ -51,15 +53,20 @@ final class StrongRead extends Operation {
     private final long beganNanos;
     private final long giveUpNanos;
     private VersionSet own = VersionSet.EMPTY;
+
+    /** Null unless a publisher reads the unsent changes. */
+    private UnsentChanges.@Nullable Oldest changes;
+
     private long ownDigest;
     private long hedgeNanos;
     private boolean over;
 
-    private StrongRead(PutRequest request, Acceptor acceptor, EventContext event, CoordinatorContext context) {
+    private StrongRead(PutRequest request, LocalProposer proposer, EventContext event, CoordinatorContext context) {
         super(request.partition(), event);
         ClusterView view = event.cluster().view();
         this.request = request;
-        this.acceptor = acceptor;
+        this.proposer = proposer;
+        this.acceptor = proposer.acceptor();
         this.context = context;
         this.majority = Majority.of(view, partition);
         this.candidates = ReplicaSelector.replicas(view.forReads(partition), context.self(), true, context.latency());
@@ -83,27 +90,27 @@ final class StrongRead extends Operation {
     static void start(
             GetRequest.Requester requester,
             GetCommand command,
-            Acceptor acceptor,
+            LocalProposer proposer,
             EventContext event,
             CoordinatorContext context) {
         event.out().count(MetricEvent.GET_COORDINATED);
         PutCommand read = new PutCommand(
                 command.key(), CausalContext.EMPTY, 0, new Action.Read(), command.options(), 0, Terms.NONE);
         PutRequest request = PutRequest.of(new ReplyTarget.Reader(requester), read, event);
-        if (!look(request, acceptor, event, context)) {
+        if (!look(request, proposer, event, context)) {
             Coordinator.put(request, event, context);
         }
     }
 
     /** Returns whether this node has begun to look. It does so only if it could propose, with a full disk too. */
-    static boolean look(PutRequest request, Acceptor acceptor, EventContext event, CoordinatorContext context) {
+    static boolean look(PutRequest request, LocalProposer proposer, EventContext event, CoordinatorContext context) {
         ClusterView view = event.cluster().view();
         if (context.operations().isFull()
                 || !view.isCurrent()
                 || !view.topology().settled().owns(context.self(), request.partition())) {
             return false;
         }
-        StrongRead read = new StrongRead(request, acceptor, event, context);
+        StrongRead read = new StrongRead(request, proposer, event, context);
         if (!read.lookHere(event)) {
             return false;
         }
@@ -126,6 +133,9 @@ final class StrongRead extends Operation {
             return false;
         }
         ownDigest = StateDigest.of(own);
+        if (((PutCommand) request.write()).action() instanceof Action.Trim trim && !findChanges(trim, event)) {
+            return false;
+        }
         Long token = cast.token();
         if (token == null) {
             agreeing.add(self);
@@ -136,6 +146,23 @@ final class StrongRead extends Operation {
                 context.operations().stepped(this);
             });
         }
+        return true;
+    }
+
+    /**
+     * Returns false if the read needs a round. The answer ends the notices of all owners, so none of them may hold a
+     * later proposal. Only the leader knows that: a rival's would show as a promise, but its own next step would not.
+     */
+    private boolean findChanges(Action.Trim trim, EventContext event) {
+        UnsentChanges unsent =
+                new UnsentChanges(own, event.cluster().bucket(request.key().bucket()));
+        // The encoding differs if a stream has begun or ended since, which the owners must agree on.
+        if (!acceptor.leads(own) || !unsent.encode().equals(Register.of(own).changes())) {
+            return false;
+        }
+        changes = unsent.oldest(Decision.versionOf(own), trim.maxBytes());
+        // A publisher reads many keys at once, and reserves memory only for the changes that it is shown.
+        own = VersionSet.EMPTY;
         return true;
     }
 
@@ -158,7 +185,11 @@ final class StrongRead extends Operation {
             settle(event);
         } else if (agreeing.contains(context.self()) && majority.isReachedBy(agreeing::contains)) {
             over = true;
-            request.answer(Decision.found(own, context.self(), agreeing.size()), event);
+            request.answer(
+                    changes == null
+                            ? Decision.found(own, context.self(), agreeing.size())
+                            : Decision.found(changes, context.self(), agreeing.size()),
+                    event);
         }
     }
 
@@ -181,7 +212,7 @@ final class StrongRead extends Operation {
         if (request.replyTarget() instanceof ReplyTarget.Reader) {
             Coordinator.put(request, event, context);
         } else {
-            PutOutcome.Failed refusal = context.proposer().propose(request, false, event, context);
+            PutOutcome.Failed refusal = proposer.proposeInRound(request, false, event, context);
             if (refusal != null) {
                 request.answer(refusal, event);
             }

@@ -17,16 +17,20 @@ import dev.gramme.protocol.core.MetricEvent;
  * round exchanges the messages with the owners.
  */
 final class StrongWrite extends Operation {
+    /** A write that has waited for a history must still be fresh. */
+    private static final long MAX_HISTORY_WAIT_MILLIS = Proposer.FRESH_MILLIS - 1_000;
+
     private final PutRequest request;
     private final PutCommand command;
     private final CoordinatorContext context;
     private final LocalProposer proposer;
     private final long lateNanos;
+    private final long waitsForHistoryUntilNanos;
 
     /** A lock waits for another one only until then, so that its sender does not turn to a second proposer. */
     private final long patientUntilNanos;
 
-    /** When to try again, if the command waits for a lock. Its release may go to another proposer. */
+    /** When to try again, if the command is parked. The release or trim may go to another proposer. */
     private long retryNanos = NEVER;
 
     /** No progress is reported earlier, so most commands need no report. */
@@ -52,6 +56,8 @@ final class StrongWrite extends Operation {
         this.proposer = proposer;
         this.lateNanos = event.nanosIn(Proposer.FRESH_MILLIS);
         this.patientUntilNanos = event.nanosIn(waitMillis());
+        this.waitsForHistoryUntilNanos = Math.min(
+                event.nanosIn(MAX_HISTORY_WAIT_MILLIS), event.nanos() + (request.deadlineNanos() - event.nanos()) / 2);
         this.reportNanos = patientUntilNanos;
     }
 
@@ -71,6 +77,39 @@ final class StrongWrite extends Operation {
 
     private boolean waitsForLock(EventContext event) {
         return !(command.action() instanceof Action.Lock lock) || (lock.waits() && event.nanos() < patientUntilNanos);
+    }
+
+    private void park(EventContext event) {
+        proposer.park(this);
+        retryAt(event.nanosIn(waitMillis()));
+    }
+
+    /** Whether parked commands may go on after this one. */
+    boolean freesKey() {
+        return command.action() instanceof Action.Release
+                || (command.action() instanceof Action.Trim trim && trim.last() != null);
+    }
+
+    /** Whether the command may add to a history. A transaction counts with its lock: its release must not wait. */
+    boolean addsChange() {
+        Action action = command.action();
+        return !(action instanceof Action.Repeatable)
+                || action instanceof Action.Lock
+                || action instanceof Action.Restore;
+    }
+
+    boolean mayWaitForHistory(EventContext event) {
+        return event.nanos() < waitsForHistoryUntilNanos;
+    }
+
+    /** Parks the command until its key is trimmed, if it can wait. Returns whether it does. */
+    boolean awaitsTrim(EventContext event) {
+        if (!addsChange() || !mayWaitForHistory(event)) {
+            return false;
+        }
+        park(event);
+        reportProgress(event);
+        return true;
     }
 
     PutCommand command() {
@@ -110,7 +149,7 @@ final class StrongWrite extends Operation {
      * Answers the client, unless its deadline has done so. Only the owners' own refusal is certain after a proposal.
      */
     void answer(PutOutcome outcome, EventContext event) {
-        if (command.action() instanceof Action.Release) {
+        if (freesKey()) {
             proposer.released(command.key(), event);
         }
         if (answered) {
@@ -121,8 +160,7 @@ final class StrongWrite extends Operation {
                 event.out().count(MetricEvent.LOCK_AWAITED);
             }
             hasMetLock = true;
-            proposer.park(this);
-            retryAt(event.nanosIn(waitMillis()));
+            park(event);
             return;
         }
         answered = true;

@@ -31,6 +31,7 @@ public record MessageRouter(
             case IndexRequest request ->
                 request.byLoop(loops::numberOf)
                         .forEach((loop, part) -> loops.all().get(loop).offer(new Event.Received(from, part)));
+            case ShardMessage.Pace pace -> loops.all().forEach(loop -> loop.offer(new Event.Received(from, pace)));
             case ShardMessage.Flush flush -> loops.all().forEach(loop -> loop.offer(new Event.Received(from, flush)));
             case ShardMessage about -> changes.received(from, about);
             case TransactionMessage about -> transactions.received(from, about);

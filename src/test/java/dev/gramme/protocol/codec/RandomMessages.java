@@ -106,7 +106,10 @@ final class RandomMessages {
             case 1 -> new ShardMessage.Watch(shard, number());
             case 2 -> new ShardMessage.Flush(random.nextLong(), shard, number());
             case 3 -> new ShardMessage.Flushed(random.nextLong(), shard, random.nextInt(8), 8, random.nextBoolean());
-            default -> new ShardMessage.Published(shard);
+            default ->
+                random.nextBoolean()
+                        ? new ShardMessage.Published(shard)
+                        : new ShardMessage.Pace(shard, random.nextInt(1_000), random.nextInt(5_000));
         };
     }
 

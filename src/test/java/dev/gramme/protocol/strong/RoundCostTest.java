@@ -3,7 +3,10 @@ package dev.gramme.protocol.strong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -14,8 +17,11 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.UnsentChanges;
+import dev.gramme.protocol.message.ShardMessage;
 import dev.gramme.protocol.message.Vote;
 import dev.gramme.protocol.message.VoteRequest;
 import dev.gramme.protocol.node.MiniCluster;
@@ -135,5 +141,58 @@ class RoundCostTest {
         long request = write("b");
         cluster.pass(TIMEOUT_MILLIS + 50);
         written(request);
+    }
+
+    private void enableHistory() {
+        cluster.bucket(new BucketProperties(KEY.bucket(), ConflictPolicy.STRONG, 2, 2, 2)
+                .withStream(new ChangeStream(true, 1, 5)));
+        cluster.lost = flight -> flight.message() instanceof ShardMessage;
+    }
+
+    private UnsentChanges.Oldest unsent(int maxBytes) {
+        return UnsentChanges.Oldest.decode(
+                run(new Action.Trim(null, maxBytes)).shown().value());
+    }
+
+    @Test
+    void a_read_of_unsent_changes_keeps_its_limit_and_stores_nothing() {
+        enableHistory();
+        write("b");
+        write("c");
+        VersionSet before = cluster.held(owners.getFirst(), KEY);
+        UnsentChanges.Oldest none = unsent(1_000);
+        assertThat(none.changes()).isEmpty();
+        assertThat(unsent(none.rest().nextBytes()).changes()).hasSize(1);
+        assertThat(unsent(none.rest().bytes()).changes()).hasSize(2);
+        assertEquals(before, cluster.held(owners.getFirst(), KEY));
+    }
+
+    @Test
+    void only_the_leader_reads_unsent_changes_without_a_round() {
+        enableHistory();
+        write("b");
+        cluster.down(owners.getFirst());
+        long prepared = cluster.count(MetricEvent.STRONG_PREPARED);
+        unsent(1_000);
+        assertEquals(prepared + 1, cluster.count(MetricEvent.STRONG_PREPARED));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void the_writes_of_a_crowded_key_wait_for_a_trim_but_not_for_a_stalled_stream(boolean isTrimmed) {
+        enableHistory();
+        for (int i = 0; i < 8; i++) {
+            written(write("b"));
+        }
+        long waiting = write("c");
+        cluster.pass(2 * TIMEOUT_MILLIS);
+        assertNull(cluster.puts.get(waiting));
+        if (isTrimmed) {
+            run(new Action.Trim(unsent(1).rest().newest()));
+        } else {
+            cluster.pass(RequestOptions.DEFAULT_TIMEOUT_MILLIS / 2);
+        }
+        written(waiting);
+        assertEquals(0, cluster.count(MetricEvent.PUT_FORWARD_RETRIED));
     }
 }

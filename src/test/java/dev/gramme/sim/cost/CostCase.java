@@ -19,6 +19,7 @@ enum CostCase {
     TRANSACTION_OVER_LARGE_VALUES(12, TransactionCases::largeOldValues),
     TRANSACTIONS_ON_ONE_KEY(25, TransactionCases::oneHotKey),
     HISTORY_OF_ONE_KEY(25, StreamCases::oneBusyKey),
+    HISTORY_UNDER_OVERLOAD(12, StreamCases::overload),
     HISTORY_OF_DELETES(15, StreamCases::deletes),
     STREAM_READER(8, StreamCases::reader),
     HINTS(4, BackgroundCases::hints),

@@ -134,9 +134,13 @@ final class CostSimulation {
     }
 
     void await(String what, BooleanSupplier isDone) {
+        await(what, MAX_WAIT_SECONDS, isDone);
+    }
+
+    void await(String what, int maxSeconds, BooleanSupplier isDone) {
         for (int millis = 0; !isDone.getAsBoolean(); millis += STEP_MILLIS) {
-            if (millis > MAX_WAIT_SECONDS * 1_000) {
-                throw new Abandoned(what + " has not ended after " + MAX_WAIT_SECONDS + " s");
+            if (millis > maxSeconds * 1_000) {
+                throw new Abandoned(what + " has not ended after " + maxSeconds + " s");
             }
             pass(STEP_MILLIS);
         }

@@ -18,11 +18,7 @@ class CostSimulationTest {
     private static final int SEEDS = Integer.getInteger("cost.seeds", 2);
 
     /** Known failures, which run only if they are named. */
-    private static final Set<String> KNOWN_FAILURES = Set.of(
-            "LARGE_VALUES",
-            "HISTORY_OF_ONE_KEY",
-            "HISTORY_OF_DELETES",
-            "STREAM_READER");
+    private static final Set<String> KNOWN_FAILURES = Set.of("LARGE_VALUES", "STREAM_READER");
 
     static Stream<Arguments> runs() {
         return Stream.of(CostCase.values())

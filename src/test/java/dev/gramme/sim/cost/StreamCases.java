@@ -13,6 +13,8 @@ import dev.gramme.protocol.message.Shard;
 
 /** Change streams with large values, and with a busy key. */
 final class StreamCases {
+    private static final int CATCH_UP_SECONDS = 10;
+
     private StreamCases() {}
 
     private static HeavyClient withHistory(CostSimulation run) {
@@ -20,16 +22,26 @@ final class StreamCases {
     }
 
     private static void awaitPublished(CostSimulation run) {
-        run.await(
-                "the publishing",
-                () -> run.cluster.nodes().stream()
-                        .allMatch(node -> node.disk().visible().pendingUpdateCount() == 0));
+        run.await("the publishing", () -> isPublished(run));
+    }
+
+    private static boolean isPublished(CostSimulation run) {
+        return run.cluster.nodes().stream()
+                .allMatch(node -> node.disk().visible().pendingUpdateCount() == 0);
     }
 
     static void oneBusyKey(CostSimulation run) {
         HeavyClient client = withHistory(run);
         run.measureFromHere();
         client.write(320, 16, number -> client.put(client.key(0), client.value(20_000)));
+    }
+
+    /** Clients write new keys as fast as they can, which is several times as fast as a publisher. */
+    static void overload(CostSimulation run) {
+        HeavyClient client = withHistory(run);
+        run.measureFromHere();
+        client.write(600, 16, number -> client.put(client.key(number), client.value(40_000)));
+        run.await("the publishing", CATCH_UP_SECONDS, () -> isPublished(run));
     }
 
     /** The deleted values count as volume, because the history has to carry them. */

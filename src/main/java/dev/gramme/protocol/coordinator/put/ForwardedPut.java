@@ -20,6 +20,7 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Patience;
 import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -234,7 +235,7 @@ public final class ForwardedPut extends Operation {
 
     private void refused(PutOutcome.Failed failed) {
         refusal = failed;
-        isRefusedEverywhere |= failed.failure().isSameEverywhere();
+        isRefusedEverywhere |= failed.failure().isSameEverywhere() || UnsentChanges.isBackpressure(failed);
     }
 
     /** {@code node} will not write the put any more: tries the next candidate, if there is time. */

@@ -1,0 +1,55 @@
+package dev.gramme.protocol.changes;
+
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.message.Shard;
+import dev.gramme.protocol.message.ShardMessage;
+
+/** Tells all members to slow down the writes of one shard of a history, for as long as its publisher is behind. */
+final class Backpressure {
+    /** Writers are several times as fast as a publisher, so this delay already stands for seconds of backlog. */
+    private static final int MAX_DELAY_MILLIS = 1_000;
+
+    private static final int ROUND_TRIPS = 20;
+
+    /** Fewer keys have waited because of a fault, unless they fill pages. */
+    private static final int MANY_KEYS = 128;
+
+    /** How long a publisher that has died may still slow writers down. */
+    private static final int MAX_PACE_MILLIS = 5_000;
+
+    private final Shard shard;
+    private final ChangeStreams.Node node;
+    private boolean isBehind;
+
+    Backpressure(Shard shard, ChangeStreams.Node node) {
+        this.shard = shard;
+        this.node = node;
+    }
+
+    /**
+     * @param published how many changes the page had
+     * @param isContended whether several keys competed for its room
+     * @param pageMillis how long it took
+     */
+    void pageEnded(int published, boolean isContended, long pageMillis, WaitingKeys waiting) {
+        ClusterView view = node.view();
+        long delayMillis = waiting.delayNanos(node.now().nanos()) / EventContext.NANOS_PER_MILLI;
+        boolean wasBehind = isBehind;
+        isBehind = published > 0
+                && (isContended || waiting.size() >= MANY_KEYS)
+                && delayMillis
+                        > MAX_DELAY_MILLIS + (long) ROUND_TRIPS * view.sites().roundTripMillis();
+        if (!isBehind && !wasBehind) {
+            return;
+        }
+        int millis = isBehind ? (int) Math.min(MAX_DELAY_MILLIS + 2 * pageMillis, MAX_PACE_MILLIS) : 0;
+        for (NodeId member : view.topology().members()) {
+            if (view.mayAnswer(member) && view.understands(member, Formats.PACED_HISTORIES)) {
+                node.send(member, new ShardMessage.Pace(shard, published, millis));
+            }
+        }
+    }
+}

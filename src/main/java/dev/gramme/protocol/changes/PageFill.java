@@ -1,0 +1,129 @@
+package dev.gramme.protocol.changes;
+
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.version.Content;
+import dev.gramme.protocol.changes.WaitingKeys.Waiting;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.core.UnsentChanges;
+import dev.gramme.protocol.core.ValueChange;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Reads the unsent changes of keys for one page of a history. Each read reserves a part of the page, and gets no more
+ * than that. So the answers in flight fit into the page, and a large change is sent to the publisher only once.
+ */
+final class PageFill {
+    /** A key whose first change exceeds its share answers with the size, and is read again. */
+    private static final int MIN_SHARE_BYTES = Page.MAX_BYTES / 128;
+
+    /** The rest of the page would allow only a few reads at a time. */
+    private static final int ENOUGH_BYTES = Page.MAX_BYTES * 3 / 4;
+
+    /**
+     * @param finished the keys whose notices end with this page
+     * @param unfinished those that have further changes
+     * @param unread those for which the page has no room
+     */
+    record Result(List<Page.Entry> entries, List<Waiting> finished, List<Waiting> unfinished, List<Waiting> unread) {}
+
+    private final Requests requests;
+    private final Consumer<Result> then;
+    private final int shareBytes;
+
+    /** Owners with version 0.4 take no limit. */
+    private final boolean areReadsLimited;
+
+    /** In their original order, so that the oldest keys come first in the next page. */
+    private final List<Waiting> keys;
+
+    private final Deque<Waiting> unread;
+    private final List<Page.Entry> entries = new ArrayList<>();
+    private final List<Waiting> finished = new ArrayList<>();
+    private final List<Waiting> unfinished = new ArrayList<>();
+    private int usedBytes;
+    private int reservedBytes;
+
+    PageFill(List<Waiting> keys, Requests requests, Consumer<Result> then) {
+        this.requests = requests;
+        this.then = then;
+        this.keys = keys;
+        this.areReadsLimited = requests.node
+                .view()
+                .nodesNotUnderstanding(Formats.PACED_HISTORIES)
+                .isEmpty();
+        this.shareBytes = Math.max(
+                areReadsLimited ? MIN_SHARE_BYTES : 4 * MIN_SHARE_BYTES, Page.MAX_BYTES / Math.max(1, keys.size()));
+        this.unread = new ArrayDeque<>(keys);
+    }
+
+    void goOn() {
+        while (!unread.isEmpty() && roomBytes() > 0 && usedBytes < ENOUGH_BYTES && entries.size() < Page.MAX_ENTRIES) {
+            read(unread.removeFirst());
+        }
+        if (reservedBytes == 0) {
+            Set<Waiting> left = new HashSet<>(unread);
+            then.accept(new Result(
+                    entries,
+                    finished,
+                    unfinished,
+                    keys.stream().filter(left::contains).toList()));
+        }
+    }
+
+    private int roomBytes() {
+        return Page.MAX_BYTES - usedBytes - reservedBytes;
+    }
+
+    private int limitFor(Waiting key) {
+        return key.rest instanceof UnsentChanges.Rest known
+                ? Math.max(known.nextBytes(), Math.min(roomBytes(), Math.max(shareBytes, known.bytes())))
+                : Math.max(MIN_SHARE_BYTES, Math.min(roomBytes(), shareBytes));
+    }
+
+    private void read(Waiting key) {
+        int limit = limitFor(key);
+        reservedBytes += limit;
+        requests.trim(key.key, new Action.Trim(null, areReadsLimited ? limit : 0), outcome -> {
+            reservedBytes -= limit;
+            if (outcome instanceof PutOutcome.Written written && written.shown() instanceof Content shown) {
+                add(key, UnsentChanges.Oldest.decode(shown.value()));
+            } else {
+                key.end(false);
+            }
+            goOn();
+        });
+    }
+
+    private void add(Waiting key, UnsentChanges.Oldest oldest) {
+        key.rest = oldest.rest();
+        if (key.lastNoticed == null && key.rest != null) {
+            key.lastNoticed = key.rest.newest();
+        } else if (key.lastNoticed == null
+                && oldest.areAll()
+                && !oldest.changes().isEmpty()) {
+            key.lastNoticed = oldest.changes().getLast().id();
+        }
+        boolean hasRoom = areReadsLimited || usedBytes < Page.MAX_BYTES;
+        int count = hasRoom ? Math.min(oldest.changes().size(), Page.MAX_ENTRIES - entries.size()) : 0;
+        boolean isFinished = oldest.areAll() && count == oldest.changes().size();
+        for (ValueChange change : oldest.changes().subList(0, count)) {
+            entries.add(new Page.Entry(key.key, change));
+            usedBytes += entries.getLast().sizeBytes();
+            isFinished |= change.id().equals(key.lastNoticed);
+        }
+        if (isFinished) {
+            finished.add(key);
+        } else if (count > 0) {
+            unfinished.add(key);
+        } else {
+            unread.addFirst(key);
+        }
+    }
+}

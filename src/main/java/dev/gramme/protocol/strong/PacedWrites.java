@@ -1,0 +1,181 @@
+package dev.gramme.protocol.strong;
+
+import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.coordinator.CoordinatorContext;
+import dev.gramme.protocol.coordinator.Operation;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.InternalClient;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.core.UnsentChanges;
+import dev.gramme.protocol.message.Shard;
+import dev.gramme.protocol.message.ShardMessage;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+
+/**
+ * Slows down the writes of one loop to histories whose publishers are behind. For every two changes that a shard
+ * publishes, one write may begin. So the backlog shrinks however much clients send, and writes never stop altogether.
+ * A stalled publisher says nothing, and slows down nobody.
+ */
+final class PacedWrites {
+    private static final double WRITES_PER_CHANGE = 0.5;
+
+    /** Of all shards together, so that other buckets keep their share of the loop's requests and memory. */
+    private static final int MAX_WAITING = 512;
+
+    private static final long MAX_WAITING_BYTES = 16 << 20;
+    private static final int CHECK_MILLIS = 100;
+
+    private final LocalProposer proposer;
+    private final int loop;
+    private final int loops;
+
+    /** Used only for lookups. */
+    private final Map<Shard, Gate> gates = new HashMap<>();
+
+    private int waiting;
+    private long waitingBytes;
+
+    PacedWrites(LocalProposer proposer, int loop, int loops) {
+        this.proposer = proposer;
+        this.loop = loop;
+        this.loops = loops;
+    }
+
+    void pace(ShardMessage.Pace pace, EventContext event, CoordinatorContext context) {
+        Shard shard = pace.shard();
+        if (!(event.cluster().bucket(shard.bucket()).streamWith(shard.stream()) instanceof ChangeStream stream)) {
+            return;
+        }
+        Gate gate = gates.get(shard);
+        if (gate == null) {
+            gate = new Gate(shard, event, context);
+            gates.put(shard, gate);
+            context.operations().add(gate);
+        }
+        double share = shareOf(shard, stream.shards(), event.cluster().view(), context.self());
+        gate.permits = Math.min(gate.permits, 1) + pace.published() * WRITES_PER_CHANGE * share;
+        gate.endNanos = event.nanosIn(pace.millis());
+        gate.wake(event);
+        context.operations().stepped(gate);
+    }
+
+    /** The part of the shard's partitions for which this loop proposes. */
+    private double shareOf(Shard shard, int shards, ClusterView view, NodeId self) {
+        int partitions = view.ring().partitions();
+        int own = 0;
+        for (int partition = loop; partition < partitions; partition += loops) {
+            if (partition % shards == shard.number() && self.equals(view.firstWritableOwner(partition))) {
+                own++;
+            }
+        }
+        return Math.min(1, (double) Math.max(1, own) * shards / partitions);
+    }
+
+    /** Returns false if the write may begin now. Otherwise it is handed to the proposer later, or refused. */
+    boolean takes(StrongWrite write, EventContext event) {
+        if (gates.isEmpty() || !write.addsChange()) {
+            return false;
+        }
+        String bucket = write.command().key().bucket();
+        ChangeStream stream = event.cluster().bucket(bucket).stream();
+        Gate gate =
+                stream == null ? null : gates.get(new Shard(bucket, stream.id(), write.partition % stream.shards()));
+        if (gate == null || gate.takePermit()) {
+            return false;
+        }
+        if (waiting >= MAX_WAITING || waitingBytes >= MAX_WAITING_BYTES) {
+            refuse(write, event);
+        } else {
+            waiting++;
+            waitingBytes += sizeBytes(write);
+            gate.queue.add(write);
+        }
+        return true;
+    }
+
+    private static int sizeBytes(StrongWrite write) {
+        return InternalClient.sizeBytes(write.command().action());
+    }
+
+    private static void refuse(StrongWrite write, EventContext event) {
+        event.out().count(MetricEvent.REQUEST_REFUSED_OVERLOADED);
+        write.answer(UnsentChanges.BEHIND, event);
+    }
+
+    /** The writes that wait for one shard. It is an operation only for its timer. */
+    private final class Gate extends Operation {
+        private static final int NO_PARTITION = -1;
+
+        private final Shard shard;
+        private final CoordinatorContext context;
+        private final Queue<StrongWrite> queue = new ArrayDeque<>();
+        private double permits = 1;
+        private long endNanos;
+        private long checkNanos;
+        private boolean isOpen;
+
+        Gate(Shard shard, EventContext event, CoordinatorContext context) {
+            super(event.out().nextId(RequestOrigin.COORDINATOR), NO_PARTITION, 0);
+            this.shard = shard;
+            this.context = context;
+        }
+
+        boolean takePermit() {
+            if (permits < 1) {
+                return false;
+            }
+            permits--;
+            return true;
+        }
+
+        @Override
+        public void wake(EventContext event) {
+            checkNanos = event.nanosIn(CHECK_MILLIS);
+            isOpen = event.nanos() >= endNanos;
+            if (isOpen) {
+                gates.remove(shard);
+            }
+            for (int left = queue.size(); left > 0; left--) {
+                StrongWrite write = queue.remove();
+                if (isOpen || takePermit()) {
+                    leaves(write);
+                    proposer.enqueue(write.command().key(), new ArrayList<>(List.of(write)), event, context);
+                } else if (write.mayWaitForHistory(event)) {
+                    write.reportProgress(event);
+                    queue.add(write);
+                } else {
+                    leaves(write);
+                    refuse(write, event);
+                }
+            }
+        }
+
+        private void leaves(StrongWrite write) {
+            waiting--;
+            waitingBytes -= sizeBytes(write);
+        }
+
+        @Override
+        public long wakeNanos() {
+            return checkNanos;
+        }
+
+        @Override
+        public boolean isAnswered() {
+            return true;
+        }
+
+        @Override
+        public boolean isFinished() {
+            return isOpen;
+        }
+    }
+}
