@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
+import org.jspecify.annotations.Nullable;
 
 /** @param records the number of records on the restored page */
 @RegisterForReflection
@@ -15,4 +16,5 @@ public record RestoredPage(
                 description =
                         "With `check=true`, the keys that do not show the page's value. Absent if there are none.")
         @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        @Nullable
         List<KeptKey> kept) {}

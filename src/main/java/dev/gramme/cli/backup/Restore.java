@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -146,7 +147,8 @@ final class Restore {
                     file.file() + " can't be " + (ofFile.isCheck() ? "read back: " : "restored: ") + answer.error());
         }
         if (ofFile.isCheck()) {
-            kept.add(Json.read(answer.body().array(), RestoredPage.class).kept());
+            kept.add(Objects.requireNonNullElse(
+                    Json.read(answer.body().array(), RestoredPage.class).kept(), List.of()));
         }
     }
 
