@@ -45,7 +45,7 @@ public sealed interface Mutation {
     record DropHint(int partition, Key key, NodeId owner) implements KeyMutation {}
 
     /**
-     * Adds an update of an index entry to the outbox, in place of an earlier one ({@link OutboxStore}).
+     * Adds an update of an index entry to the outbox, in place of an earlier one.
      *
      * @param partition of the value, not of the entry
      */

@@ -4,6 +4,6 @@ package dev.gramme.protocol.core;
 public enum RequestOrigin {
     /** The operations of clients. */
     COORDINATOR,
-    /** Everything else: {@link PendingRequests}, and the purge. */
+    /** Everything else: {@code PendingRequests}, and the purge. */
     BACKGROUND
 }

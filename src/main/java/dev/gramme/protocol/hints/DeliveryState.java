@@ -1,7 +1,7 @@
 package dev.gramme.protocol.hints;
 
 import dev.gramme.protocol.core.Backoff;
-import dev.gramme.protocol.core.PendingRequests;
+import dev.gramme.protocol.core.pending.PendingRequests;
 
 /** The state of hint delivery to one owner. */
 final class DeliveryState {

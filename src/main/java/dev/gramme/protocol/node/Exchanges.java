@@ -10,7 +10,7 @@ import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundBudgets;
 import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.PendingRequests;
+import dev.gramme.protocol.core.pending.PendingRequests;
 
 /** The exchanges of one data plane: those that it begins, and its answers to those of other owners. */
 record Exchanges(ExchangeInitiator initiator, ExchangeResponder responder) {

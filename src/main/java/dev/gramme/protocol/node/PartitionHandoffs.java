@@ -6,7 +6,7 @@ import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundBudgets;
 import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.PendingRequests;
+import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.hints.HintContext;
 import dev.gramme.protocol.hints.HintDelivery;
 import dev.gramme.protocol.transfer.IncomingTransfers;

@@ -7,7 +7,6 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.OutboxStore;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.message.ReplicaStatus;

@@ -5,7 +5,6 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.OutboxStore;
 import dev.gramme.protocol.core.UnreadableException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,7 +3,6 @@ package dev.gramme.protocol.outbox;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.OutboxStore;
 import dev.gramme.protocol.core.UnreadableException;
 import java.util.ArrayList;
 import java.util.List;

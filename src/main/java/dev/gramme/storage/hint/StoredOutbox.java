@@ -4,7 +4,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.core.OutboxStore;
+import dev.gramme.protocol.outbox.OutboxStore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

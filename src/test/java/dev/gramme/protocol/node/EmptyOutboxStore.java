@@ -2,7 +2,7 @@ package dev.gramme.protocol.node;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.core.OutboxStore;
+import dev.gramme.protocol.outbox.OutboxStore;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -8,7 +8,6 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.FiveNodes;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.OutboxStore;
 import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.testing.generators.TestBudget;

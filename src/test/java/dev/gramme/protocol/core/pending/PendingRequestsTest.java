@@ -1,4 +1,4 @@
-package dev.gramme.protocol.core;
+package dev.gramme.protocol.core.pending;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +12,8 @@ import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.coordinator.FiveNodes;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.PartialEffects;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;

@@ -1,7 +1,8 @@
-package dev.gramme.protocol.core;
+package dev.gramme.protocol.outbox;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.core.UnreadableException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,5 +1,6 @@
-package dev.gramme.protocol.core;
+package dev.gramme.protocol.core.pending;
 
+import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.message.Message;
 
 /** Hears how a request in the {@link PendingRequests} ends. */

@@ -1,4 +1,4 @@
-package dev.gramme.protocol.core;
+package dev.gramme.protocol.core.pending;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;

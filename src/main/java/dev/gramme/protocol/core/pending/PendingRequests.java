@@ -1,8 +1,12 @@
-package dev.gramme.protocol.core;
+package dev.gramme.protocol.core.pending;
 
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.core.Backoff;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Patience;
+import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
