@@ -118,8 +118,8 @@ final class LogReplay implements LogRecovery.Replay {
     }
 
     /**
-     * The log may lack the purge, but the checkpoint's mark has its fence, which is later than the key's ballots. Damage
-     * that removes a key has marked the partition by itself.
+     * The log may lack the purge, but the checkpoint's mark has its fence, which is later than the key's ballots.
+     * Damage that removes a key has marked the partition by itself.
      */
     private boolean isPurged(int partition, Key key, Ballot promised) {
         long fence = states.purgedFence(partition);

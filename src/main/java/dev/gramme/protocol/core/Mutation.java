@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change to what a node stores; the unit of the commit log. Each holds a whole state, not a difference, so the last
- * one of a kind wins.
+ * One change to what a node stores; the unit of the commit log. Each holds a whole state, so the last one of a kind
+ * wins.
  */
 public sealed interface Mutation {
     int partition();

@@ -23,6 +23,6 @@ public sealed interface VoteRequest extends Message.KeyRequest {
     /** Asks the owner to accept a state, at the ballot in its register. */
     record Accept(long id, Key key, long ring, VersionSet state) implements VoteRequest {}
 
-    /** An {@link Accept} for an owner that has the delta's base or its result. Others answer {@link Vote#withoutBase}. */
+    /** An {@link Accept} for an owner that has the base or the result. Others answer {@link Vote#withoutBase}. */
     record AcceptDelta(long id, Key key, long ring, StateDelta delta) implements VoteRequest {}
 }

@@ -26,7 +26,7 @@ final class VoteLatency {
         return nowNanos < endedNanos + 2 * lastNanos;
     }
 
-    /** How long the last two votes have taken at least, so that a single stall does not count; 0 if they are long past. */
+    /** The shorter of the last two latencies, so that a single stall does not count; 0 if they are long past. */
     long recentNanos(long nowNanos) {
         return isAdvancing(nowNanos) ? Math.min(lastNanos, previousNanos) : 0;
     }

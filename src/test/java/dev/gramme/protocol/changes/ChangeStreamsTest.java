@@ -62,7 +62,7 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
     private Now now = NOW;
 
     @ParameterizedTest
-    @CsvSource({"false,8000", "true,1000"})
+    @CsvSource({"false,8000", "true,8000"})
     void a_full_publisher_refuses_notices_until_it_has_room_again(boolean history, int bound) {
         isHistory = history;
         announce(1, 0, 1);

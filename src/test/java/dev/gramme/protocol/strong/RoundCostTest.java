@@ -11,6 +11,7 @@ import dev.gramme.model.request.Action;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
@@ -18,6 +19,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.UnsentChanges;
@@ -28,6 +30,9 @@ import dev.gramme.protocol.node.MiniCluster;
 import dev.gramme.protocol.node.PlaneSettings;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -194,5 +199,24 @@ class RoundCostTest {
         }
         written(waiting);
         assertEquals(0, cluster.count(MetricEvent.PUT_FORWARD_RETRIED));
+    }
+
+    @Test
+    void an_owner_with_version_0_4_gets_whole_states() {
+        ClusterView view = cluster.view();
+        SortedMap<NodeId, Integer> older = new TreeMap<>(Map.of(owners.getLast(), Formats.DELTAS - 1));
+        cluster.setView(
+                owners.getFirst(),
+                new ClusterView(
+                        view.topology(),
+                        view.liveness(),
+                        view.nonMembers(),
+                        older,
+                        view.runIds(),
+                        view.isCurrent(),
+                        view.sites()));
+        lockAndRelease();
+        ownersAgree();
+        assertThat(gotValue).containsExactly(owners.getLast(), owners.getLast());
     }
 }

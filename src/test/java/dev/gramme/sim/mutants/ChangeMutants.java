@@ -263,7 +263,7 @@ final class ChangeMutants {
         @Override
         GetCommand get(GetCommand command) {
             boolean isOfPublisher = StackWalker.getInstance()
-                    .walk(frames -> frames.limit(4)
+                    .walk(frames -> frames.limit(8)
                             .anyMatch(frame -> frame.getMethodName().equals("lookForLostPages")));
             return isOfPublisher ? new GetCommand(Key.of(ChangeStream.PAGES, "none"), command.options()) : command;
         }
