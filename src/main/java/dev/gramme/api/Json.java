@@ -20,6 +20,7 @@ import com.fasterxml.jackson.databind.type.LogicalType;
 import dev.gramme.model.json.ClientJsonFactory;
 import dev.gramme.model.json.LoneSurrogates;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,15 @@ public final class Json {
         try {
             return MAPPER.writeValueAsBytes(answer);
         } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException("can't write " + answer + " as JSON", e);
+        }
+    }
+
+    /** Writes piece by piece, and closes {@code out}. */
+    public static void write(Object answer, OutputStream out) {
+        try {
+            MAPPER.writeValue(out, answer);
+        } catch (IOException e) {
             throw new IllegalArgumentException("can't write " + answer + " as JSON", e);
         }
     }

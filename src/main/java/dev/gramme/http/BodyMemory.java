@@ -1,13 +1,18 @@
 package dev.gramme.http;
 
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.Reservation;
+import io.smallrye.mutiny.Uni;
 import io.vertx.ext.web.RoutingContext;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how much of the heap all requests in flight take together: their bodies, what they decode, and their answers
- * until these are sent. A few clients with large requests would otherwise fill it, and the node would exit.
- * Thread-safe.
+ * Limits how much memory all requests in flight take together: their bodies, what they read, decode and encode, and
+ * their answers until these are sent. A few clients with large requests would otherwise fill the heap, and the node
+ * would exit. Writers, readers and the readers of streams each have their own budget. Thread-safe.
  */
 public final class BodyMemory {
     /** Requests and answers up to this size do not count: 10,000 connections with one each take 160 MB. */
@@ -15,103 +20,211 @@ public final class BodyMemory {
 
     private static final String SHARE = "gramme.memory";
 
-    private final long maxBytes;
+    private final MemoryPool writes;
+    private final MemoryPool reads;
+    private final MemoryPool streams;
 
-    /** The most that one request counts. One at a time may need more, up to the limits of its operation. */
-    private final long maxShareBytes;
+    /** The one request of all budgets that may need more than it counts, up to the limits of its operation. */
+    private final AtomicReference<@Nullable Share> giant = new AtomicReference<>();
 
-    private final AtomicLong bytes = new AtomicLong();
-
+    /** @param maxBytes for writers, and again for readers. The readers of streams get half as much */
     public BodyMemory(long maxBytes) {
-        this.maxBytes = maxBytes;
-        this.maxShareBytes = maxBytes / 4 * 3;
+        this.writes = new MemoryPool(maxBytes);
+        this.reads = new MemoryPool(maxBytes);
+        this.streams = new MemoryPool(maxBytes / 2);
     }
 
-    /** Returns the share of a request that {@link RequestRunner} runs. */
+    /** Returns the share for the body and the writes of a request that {@link RequestRunner} runs. */
     public static Share of(RoutingContext http) {
         return Objects.requireNonNull(http.get(SHARE));
     }
 
+    /** Begins a request, whose share must be released in the end. */
+    public Share open() {
+        return new Share(writes, null);
+    }
+
     Share open(RoutingContext http) {
-        Share share = new Share();
+        Share share = open();
         http.put(SHARE, share);
         return share;
     }
 
     /** Whether a body of this size could never be counted in full. */
     boolean isBeyondLimit(long size) {
-        return size > maxBytes;
-    }
-
-    /** Counts an answer that waits for its client, even beyond the limit. A negative size ends that. */
-    void addUnsent(long size) {
-        bytes.addAndGet(size);
-    }
-
-    /** Whether so many answers wait for slow clients that no further large one should join them. */
-    boolean isFlooded() {
-        return bytes.get() > 2 * maxBytes;
+        return size > writes.maxBytes();
     }
 
     /** The problem of a request that finds no room. */
     public static ProblemException exhausted() {
-        return ProblemKind.OVERLOADED.failed("other requests in flight leave no memory for this one");
+        return ProblemKind.OVERLOADED.failed(GetOutcome.NO_MEMORY.detail());
     }
 
-    /** The memory of one request, which gives all of it back when it ends. */
-    public final class Share {
+    /** Whether a request has failed for lack of memory, here or in a loop. */
+    public static boolean isExhausted(Throwable failure) {
+        return GetOutcome.NO_MEMORY.detail().equals(failure.getMessage());
+    }
+
+    /** @throws ProblemException if there is no room */
+    public static void require(Reservation memory, long size) {
+        if (!memory.take(size)) {
+            throw exhausted();
+        }
+    }
+
+    /** Runs a step of a request with a part of its memory, which is released when the step ends. */
+    public static <T> Uni<T> during(Reservation memory, Function<Reservation, Uni<T>> step) {
+        return Uni.createFrom().deferred(() -> {
+            Reservation part = memory.part();
+            return Uni.createFrom()
+                    .<T>deferred(() -> step.apply(part))
+                    .onTermination()
+                    .invoke(part::release);
+        });
+    }
+
+    /** The memory of one request in one budget. */
+    public final class Share implements Reservation {
+        private final MemoryPool pool;
+
+        /** The share with which the request began. */
+        private final Share first;
+
+        private @Nullable Share ofAnswer;
         private long needed;
         private long counted;
         private long body;
-        private long parts;
-        private boolean isClosed;
+        private long items;
+        private boolean hasCounted;
+        private volatile boolean maySend;
+        private boolean isReleased;
 
-        /** Takes memory that the request can't do without. Returns false if other requests leave no room. */
+        private Share(MemoryPool pool, @Nullable Share first) {
+            this.pool = pool;
+            this.first = first == null ? this : first;
+        }
+
+        /** Returns the request's share of the readers' budget, in which its answer counts too. */
+        public Share forReads() {
+            return ofAnswer(reads);
+        }
+
+        /** The same for a reader of a stream. A request has only one of the two, whichever it asks for first. */
+        public Share forStream() {
+            return ofAnswer(streams);
+        }
+
+        private synchronized Share ofAnswer(MemoryPool budget) {
+            if (ofAnswer == null) {
+                ofAnswer = new Share(budget, first);
+                ofAnswer.isReleased = isReleased;
+            }
+            return ofAnswer;
+        }
+
+        synchronized MemoryPool poolOfAnswer() {
+            return ofAnswer == null ? pool : ofAnswer.pool;
+        }
+
+        /** @throws ProblemException if the answer to a read is large, and too many wait for their clients already */
+        public void requireRoomToSend(Reply answer) {
+            if (answer.size() > SMALL_BYTES && !maySend && pool.isFlooded()) {
+                throw exhausted();
+            }
+            maySend = true;
+        }
+
+        /** The size at which an answer should end, if the client can ask for the rest. */
+        public long maxAnswerBytes() {
+            return pool.maxShareBytes();
+        }
+
+        @Override
         public synchronized boolean take(long size) {
+            return take(size, hasCounted);
+        }
+
+        private boolean take(long size, boolean mayOverdraw) {
             long total = needed + size;
-            long more = (total <= SMALL_BYTES ? 0 : Math.min(total, maxShareBytes)) - counted;
-            if (more > 0 && isClosed) {
+            long more = countOf(total) - counted;
+            boolean isGiant = first.equals(giant.get());
+            if (more > 0 && isReleased) {
                 return false;
             }
-            if (more > 0 && bytes.addAndGet(more) > maxBytes) {
-                bytes.addAndGet(-more);
+            if (isGiant) {
+                pool.force(more);
+            } else if (more > 0 && !pool.reserve(this, more, mayOverdraw)) {
+                return false;
+            } else if (total > pool.maxShareBytes() && !giant.compareAndSet(null, first)) {
+                pool.giveBack(more);
                 return false;
             }
             needed = total;
             counted += more;
+            hasCounted |= more > 0;
             return true;
+        }
+
+        /** Rounds up, so that a parser's many small steps seldom need the pool's lock. */
+        private long countOf(long total) {
+            return total <= SMALL_BYTES
+                    ? 0
+                    : Math.min(Math.ceilDiv(total, SMALL_BYTES) * SMALL_BYTES, pool.maxShareBytes());
         }
 
         /** @throws ProblemException if {@link #take} fails */
         public void require(long size) {
-            if (!take(size)) {
-                throw exhausted();
-            }
+            BodyMemory.require(this, size);
         }
 
         /**
          * Takes memory for one of several items, of which the later ones can wait for the client's next request. So it
          * also returns false if the earlier ones have used up the share.
          */
-        public synchronized boolean takePart(long size) {
-            boolean fits = (parts == 0 || parts + size <= maxShareBytes) && take(size);
-            parts += fits ? size : 0;
+        public synchronized boolean takeItem(long size) {
+            boolean fits = (items == 0 || items + size <= pool.maxShareBytes()) && take(size);
+            items += fits ? size : 0;
             return fits;
         }
 
-        /** Takes what is still missing for a body of this size. */
+        /** Takes what is still missing for a body of this size. It never overdraws, because its client may be slow. */
         synchronized boolean takeBody(long size) {
-            boolean fits = size <= body || take(size - body);
+            boolean fits = size <= body || take(size - body, false);
             body = fits ? Math.max(body, size) : body;
             return fits;
         }
 
-        synchronized void close() {
-            if (counted > 0) {
-                bytes.addAndGet(-counted);
+        @Override
+        public Reservation part(long fullBytes) {
+            return new ReservedPart(this, null, fullBytes);
+        }
+
+        synchronized void giveBack(long size) {
+            needed = Math.max(0, needed - size);
+            long less = counted - countOf(needed);
+            if (less > 0) {
+                pool.giveBack(less);
+                counted -= less;
             }
-            counted = 0;
-            isClosed = true;
+        }
+
+        /** Lets others exceed the limits while this request waits. It must hold nothing large. */
+        public synchronized void stepBack() {
+            if (hasCounted) {
+                pool.ended(this);
+                giant.compareAndSet(first, null);
+                hasCounted = false;
+            }
+        }
+
+        @Override
+        public synchronized void release() {
+            if (ofAnswer != null) {
+                ofAnswer.release();
+            }
+            giveBack(needed);
+            stepBack();
+            isReleased = true;
         }
     }
 }

@@ -1,6 +1,5 @@
 package dev.gramme.http;
 
-import dev.gramme.api.Json;
 import io.netty.buffer.Unpooled;
 import io.netty.util.AsciiString;
 import io.vertx.core.Future;
@@ -33,8 +32,8 @@ public final class Reply {
     private final int status;
     private final Ending ending;
     private final List<String> headers = new ArrayList<>(16);
-    private byte @Nullable [] body;
-    private @Nullable BodyMemory memory;
+    private @Nullable Chunks body;
+    private @Nullable UnsentAnswer unsent;
     private @Nullable Runnable continuation;
 
     private Reply(int status, Ending ending) {
@@ -51,7 +50,7 @@ public final class Reply {
      */
     public static Reply json(int status, Record answer) {
         return of(status, Ending.OK)
-                .body("application/json", Json.write(answer))
+                .body("application/json", new Chunks().addJson(answer))
                 .header(HttpHeaders.CACHE_CONTROL, "no-cache");
     }
 
@@ -63,7 +62,11 @@ public final class Reply {
 
     /** @param bytes the body; not copied */
     public Reply body(String contentType, byte[] bytes) {
-        this.body = bytes;
+        return body(contentType, Chunks.of(bytes));
+    }
+
+    public Reply body(String contentType, Chunks chunks) {
+        this.body = chunks;
         return header(HttpHeaders.CONTENT_TYPE, contentType);
     }
 
@@ -77,7 +80,7 @@ public final class Reply {
 
     /** The bytes of the body. */
     public int size() {
-        return body == null ? 0 : body.length;
+        return body == null ? 0 : body.size();
     }
 
     /** Calls {@code action} with the name and the value of each header. */
@@ -87,14 +90,23 @@ public final class Reply {
         }
     }
 
-    /** Returns the body itself, not a copy; null if there is none. */
+    /** Returns the body, which nobody may change; null if there is none. */
     public byte @Nullable [] body() {
-        return body;
+        return body == null ? null : body.joined();
     }
 
-    /** Lets the body count from when it is written until the connection has taken all of it, or is closed. */
-    void countIn(BodyMemory counting) {
-        memory = counting;
+    /** Returns the body without copying it. */
+    public Chunks chunks() {
+        return body == null ? new Chunks() : body;
+    }
+
+    /** Whether an {@link UnsentAnswer} has taken over the memory of the request. */
+    boolean holdsMemory() {
+        return unsent != null;
+    }
+
+    void sendAs(UnsentAnswer large) {
+        unsent = large;
     }
 
     /** Makes the body a part of a longer one. {@code next} runs when the connection has taken it. */
@@ -114,17 +126,23 @@ public final class Reply {
     /** Writes the body of an answer whose head is written. */
     public void appendTo(HttpServerResponse response) {
         Runnable next = continuation;
-        Future<Void> sent = body == null
-                ? response.end()
-                : next == null
-                        ? response.end(Buffer.buffer(Unpooled.wrappedBuffer(body)))
-                        : response.write(Buffer.buffer(body)).onSuccess(taken -> next.run());
-        BodyMemory counting = memory;
-        if (counting != null) {
-            int size = size();
-            counting.addUnsent(size);
-            sent.onComplete(ended -> counting.addUnsent(-size));
+        Future<Void> sent = send(response, next == null);
+        // The connection has its own copy, and the framework keeps this reply until the response has ended.
+        body = null;
+        if (next != null) {
+            sent.onSuccess(taken -> next.run());
         }
+    }
+
+    private Future<Void> send(HttpServerResponse response, boolean isLast) {
+        if (body == null) {
+            return response.end();
+        }
+        if (unsent != null) {
+            return unsent.send(body, response, isLast);
+        }
+        Buffer whole = Buffer.buffer(Unpooled.wrappedBuffer(body.joined()));
+        return isLast ? response.end(whole) : response.write(whole);
     }
 
     private void writeHeadTo(HttpServerResponse response) {
@@ -133,7 +151,7 @@ public final class Reply {
         forEachHeader((name, value) -> head.add(latin1(name), latin1(value)));
         if (body != null) {
             // Vert.x computes the length from the body, and the answer to a HEAD has none.
-            head.set(latin1(HttpHeaders.CONTENT_LENGTH), Integer.toString(body.length));
+            head.set(latin1(HttpHeaders.CONTENT_LENGTH), Integer.toString(body.size()));
         }
         HttpDate.setDate(head);
     }
@@ -160,7 +178,7 @@ public final class Reply {
         Response.ResponseBuilder builder = Response.status(status);
         forEachHeader(builder::header);
         return builder.header(HttpHeaders.DATE, HttpDate.now().toString())
-                .entity(body)
+                .entity(body())
                 .build();
     }
 }

@@ -143,7 +143,10 @@ public final class RequestBody {
     private void complete() {
         if (!done) {
             done = true;
-            emitter.complete(Bytes.of(bytes()));
+            Bytes body = Bytes.of(bytes());
+            // The request keeps this handler for as long as its answer is unsent.
+            joined = null;
+            emitter.complete(body);
         }
     }
 

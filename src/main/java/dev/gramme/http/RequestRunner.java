@@ -75,10 +75,14 @@ public class RequestRunner {
                         RequestBody.discard(http.request());
                         throw BodyMemory.exhausted();
                     }
-                    return work.get().invoke(reply -> countUntilSent(reply, http));
+                    return work.get().invoke(reply -> countUntilSent(reply, share, http));
                 })
                 .onTermination()
-                .invoke(share::close);
+                .invoke((reply, failure, isCancelled) -> {
+                    if (reply == null || !reply.holdsMemory()) {
+                        share.release();
+                    }
+                });
     }
 
     /** Runs a request whose answer is JSON that the node has at hand. */
@@ -86,13 +90,13 @@ public class RequestRunner {
         return run(operation, http, () -> Uni.createFrom().item(() -> Reply.json(200, json.get())));
     }
 
-    private void countUntilSent(Reply reply, RoutingContext http) {
+    private void countUntilSent(Reply reply, BodyMemory.Share share, RoutingContext http) {
         if (reply.size() > BodyMemory.SMALL_BYTES) {
             // Only the answer to a read can be withheld.
-            if (http.request().method() == HttpMethod.GET && bodyMemory.isFlooded()) {
-                throw BodyMemory.exhausted();
+            if (http.request().method() == HttpMethod.GET) {
+                share.forReads().requireRoomToSend(reply);
             }
-            reply.countIn(bodyMemory);
+            reply.sendAs(new UnsentAnswer(share, http));
         }
     }
 

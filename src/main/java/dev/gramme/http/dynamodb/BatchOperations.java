@@ -3,15 +3,18 @@ package dev.gramme.http.dynamodb;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.http.BodyMemory;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.expression.Projection;
 import dev.gramme.model.item.ItemResult;
 import dev.gramme.model.item.ItemWrite;
 import dev.gramme.model.request.ReadWindow;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.WireItems;
+import dev.gramme.model.version.Bytes;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
 import java.util.ArrayDeque;
@@ -30,6 +33,7 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,6 +168,7 @@ record BatchOperations(Tables tables, ItemStore items) implements Operations {
         List<Capacity> capacities = new ArrayList<>();
         AtomicLong bytes = new AtomicLong();
         ReadWindow window = new ReadWindow();
+        Reservation inFlight = call.memoryForReads().part(ReadWindow.MAX_BYTES);
         keysByTable.forEach((name, keys) -> {
             Input.Member given = Objects.requireNonNull(asked.get(name));
             Projection projection = Objects.requireNonNull(projections.get(name));
@@ -185,14 +190,25 @@ record BatchOperations(Tables tables, ItemStore items) implements Operations {
             };
             keys.forEach(key -> parts.add(new Part<>(
                     0,
-                    Uni.createFrom()
-                            .deferred(() -> items.get(stored, stored.keyOf(key), isConsistent, window))
-                            .map(read -> read.map(item -> new Found(item.itemBytes(), call.shown(projection.of(item))))
-                                    .orElse(new Found(0, null))),
+                    BodyMemory.during(inFlight, memory -> items.read(stored, stored.keyOf(key), isConsistent, memory))
+                            .onItemOrFailure()
+                            .invoke((json, failure) -> window.ended(json == null ? 0 : json.size()))
+                            .map(json -> found(call, stored, json, projection)),
                     record,
                     () -> unprocessedKeys(answer, name, given).add(WireItems.json(key)))));
         });
         return run(new Rounds(parts, () -> window.size(MAX_READS_AT_ONCE)), capacities, answer);
+    }
+
+    private static Found found(Call call, StoredTable stored, Bytes json, Projection projection) {
+        Reservation decoded = call.memoryForReads().part();
+        try {
+            StoredTable.reserveToDecode(Stream.of(json), decoded);
+            Item item = stored.table().itemIn(json);
+            return item == null ? new Found(0, null) : new Found(item.itemBytes(), call.shown(projection.of(item)));
+        } finally {
+            decoded.release();
+        }
     }
 
     /** Returns the list for a table's unprocessed keys, which is stored with its other parameters. */

@@ -133,12 +133,17 @@ record Call(
         return BodyMemory.of(http);
     }
 
+    /** The memory of an operation that only reads. */
+    BodyMemory.Share memoryForReads() {
+        return memory().forReads();
+    }
+
     /** Returns an item for the answer; null if the memory has no room for it. */
     @Nullable
     JsonNode shownIfRoom(Item item) {
         Bytes json = WireItems.bytes(item);
         // Twice, because it is copied into the whole answer.
-        return memory().takePart(2L * json.size()) ? StoredItems.raw(json) : null;
+        return memoryForReads().takeItem(2L * json.size()) ? StoredItems.raw(json) : null;
     }
 
     /** @throws ProblemException if the memory has no room for the item */

@@ -1,16 +1,21 @@
 package dev.gramme.http.dynamodb;
 
+import dev.gramme.http.BodyMemory;
 import dev.gramme.http.listing.ListPosition;
 import dev.gramme.model.expression.Condition;
 import dev.gramme.model.request.ReadWindow;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.TableIndex;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.index.Entries;
 import io.smallrye.mutiny.Uni;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
@@ -48,24 +53,42 @@ final class IndexWalk implements Walk {
     }
 
     @Override
-    public Uni<Stream<Item>> next(int wanted) {
+    public Uni<Stream<Item>> next(int wanted, Reservation memory) {
         if (unread.isEmpty()) {
-            return list(wanted).replaceWith(Stream::<Item>empty);
+            return list(wanted, memory).replaceWith(Stream::<Item>empty);
         }
-        List<Uni<Optional<Item>>> reads = new ArrayList<>();
-        while (!unread.isEmpty() && reads.size() < window.size(Math.min(wanted, READS_AT_ONCE))) {
-            Key entry = unread.removeFirst();
-            reads.add(items.get(stored, Entries.valueOf(entry, stored.partitions()), false, window)
-                    .map(found -> found.filter(
-                            item -> asked.holdsFor(item) && Objects.equals(entry, stored.entryOf(item, index)))));
+        Reservation ahead = memory.part(ReadWindow.MAX_BYTES);
+        List<Uni<Optional<Bytes>>> reads = new ArrayList<>();
+        for (Key entry : unread.stream()
+                .limit(window.size(Math.min(wanted, READS_AT_ONCE)))
+                .toList()) {
+            boolean isFirst = reads.isEmpty();
+            reads.add(items.read(stored, Entries.valueOf(entry, stored.partitions()), false, isFirst ? memory : ahead)
+                    .map(Optional::of)
+                    .onFailure(failure -> !isFirst && BodyMemory.isExhausted(failure))
+                    .recoverWithItem(Optional.empty()));
         }
-        return Uni.join().all(reads).andFailFast().map(found -> found.stream().flatMap(Optional::stream));
+        return Uni.join().all(reads).andFailFast().map(found -> take(found, memory));
     }
 
-    private Uni<?> list(int wanted) {
+    /** @param found for the first unread entries; empty where there was no room. The next step begins there */
+    private Stream<Item> take(List<Optional<Bytes>> found, Reservation memory) {
+        Map<Key, Bytes> byEntry = new LinkedHashMap<>();
+        found.stream().flatMap(Optional::stream).forEach(json -> window.ended(json.size()));
+        found.stream()
+                .takeWhile(Optional::isPresent)
+                .forEach(json -> byEntry.put(unread.removeFirst(), json.orElseThrow()));
+        StoredTable.reserveToDecode(byEntry.values().stream(), memory);
+        return byEntry.entrySet().stream()
+                .flatMap(each -> Stream.ofNullable(stored.table().itemIn(each.getValue()))
+                        .filter(item ->
+                                asked.holdsFor(item) && Objects.equals(each.getKey(), stored.entryOf(item, index))));
+    }
+
+    private Uni<?> list(int wanted, Reservation memory) {
         ListPosition from = position;
         List<Key> recent = items.recentEntries().in(from.range(), stored.partitions());
-        return items.list(stored, from.withPages(wanted, false), false).invoke(listing -> {
+        return items.list(stored, from.withPages(wanted, false), false, memory).invoke(listing -> {
             position = listing.position();
             listing.entries()
                     .forEach(entry -> unread.add(Key.of(from.range().bucket(), entry.name(), stored.partitions())));

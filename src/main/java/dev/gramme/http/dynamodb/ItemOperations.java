@@ -47,13 +47,17 @@ record ItemOperations(Tables tables, ItemStore items) implements Operations {
         stored.table().checkKey(key);
         projection.paths().forEach(path -> path.checkAgainst(stored.table()));
         call.require(Right.READ, stored.table(), key);
-        return items.get(stored, stored.keyOf(key), isConsistent).map(found -> {
-            Capacity capacity = new Capacity(stored.table(), wanted);
-            capacity.read(null, capacity.isWanted() ? found.map(Item::itemBytes).orElse(0) : 0, isConsistent);
-            ObjectNode answer = Replies.object();
-            found.ifPresent(item -> answer.set("Item", call.shown(projection.of(item))));
-            return capacity.addTo(answer);
-        });
+        return items.get(stored, stored.keyOf(key), isConsistent, call.memoryForReads())
+                .map(found -> {
+                    Capacity capacity = new Capacity(stored.table(), wanted);
+                    capacity.read(
+                            null,
+                            capacity.isWanted() ? found.map(Item::itemBytes).orElse(0) : 0,
+                            isConsistent);
+                    ObjectNode answer = Replies.object();
+                    found.ifPresent(item -> answer.set("Item", call.shown(projection.of(item))));
+                    return capacity.addTo(answer);
+                });
     }
 
     private Uni<ObjectNode> write(Call call) {

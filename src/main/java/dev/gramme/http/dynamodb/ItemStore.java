@@ -12,12 +12,13 @@ import dev.gramme.model.item.ItemWrite;
 import dev.gramme.model.item.MergedItemWrite;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
-import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.table.ItemRouting;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.beans.RingAdmin;
@@ -26,6 +27,7 @@ import jakarta.inject.Singleton;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Reads and writes single items, in tables of either kind. */
 @Singleton
@@ -47,29 +49,29 @@ class ItemStore {
         return recentEntries;
     }
 
-    Uni<Optional<Item>> get(StoredTable stored, Key key, boolean isConsistent) {
-        return get(stored, key, isConsistent, new ReadWindow());
+    /** @param memory is charged for the item, both stored and decoded */
+    Uni<Optional<Item>> get(StoredTable stored, Key key, boolean isConsistent, Reservation memory) {
+        return read(stored, key, isConsistent, memory).map(json -> {
+            StoredTable.reserveToDecode(Stream.of(json), memory);
+            return Optional.ofNullable(stored.table().itemIn(json));
+        });
     }
 
-    /** @param window of the request, which learns the size of the item */
-    Uni<Optional<Item>> get(StoredTable stored, Key key, boolean isConsistent, ReadWindow window) {
-        return read(stored, key, isConsistent)
-                .onTermination()
-                .invoke((read, failure, isCancelled) ->
-                        window.ended(read == null ? 0 : read.latestValue().size()))
-                .map(read -> Optional.ofNullable(stored.itemOf(read)));
+    /** Returns the stored JSON of an item; empty if there is none. */
+    Uni<Bytes> read(StoredTable stored, Key key, boolean isConsistent, Reservation memory) {
+        return ask(stored, key, isConsistent, memory)
+                .map(outcome -> ItemCall.readOf(outcome).latestValue());
     }
 
-    private Uni<GetOutcome.Read> read(StoredTable stored, Key key, boolean isConsistent) {
+    private Uni<GetOutcome> ask(StoredTable stored, Key key, boolean isConsistent, Reservation memory) {
         if (isConsistent || !stored.table().isAlwaysWritable()) {
-            return coordinator.get(new GetCommand(key, consistent(stored))).map(ItemCall::readOf);
+            return coordinator.get(new GetCommand(key, consistent(stored), memory));
         }
         return coordinator
-                .get(new GetCommand(key, inSite(MergedItemWrite.MAJORITY)))
-                .chain(outcome -> outcome instanceof GetOutcome.Read
+                .get(new GetCommand(key, inSite(MergedItemWrite.MAJORITY), memory))
+                .chain(outcome -> outcome instanceof GetOutcome.Read || outcome.equals(GetOutcome.NO_MEMORY)
                         ? Uni.createFrom().item(outcome)
-                        : coordinator.get(new GetCommand(key, MergedItemWrite.ANY_NODE)))
-                .map(ItemCall::readOf);
+                        : coordinator.get(new GetCommand(key, MergedItemWrite.ANY_NODE, memory)));
     }
 
     private RequestOptions consistent(StoredTable stored) {
@@ -81,14 +83,14 @@ class ItemStore {
     }
 
     /** Reads a page of a listing. One of an always-writable table asks a single owner if it must. */
-    Uni<KeyListing> list(StoredTable stored, ListPosition from, boolean isConsistent) {
+    Uni<KeyListing> list(StoredTable stored, ListPosition from, boolean isConsistent, Reservation memory) {
         if (isConsistent || !stored.table().isAlwaysWritable()) {
-            return new KeyListing(coordinator, from.with(consistent(stored))).read();
+            return new KeyListing(coordinator, from.with(consistent(stored)), memory).read();
         }
-        return new KeyListing(coordinator, from.with(inSite(from.options())))
+        return new KeyListing(coordinator, from.with(inSite(from.options())), memory)
                 .read()
-                .onFailure(ProblemException.class)
-                .recoverWithUni(() -> new KeyListing(coordinator, from.with(MergedItemWrite.ANY_NODE)).read());
+                .onFailure(failure -> failure instanceof ProblemException && !BodyMemory.isExhausted(failure))
+                .recoverWithUni(() -> new KeyListing(coordinator, from.with(MergedItemWrite.ANY_NODE), memory).read());
     }
 
     /** Carries out a client's write. One who may not read learns nothing of the stored item but whether it failed. */
@@ -96,16 +98,16 @@ class ItemStore {
         BodyMemory.Share memory = call.memory();
         AtomicBoolean isCounted = new AtomicBoolean();
         ItemCall attempt = new ItemCall(stored.keyOf(write.item()), write, call.idempotencyKey(), call.mayBeRetry());
-        Uni<ItemResult> done = write(stored, attempt, read -> {
+        Uni<ItemResult> done = write(stored, attempt, memory, read -> {
                     // A write that reads again holds only the last item.
-                    if (!isCounted.getAndSet(true) && !memory.takePart(StoredItems.weight(read.latestValue()))) {
+                    if (!isCounted.getAndSet(true) && !memory.takeItem(StoredItems.weight(read.latestValue()))) {
                         throw BodyMemory.exhausted();
                     }
                 })
                 .invoke(result -> {
                     // Twice, because it is copied into the whole answer. A retry gets it from the key, if it can.
                     long bytes = isCounted.get() ? 0 : 2L * result.attributes().size();
-                    if (bytes > UNCOUNTED_BYTES && !memory.takePart(bytes)) {
+                    if (bytes > UNCOUNTED_BYTES && !memory.takeItem(bytes)) {
                         throw new Refusal(
                                 Refusal.Kind.INTERNAL,
                                 "The write was applied, but other requests leave no memory for its response");
@@ -128,9 +130,10 @@ class ItemStore {
     }
 
     /** @param found is given each read before its item is decoded, and may throw */
-    private Uni<ItemResult> write(StoredTable stored, ItemCall call, Consumer<GetOutcome.Read> found) {
+    private Uni<ItemResult> write(
+            StoredTable stored, ItemCall call, Reservation memory, Consumer<GetOutcome.Read> found) {
         return Uni.createFrom()
-                .deferred(() -> run(call.begin(ItemRouting.hasOlderOwners(call.key(), ring.view())), found))
+                .deferred(() -> run(call.begin(ItemRouting.hasOlderOwners(call.key(), ring.view())), memory, found))
                 .invoke(result -> noteEntries(stored, result));
     }
 
@@ -140,22 +143,28 @@ class ItemStore {
         }
     }
 
-    private Uni<ItemResult> run(ItemStep step, Consumer<GetOutcome.Read> found) {
+    private Uni<ItemResult> run(ItemStep step, Reservation memory, Consumer<GetOutcome.Read> found) {
         return switch (step) {
             case ItemStep.Get get ->
-                coordinator
-                        .get(new GetCommand(
-                                get.command().key(), inSite(get.command().options())))
+                BodyMemory.during(
+                                memory,
+                                part -> coordinator.get(new GetCommand(
+                                        get.command().key(),
+                                        inSite(get.command().options()),
+                                        part)))
                         .chain(outcome -> {
                             if (outcome instanceof GetOutcome.Read read) {
                                 found.accept(read);
                             }
-                            return run(get.then().apply(outcome), found);
+                            return run(get.then().apply(outcome), memory, found);
                         });
             case ItemStep.Put put ->
-                coordinator
-                        .put(put.command().withOptions(inSite(put.command().options())))
-                        .chain(outcome -> run(put.then().apply(outcome), found));
+                BodyMemory.during(
+                                memory,
+                                part -> coordinator.put(put.command()
+                                        .withOptions(inSite(put.command().options()))
+                                        .within(part)))
+                        .chain(outcome -> run(put.then().apply(outcome), memory, found));
             case ItemStep.Done done -> Uni.createFrom().item(done.result());
         };
     }

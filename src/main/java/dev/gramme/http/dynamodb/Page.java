@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.http.BodyMemory;
 import dev.gramme.model.expression.Condition;
 import dev.gramme.model.expression.Projection;
 import dev.gramme.model.table.Item;
@@ -65,9 +66,17 @@ final class Page {
     }
 
     Uni<ObjectNode> read() {
-        return Uni.createFrom()
-                .deferred(() -> walk.next((int) Math.min(MAX_STEP, limit - scanned)))
-                .invoke(some -> some.takeWhile(item -> !isFull()).forEach(this::take))
+        return BodyMemory.during(
+                        call.memoryForReads(),
+                        step -> walk.next((int) Math.min(MAX_STEP, limit - scanned), step)
+                                .invoke(some ->
+                                        some.takeWhile(item -> !isFull()).forEach(this::take)))
+                .replaceWith(this)
+                .onFailure(failure -> scanned > 0 && BodyMemory.isExhausted(failure))
+                .recoverWithItem(() -> {
+                    isOutOfMemory = true;
+                    return this;
+                })
                 .repeat()
                 .whilst(some -> !isFull() && !walk.isOver())
                 .collect()

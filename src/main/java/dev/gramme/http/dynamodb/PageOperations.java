@@ -8,6 +8,7 @@ import dev.gramme.model.expression.Condition;
 import dev.gramme.model.expression.KeyCondition;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.KeySchema;
@@ -144,8 +145,8 @@ record PageOperations(Tables tables, ItemStore items, IndexBuilds builds) implem
         Key key = new Key(stored.bucket().bucket(), Table.nameOf(condition.hash()));
         Walk walk = new Walk() {
             @Override
-            public Uni<Stream<Item>> next(int wanted) {
-                return items.get(stored, key, asked.isConsistent()).map(Optional::stream);
+            public Uni<Stream<Item>> next(int wanted, Reservation memory) {
+                return items.get(stored, key, asked.isConsistent(), memory).map(Optional::stream);
             }
 
             @Override

@@ -1,6 +1,8 @@
 package dev.gramme.http.dynamodb;
 
+import dev.gramme.http.BodyMemory;
 import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
@@ -27,6 +29,7 @@ final class SortingWalk implements Walk {
     private KeyRange left;
     private boolean isOver;
     private long keptBytes;
+    private long reservedBytes;
 
     /**
      * @param collection begins a walk through all items of the partition key
@@ -39,19 +42,26 @@ final class SortingWalk implements Walk {
     }
 
     @Override
-    public Uni<Stream<Item>> next(int wanted) {
+    public Uni<Stream<Item>> next(int wanted, Reservation memory) {
         NavigableMap<FullName, Bytes> first = new TreeMap<>(left.order());
         Walk all = collection.get();
         isOver = true;
         keptBytes = 0;
-        return Uni.createFrom()
-                .deferred(() -> all.next(Page.MAX_STEP))
-                .invoke(some -> some.forEach(item -> keepFirst(item, wanted, first)))
+        reservedBytes = 0;
+        return BodyMemory.during(
+                        memory,
+                        step -> all.next(Page.MAX_STEP, step).invoke(some -> {
+                            some.forEach(item -> keepFirst(item, wanted, first));
+                            BodyMemory.require(memory, Math.max(0, keptBytes - reservedBytes));
+                            reservedBytes = Math.max(reservedBytes, keptBytes);
+                        }))
+                .replaceWith(all)
                 .repeat()
                 .whilst(some -> !all.isOver())
                 .collect()
                 .last()
                 .map(last -> {
+                    StoredTable.reserveToDecode(first.values().stream(), memory);
                     left = first.isEmpty() ? left : left.behind(first.lastKey());
                     return first.values().stream().map(StoredItems::decode);
                 });

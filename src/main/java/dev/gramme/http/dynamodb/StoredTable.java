@@ -1,14 +1,16 @@
 package dev.gramme.http.dynamodb;
 
+import dev.gramme.http.BodyMemory;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Index;
-import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableIndex;
+import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Register;
@@ -16,18 +18,30 @@ import dev.gramme.model.version.Version;
 import dev.gramme.protocol.index.Entries;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A table with the bucket in which it lies. */
 record StoredTable(Table table, BucketProperties bucket, int partitions) {
+    /** Decoding a smaller item takes too little memory to be worth a look at its JSON. */
+    private static final int UNWEIGHED_BYTES = 16 << 10;
+
     Key keyOf(Item item) {
         return Key.of(bucket.bucket(), table.nameOf(item), partitions);
     }
 
-    /** Returns the item that a read has found; null if there is none. */
-    @Nullable
-    Item itemOf(GetOutcome.Read read) {
-        return table.itemIn(read.latestValue());
+    /**
+     * Reserves the memory to decode these items one at a time.
+     *
+     * @throws dev.gramme.http.ProblemException if there is no room
+     */
+    static void reserveToDecode(Stream<Bytes> items, Reservation memory) {
+        BodyMemory.require(
+                memory,
+                items.filter(json -> json.size() > UNWEIGHED_BYTES)
+                        .mapToLong(StoredItems::weight)
+                        .max()
+                        .orElse(0));
     }
 
     Index inBucket(TableIndex index) {

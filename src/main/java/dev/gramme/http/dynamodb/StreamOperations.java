@@ -3,11 +3,14 @@ package dev.gramme.http.dynamodb;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.http.BodyMemory;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.table.WireItems;
@@ -197,11 +200,12 @@ record StreamOperations(Tables tables, Changes changes) implements Operations {
         }
         String number = input.get("SequenceNumber").text();
         return require(call, arn)
-                .chain(stream -> position(stream, id, type, number))
+                .chain(stream ->
+                        position(stream, id, type, number, call.memory().forStream()))
                 .map(at -> Replies.object().put("ShardIterator", arn + '|' + at.text()));
     }
 
-    private Uni<Position> position(TableStream stream, String id, String type, String number) {
+    private Uni<Position> position(TableStream stream, String id, String type, String number, Reservation memory) {
         if (!stream.shardIds().contains(id)) {
             throw new Refusal(Refusal.Kind.NOT_FOUND, "Requested resource not found: Shard does not exist");
         }
@@ -209,23 +213,23 @@ record StreamOperations(Tables tables, Changes changes) implements Operations {
         return switch (type) {
             case "LATEST" -> changes.end(shard).map(outcome -> found(outcome).next());
             case "TRIM_HORIZON" ->
-                changes.start(shard).map(outcome -> found(outcome).next());
-            case "AT_SEQUENCE_NUMBER" -> checked(SequenceNumbers.parse(shard, number));
-            default -> after(SequenceNumbers.parse(shard, number));
+                changes.start(shard, memory).map(outcome -> found(outcome).next());
+            case "AT_SEQUENCE_NUMBER" -> checked(SequenceNumbers.parse(shard, number), memory);
+            default -> after(SequenceNumbers.parse(shard, number), memory);
         };
     }
 
     /** The StartingSequenceNumber is that of the first record only if its page has no stamp. Otherwise it is lower. */
-    private Uni<Position> after(Position at) {
-        Uni<Position> next = checked(new Position(at.shard(), at.page(), at.index() + 1, at.stamp()));
+    private Uni<Position> after(Position at, Reservation memory) {
+        Uni<Position> next = checked(new Position(at.shard(), at.page(), at.index() + 1, at.stamp()), memory);
         return at.equals(Position.first(at.shard()))
-                ? next.onFailure(Refusal.class).recoverWithUni(() -> checked(at))
+                ? next.onFailure(Refusal.class).recoverWithUni(() -> checked(at, memory))
                 : next;
     }
 
     /** Fails if the stream no longer has the position. */
-    private Uni<Position> checked(Position position) {
-        return changes.read(new ChangeStreams.Query(position, 1, 0, false))
+    private Uni<Position> checked(Position position, Reservation memory) {
+        return changes.read(new ChangeStreams.Query(position, 1, 0, false, memory))
                 .invoke(StreamOperations::found)
                 .replaceWith(position);
     }
@@ -256,9 +260,27 @@ record StreamOperations(Tables tables, Changes changes) implements Operations {
             if (from == null || from.shard().stream() != stream.stream().id()) {
                 throw Refusal.invalid("Invalid ShardIterator");
             }
-            return changes.read(new ChangeStreams.Query(from, limit, WAIT_MILLIS, false))
-                    .map(outcome -> page(parts[0], stream.table(), found(outcome)));
+            Reservation memory = call.memory().forStream();
+            return changes.read(new ChangeStreams.Query(from, limit, WAIT_MILLIS, false, memory))
+                    .map(StreamOperations::found)
+                    .invoke(found -> BodyMemory.require(memory, weight(found)))
+                    .map(found -> page(parts[0], stream.table(), found));
         });
+    }
+
+    /** Estimates the memory for the answer: its JSON three times, and both items of one event decoded. */
+    private static long weight(ChangesOutcome.Found found) {
+        long jsonBytes = 0;
+        long decodedBytes = 0;
+        for (ChangesOutcome.Event event : found.events()) {
+            ValueChange change = Objects.requireNonNull(event.change());
+            jsonBytes += change.sizeBytes();
+            decodedBytes = Math.max(
+                    decodedBytes,
+                    StoredItems.weight(change.before().content().value())
+                            + StoredItems.weight(change.after().content().value()));
+        }
+        return 3 * jsonBytes + decodedBytes;
     }
 
     private static ObjectNode page(String arn, Table table, ChangesOutcome.Found found) {

@@ -1,8 +1,11 @@
 package dev.gramme.http.dynamodb;
 
 import dev.gramme.http.listing.ListPosition;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.table.Item;
+import dev.gramme.model.version.Bytes;
 import io.smallrye.mutiny.Uni;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -21,12 +24,16 @@ final class TableWalk implements Walk {
     }
 
     @Override
-    public Uni<Stream<Item>> next(int wanted) {
-        return items.list(stored, position.withPages(wanted, true), isConsistent)
+    public Uni<Stream<Item>> next(int wanted, Reservation memory) {
+        return items.list(stored, position.withPages(wanted, true), isConsistent, memory)
                 .map(listing -> {
+                    List<Bytes> found = listing.entries().stream()
+                            .map(entry -> Objects.requireNonNull(entry.value()).latestValue())
+                            .toList();
+                    StoredTable.reserveToDecode(found.stream(), memory);
                     position = listing.position();
-                    return listing.entries().stream()
-                            .map(entry -> stored.itemOf(Objects.requireNonNull(entry.value())))
+                    return found.stream()
+                            .map(json -> stored.table().itemIn(json))
                             .filter(Objects::nonNull);
                 });
     }

@@ -215,12 +215,16 @@ record TransactOperations(
                 .map(decided -> {
                     ObjectNode answer = Replies.object();
                     Map<String, Capacity> capacities = new LinkedHashMap<>();
+                    List<Bytes> found = decided.outcomes().stream()
+                            .map(each -> Objects.requireNonNull(((PutOutcome.Written) each).asRead())
+                                    .latestValue())
+                            .toList();
+                    StoredTable.reserveToDecode(found.stream(), call.memoryForReads());
                     long bytes = 0;
                     for (int i = 0; i < reads.size(); i++) {
                         Read read = reads.get(i);
                         Table table = read.stored.table();
-                        Item item = read.stored.itemOf(Objects.requireNonNull(
-                                ((PutOutcome.Written) decided.outcomes().get(i)).asRead()));
+                        Item item = table.itemIn(found.get(i));
                         int itemBytes = item == null ? 0 : item.itemBytes();
                         bytes += itemBytes;
                         checkSize(bytes);

@@ -3,6 +3,8 @@ package dev.gramme.http.listing;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.ReadWindow;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.runtime.beans.RequestCoordinator;
@@ -20,6 +22,7 @@ public final class KeyListing {
     private static final int MAX_VALUE_BYTES = 1 << 20;
 
     private final RequestCoordinator coordinator;
+    private final Reservation memory;
     /** The page ends early after this time, so that the client has it before its deadline. */
     private final long untilNanos;
 
@@ -29,10 +32,11 @@ public final class KeyListing {
     private long valueBytes;
     private int partitionsRead;
     private int atOnce = 1;
-    private boolean hasFailed;
+    private boolean isCut;
 
     /** @param position where to begin */
-    public KeyListing(RequestCoordinator coordinator, ListPosition position) {
+    public KeyListing(RequestCoordinator coordinator, ListPosition position, Reservation memory) {
+        this.memory = memory;
         this.coordinator = coordinator;
         this.position = position;
         long timeoutNanos = TimeUnit.MILLISECONDS.toNanos(position.options().timeoutMillis());
@@ -58,13 +62,15 @@ public final class KeyListing {
         int count = Math.min(atOnce, position.end() - first);
         long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
         List<Uni<ListOutcome>> asked = new ArrayList<>(count);
+        Reservation ahead = memory.part(ReadWindow.MAX_BYTES);
         for (int partition = first; partition < first + count; partition++) {
             asked.add(coordinator.list(new ListCommand.Keys(
                     partition,
                     position.rangeIn(partition),
                     position.limit() - entries.size(),
                     position.values(),
-                    position.options().withTimeoutMillis((int) Math.max(1, leftMillis)))));
+                    position.options().withTimeoutMillis((int) Math.max(1, leftMillis)),
+                    partition == first ? memory : ahead)));
         }
         return Uni.join().all(asked).andFailFast().chain(outcomes -> {
             take(first, outcomes);
@@ -73,7 +79,7 @@ public final class KeyListing {
     }
 
     private boolean isOver() {
-        return hasFailed
+        return isCut
                 || position.isAtEnd()
                 || entries.size() >= position.limit()
                 || valueBytes >= MAX_VALUE_BYTES
@@ -97,7 +103,7 @@ public final class KeyListing {
                         throw ProblemReply.of(failed.failure(), failed.detail()).toException();
                     }
                     // The client gets what there is. If the failure lasts, the next request shows it.
-                    hasFailed = true;
+                    isCut = true;
                     return;
                 }
                 case ListOutcome.Buckets other -> throw new IllegalStateException("not a page of keys: " + other);
@@ -117,15 +123,20 @@ public final class KeyListing {
 
     /** Returns whether nothing of the partition is left to list. */
     private boolean takeAll(int partition, ListOutcome.Keys page) {
+        int before = entries.size();
         for (ListOutcome.Entry entry : page.entries()) {
-            if (entries.size() >= position.limit()) {
-                position = position.behind(partition, entries.getLast().name());
+            long bytes = entry.value() == null
+                    ? 0
+                    : StateCodec.sizeHint(entry.value().versions());
+            if (entries.size() >= position.limit() || !ReadWindow.fitsPage(valueBytes, bytes)) {
+                if (entries.size() > before) {
+                    position = position.behind(partition, entries.getLast().name());
+                }
+                isCut = true;
                 return false;
             }
             entries.add(entry);
-            valueBytes += entry.value() == null
-                    ? 0
-                    : StateCodec.sizeHint(entry.value().versions());
+            valueBytes += bytes;
         }
         FullName last = page.last();
         position = last == null ? position.at(partition + 1) : position.behind(partition, last);

@@ -51,8 +51,8 @@ public final class MergedItemWrite {
     ItemStep begin() {
         return new ItemStep.Get(
                 new GetCommand(call.key(), MAJORITY),
-                first -> first instanceof GetOutcome.Read read
-                        ? decide(read)
+                first -> first instanceof GetOutcome.Read || first.equals(GetOutcome.NO_MEMORY)
+                        ? decide(ItemCall.readOf(first))
                         : new ItemStep.Get(new GetCommand(call.key(), ANY_NODE), any -> decide(ItemCall.readOf(any))));
     }
 
@@ -92,14 +92,18 @@ public final class MergedItemWrite {
         VersionSet seen = read.versions();
         PutCommand command =
                 new PutCommand(call.key(), seen.context(), seen.latestTime(), action, MAJORITY).withFound(read);
-        return new ItemStep.Put(
-                command,
-                first -> isDone(first)
-                        ? then.get()
-                        : new ItemStep.Put(command.withOptions(ANY_NODE), second -> {
-                            check(first, second);
-                            return then.get();
-                        }));
+        return new ItemStep.Put(command, first -> {
+            if (first.equals(PutOutcome.NO_MEMORY)) {
+                // No reason to settle for fewer replicas.
+                throw ItemCall.refusalOf(Failure.OVERLOADED, PutOutcome.NO_MEMORY.detail());
+            }
+            return isDone(first)
+                    ? then.get()
+                    : new ItemStep.Put(command.withOptions(ANY_NODE), second -> {
+                        check(first, second);
+                        return then.get();
+                    });
+        });
     }
 
     private static boolean isDone(PutOutcome outcome) {

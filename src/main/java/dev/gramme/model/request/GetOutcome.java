@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The outcome of a get. */
 public sealed interface GetOutcome {
+    /** The command's {@link Reservation} has no room for the key's state. */
+    Failed NO_MEMORY = new Failed(Failure.OVERLOADED, "other requests in flight leave no memory for this one");
+
     /**
      * The replies of R replicas, merged and resolved.
      *

@@ -36,6 +36,12 @@ public record KeyPage(List<ListedKey> keys, @Nullable FullName last) {
         }
     }
 
+    public long nameBytes() {
+        return keys.stream()
+                .mapToLong(key -> key.name().key().size() + key.name().sort().size())
+                .sum();
+    }
+
     public boolean hasRecords() {
         return (last != null && last.isRecord())
                 || keys.stream().anyMatch(key -> key.name().isRecord());

@@ -22,8 +22,14 @@ public sealed interface ListCommand {
      *
      * @param limit the most keys in the page, at least 1
      * @param values whether to read the values too
+     * @param memory is charged for the page, which ends early if there is no room for a value
      */
-    record Keys(int partition, KeyRange range, int limit, boolean values, RequestOptions options) implements Page {}
+    record Keys(int partition, KeyRange range, int limit, boolean values, RequestOptions options, Reservation memory)
+            implements Page {
+        public Keys(int partition, KeyRange range, int limit, boolean values, RequestOptions options) {
+            this(partition, range, limit, values, options, Reservation.UNCOUNTED);
+        }
+    }
 
     /**
      * Lists buckets with the estimate of one replica.

@@ -14,6 +14,8 @@ import dev.gramme.model.version.Content;
  *     expiry is set together with {@code requestTime}, unless the client names one
  * @param requestTime the hybrid logical time at which the first node received the request; 0 until it is set. Every
  *     version that this put creates, however late, has this time, or the next one above those that it replaces
+ * @param memory is charged at the first node for the values that it stores of the key, which may be large although the
+ *     command is small. No copy of the command inherits it
  */
 public record PutCommand(
         Key key,
@@ -22,8 +24,20 @@ public record PutCommand(
         Action action,
         RequestOptions options,
         long requestTime,
-        WriteMode mode)
+        WriteMode mode,
+        Reservation memory)
         implements ClientWrite {
+
+    public PutCommand(
+            Key key,
+            CausalContext seen,
+            long seenTime,
+            Action action,
+            RequestOptions options,
+            long requestTime,
+            WriteMode mode) {
+        this(key, seen, seenTime, action, options, requestTime, mode, Reservation.UNCOUNTED);
+    }
 
     /** A command that a client requests now. */
     public PutCommand(Key key, CausalContext seen, long seenTime, Action action, RequestOptions options) {
@@ -38,6 +52,10 @@ public record PutCommand(
     /** Returns the command for a further step of a request whose earlier steps have taken so long. */
     public PutCommand after(long nanos) {
         return withTimeoutMillis(options.after(nanos).timeoutMillis());
+    }
+
+    public PutCommand within(Reservation other) {
+        return new PutCommand(key, seen, seenTime, action, options, requestTime, mode, other);
     }
 
     public PutCommand withSeen(CausalContext otherSeen) {

@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The outcome of a put. If a write reached fewer than W nodes, it is never reported as not written. */
 public sealed interface PutOutcome {
+    /** The request's {@link Reservation} has no room for the values that the key holds. Nothing was begun. */
+    Failed NO_MEMORY = new Failed(Failure.OVERLOADED, GetOutcome.NO_MEMORY.detail());
+
     /**
      * At least W nodes have written the new version durably.
      *

@@ -3,13 +3,25 @@ package dev.gramme.model.request;
 /**
  * Decides how many values one request reads at the same time. A value's size is unknown until it has been read, so a
  * request begins with a few, and reads many at once only if those were small. Not thread-safe.
+ *
+ * <p>That is only a guess, because large values may follow small ones. The hard bound is a part of the request's {@link
+ * Reservation} that is full at {@link #MAX_BYTES}: the reads beyond it fail with {@link GetOutcome#NO_MEMORY}.
  */
 public final class ReadWindow {
+    public static final long MAX_BYTES = 4 << 20;
+
     private static final int FIRST_READS = 4;
-    private static final long MAX_BYTES = 4 << 20;
+
+    /** A page that is almost full, and one window. */
+    private static final long MAX_PAGE_BYTES = (1 << 20) + MAX_BYTES;
 
     /** 0 before the first read has ended. */
     private long largestBytes;
+
+    /** Whether a page that has values of {@code pageBytes} takes another one that has been read already. */
+    public static boolean fitsPage(long pageBytes, long sizeBytes) {
+        return pageBytes == 0 || pageBytes + sizeBytes <= MAX_PAGE_BYTES;
+    }
 
     /** @param sizeBytes 0 if the read has found nothing, or has failed */
     public void ended(long sizeBytes) {

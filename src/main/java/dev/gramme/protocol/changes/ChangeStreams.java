@@ -5,6 +5,7 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.bucket.EndedStream;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.request.Terms;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.ClusterView;
@@ -77,8 +78,13 @@ public final class ChangeStreams {
      *
      * @param limit the most events, up to {@link #MAX_LIMIT}
      * @param waitMillis how long to wait if there are none
+     * @param memory is charged for the pages and values that are read for this reader alone
      */
-    public record Query(Position from, int limit, int waitMillis, boolean wantsValues) {}
+    public record Query(Position from, int limit, int waitMillis, boolean wantsValues, Reservation memory) {
+        public Query(Position from, int limit, int waitMillis, boolean wantsValues) {
+            this(from, limit, waitMillis, wantsValues, Reservation.UNCOUNTED);
+        }
+    }
 
     private final NodeId self;
     private final Node node;
@@ -289,31 +295,34 @@ public final class ChangeStreams {
     }
 
     /** Finds the position before the pages of the last day. */
-    public void start(Shard shard, Consumer<ChangesOutcome> then) {
+    public void start(Shard shard, Reservation memory, Consumer<ChangesOutcome> then) {
         awaitPage(
                 shard,
                 null,
                 0,
                 then,
-                head -> search(head, head.last().link().first(), head.last().behind(shard), then));
+                head -> search(head, head.last().link().first(), head.last().behind(shard), memory, then));
     }
 
     /** A binary search. The first page of the last day is from {@code low} to that of {@code high}. */
-    private void search(HeadWatch head, long low, Position high, Consumer<ChangesOutcome> then) {
+    private void search(HeadWatch head, long low, Position high, Reservation memory, Consumer<ChangesOutcome> then) {
         if (low == high.page()) {
             then.accept(new ChangesOutcome.Found(List.of(), high, head.endsAt(high)));
             return;
         }
         long middle = (low + high.page()) / 2;
-        head.page(middle, then, page -> {
+        Reservation ofPage = memory.part();
+        head.page(middle, ofPage, then, page -> {
+            ofPage.release();
             if (page.number() != 0 && node.now().wallMillis() - page.wallMillis() <= Page.KEPT_SECONDS * 1_000L) {
                 search(
                         head,
                         low,
                         new Position(high.shard(), middle, 0, page.link().previous()),
+                        memory,
                         then);
             } else {
-                search(head, middle + 1, high, then);
+                search(head, middle + 1, high, memory, then);
             }
         });
     }

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.changes;
 
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.message.Shard;
@@ -75,11 +76,11 @@ final class HeadWatch {
     }
 
     /** Finds a page up to the last one; {@link Page#NONE} if it has expired. */
-    void page(long number, Consumer<ChangesOutcome> otherwise, Consumer<Page> then) {
+    void page(long number, Reservation memory, Consumer<ChangesOutcome> otherwise, Consumer<Page> then) {
         if (number == head.number()) {
             then.accept(head);
         } else {
-            requests.get(shard.page(number), otherwise, read -> then.accept(Page.in(read)));
+            requests.get(shard.page(number), memory, otherwise, read -> then.accept(Page.in(read)));
         }
     }
 

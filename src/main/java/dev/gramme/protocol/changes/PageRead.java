@@ -1,6 +1,8 @@
 package dev.gramme.protocol.changes;
 
 import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ReadWindow;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.protocol.changes.ChangesOutcome.Event;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.ValueChange;
@@ -24,6 +26,9 @@ final class PageRead {
     private final Consumer<ChangesOutcome> then;
     private final List<Event> events = new ArrayList<>();
 
+    /** For all values but the first, which the answer can't do without. */
+    private final Reservation ahead;
+
     private Position position;
     private int bytes;
     private @Nullable ChangesOutcome obstacle;
@@ -34,6 +39,7 @@ final class PageRead {
         this.query = query;
         this.head = head;
         this.then = then;
+        this.ahead = query.memory().part(ReadWindow.MAX_BYTES);
         this.position = query.from();
     }
 
@@ -48,7 +54,7 @@ final class PageRead {
                 || position.page() == query.from().page() + MAX_PAGES) {
             readValues();
         } else {
-            head.page(position.page(), this::stop, this::take);
+            head.page(position.page(), query.memory(), this::stop, this::take);
         }
     }
 
@@ -99,10 +105,24 @@ final class PageRead {
             return;
         }
         Requests.forEach(events.size(), head.valueBytes, this::readValue, begun -> {
-            List<Event> read =
-                    events.stream().takeWhile(event -> event.value() != null).toList();
+            List<Event> read = eventsWithValues();
             answer(read, read.isEmpty() ? query.from() : read.getLast().next());
         });
+    }
+
+    /** Returns the events up to the first missing value, and no more than fill a page. */
+    private List<Event> eventsWithValues() {
+        List<Event> read = new ArrayList<>();
+        long valueBytes = 0;
+        for (Event event : events) {
+            GetOutcome.Read value = event.value();
+            if (value == null || valueBytes >= Page.MAX_BYTES) {
+                break;
+            }
+            read.add(event);
+            valueBytes += StateCodec.sizeHint(value.versions());
+        }
+        return read;
     }
 
     private void readValue(int index, LongConsumer ended) {
@@ -112,7 +132,7 @@ final class PageRead {
             // No later value can be used.
             ended.accept(Page.MAX_BYTES);
         };
-        requests.get(event.key(), otherwise, read -> {
+        requests.get(event.key(), index == 0 ? query.memory() : ahead, otherwise, read -> {
             events.set(index, new Event(event.key(), event.at(), event.next(), event.wallMillis(), read, null));
             int size = StateCodec.sizeHint(read.replicaState());
             // It falls slowly, or one small value would let the next read ask for many large ones at once.

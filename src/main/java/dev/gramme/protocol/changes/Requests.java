@@ -5,6 +5,7 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
@@ -53,7 +54,12 @@ final class Requests {
 
     /** Reads a key from a majority of its owners. */
     void get(Key key, Consumer<ChangesOutcome> otherwise, Consumer<GetOutcome.Read> then) {
-        client.getFromMajority(key, node.view().ring(), (outcome, now) -> {
+        get(key, Reservation.UNCOUNTED, otherwise, then);
+    }
+
+    /** The same for a reader, whose memory is charged for the value. */
+    void get(Key key, Reservation memory, Consumer<ChangesOutcome> otherwise, Consumer<GetOutcome.Read> then) {
+        client.getFromMajority(key, node.view().ring(), memory, (outcome, now) -> {
             switch (outcome) {
                 case GetOutcome.Read read -> then.accept(read);
                 case GetOutcome.Failed failed ->

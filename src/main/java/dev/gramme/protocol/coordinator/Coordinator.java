@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * of the {@link Proposer}. Not thread-safe.
  */
 public final class Coordinator {
+    /** Writes over smaller values reserve nothing for them, so they are served even if memory is short. */
+    private static final int UNCOUNTED_BYTES = 16 << 10;
+
     private final CoordinatorContext context;
     private final OperationTable operations;
     private final ForwardedPutFilter forwardedPuts;
@@ -73,6 +76,12 @@ public final class Coordinator {
      * or another.
      */
     public void put(long client, PutCommand command, EventContext event) {
+        long storedBytes = StoredSize.of(command.key(), command.memory(), event, context);
+        // The old state, and the new one.
+        if (storedBytes > UNCOUNTED_BYTES && !command.memory().take(2 * storedBytes)) {
+            event.out().putDone(client, PutOutcome.NO_MEMORY);
+            return;
+        }
         PutCommand dated = context.local().withRequestTime(command, event);
         put(PutRequest.of(new ReplyTarget.Client(client), dated, event), event, context);
     }

@@ -56,7 +56,8 @@ public final class FanOut {
     /**
      * Runs numbered reads of unknown size, until their answers have {@code maxBytes} in total.
      *
-     * @param likelyBytes the size of an earlier answer. With 0, a few requests go first, which takes a round trip
+     * @param likelyBytes the size of an earlier answer. With 0, a few requests go first, which takes a round trip.
+     *     No read begins if those in flight are likely to reach {@code maxBytes}
      * @param request is given its number, and reports the size of its answer
      * @param then receives how many were begun, once all of these have ended
      */
@@ -72,7 +73,9 @@ public final class FanOut {
             private long bytes;
 
             void goOn() {
-                while (begun < count && bytes < maxBytes && running < window.size(MAX_READS_IN_FLIGHT)) {
+                while (begun < count
+                        && bytes + running * likelyBytes < maxBytes
+                        && running < window.size(MAX_READS_IN_FLIGHT)) {
                     running++;
                     request.accept(begun++, size -> {
                         running--;

@@ -8,6 +8,7 @@ import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Now;
@@ -44,10 +45,13 @@ public final class InternalClient {
     }
 
     /** Reads a key from a majority of its owners, whatever its bucket's default is. */
-    public void getFromMajority(Key key, Ring ring, BiConsumer<GetOutcome, Now> then) {
+    public void getFromMajority(Key key, Ring ring, Reservation memory, BiConsumer<GetOutcome, Now> then) {
         int majority = ring.majority();
         get(
-                new GetCommand(key, new RequestOptions(majority, 0, true, RequestOptions.DEFAULT_TIMEOUT_MILLIS, null)),
+                new GetCommand(
+                        key,
+                        new RequestOptions(majority, 0, true, RequestOptions.DEFAULT_TIMEOUT_MILLIS, null),
+                        memory),
                 then);
     }
 

@@ -2,6 +2,7 @@ package dev.gramme.runtime.beans;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.protocol.changes.ChangeStreams;
 import dev.gramme.protocol.changes.ChangesOutcome;
 import dev.gramme.protocol.message.Shard;
@@ -13,7 +14,7 @@ public interface Changes {
     Uni<ChangesOutcome> read(ChangeStreams.Query query);
 
     /** Finds the position before the changes of the last day. */
-    Uni<ChangesOutcome> start(Shard shard);
+    Uni<ChangesOutcome> start(Shard shard, Reservation memory);
 
     /** Finds the position behind all acknowledged writes: see {@link ChangeStreams#end}. */
     Uni<ChangesOutcome> end(Shard shard);

@@ -1,6 +1,7 @@
 package dev.gramme.runtime.loops;
 
 import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Now;
@@ -90,8 +91,8 @@ public final class ChangesLoop implements Changes {
     }
 
     @Override
-    public Uni<ChangesOutcome> start(Shard shard) {
-        return LoopRequest.ask(done -> loop.run(() -> streams.start(shard, done)));
+    public Uni<ChangesOutcome> start(Shard shard, Reservation memory) {
+        return LoopRequest.ask(done -> loop.run(() -> streams.start(shard, memory, done)));
     }
 
     @Override

@@ -14,6 +14,7 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.TableBuckets;
@@ -123,14 +124,16 @@ class TableUpkeepTest {
         dynamo.send("DeleteTable", "{TableName:'doomed'}").isOk();
         ItemStore items =
                 new ItemStore(dynamo.node().coordinator(), dynamo.node().ring());
-        assertThat(DynamoDbServer.await(items.get(stored, key, true))).isPresent();
+        assertThat(DynamoDbServer.await(items.get(stored, key, true, Reservation.UNCOUNTED)))
+                .isPresent();
 
         eventually(() -> {
             dynamo.runUpkeep();
             assertThat(dynamo.node().buckets().properties(key.bucket()).table()).isEqualTo(TableDefinition.DELETED);
         });
 
-        assertThat(DynamoDbServer.await(items.get(stored, key, true))).isEmpty();
+        assertThat(DynamoDbServer.await(items.get(stored, key, true, Reservation.UNCOUNTED)))
+                .isEmpty();
     }
 
     @Test

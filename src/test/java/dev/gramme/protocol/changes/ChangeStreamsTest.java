@@ -104,7 +104,7 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
     }
 
     @ParameterizedTest
-    @CsvSource({"10,20", "1048576,3"})
+    @CsvSource({"10,20", "400000,3", "1048576,1"})
     void the_size_of_the_last_value_decides_how_many_the_next_reader_asks_for_at_once(int bytes, int atOnce) {
         streams.read(new ChangeStreams.Query(Position.first(SHARD), 1, 1_000, true), answers::add);
         endReadOfHead(20);
@@ -113,6 +113,20 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
         read(SHARD);
 
         assertThat(gets).hasSize(atOnce);
+    }
+
+    @Test
+    void an_answer_ends_with_the_value_that_fills_it_although_more_were_read() {
+        read(SHARD);
+        endReadOfHead(20);
+        gets.remove().accept(EMPTY, NOW);
+        while (!gets.isEmpty()) {
+            gets.remove().accept(found(Content.value(Bytes.of(new byte[600_000]), "")), NOW);
+        }
+
+        ChangesOutcome.Found answer = (ChangesOutcome.Found) answers.getFirst();
+        assertThat(answer.events()).hasSize(3);
+        assertThat(answer.next().index()).isEqualTo(3);
     }
 
     @Test

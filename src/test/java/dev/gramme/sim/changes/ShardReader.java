@@ -1,5 +1,6 @@
 package dev.gramme.sim.changes;
 
+import dev.gramme.model.request.Reservation;
 import dev.gramme.protocol.changes.ChangeStreams;
 import dev.gramme.protocol.changes.ChangesOutcome;
 import dev.gramme.protocol.changes.Position;
@@ -58,7 +59,7 @@ final class ShardReader {
         int limit = random.chance(0.2) ? 1 + random.below(3) : ChangeStreams.MAX_LIMIT;
         cluster.node(asked.node()).run(asked, () -> {
             if (from == null) {
-                asked.streams().start(shard, outcome -> answered(number, askedNanos, outcome));
+                asked.streams().start(shard, Reservation.UNCOUNTED, outcome -> answered(number, askedNanos, outcome));
             } else {
                 asked.streams()
                         .read(

@@ -2,6 +2,7 @@ package dev.gramme.sim.cost;
 
 import static dev.gramme.sim.cost.HeavyClient.MEGABYTE;
 
+import dev.gramme.http.BodyMemory;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.version.ConflictPolicy;
@@ -10,6 +11,7 @@ import dev.gramme.protocol.changes.ChangeStreams;
 import dev.gramme.protocol.changes.ChangesOutcome;
 import dev.gramme.protocol.changes.Position;
 import dev.gramme.protocol.message.Shard;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Change streams with large values, and with a busy key. */
 final class StreamCases {
@@ -54,7 +56,7 @@ final class StreamCases {
         client.write(100, 100, number -> client.put(client.key(number), Content.delete()));
     }
 
-    /** One page of a stream of keys in which many large values follow some small ones. */
+    /** The first pages of a stream of keys in which many large values follow some small ones. */
     static void reader(CostSimulation run) {
         BucketProperties bucket =
                 HeavyClient.bucket(ConflictPolicy.LAST_WRITE_WINS).withStream(new ChangeStream(false, 1, 0));
@@ -66,13 +68,20 @@ final class StreamCases {
                 bucket.bucket(),
                 run.first().buckets().get(bucket.bucket()).stream().id(),
                 0);
-        ChangeStreams.Query query = new ChangeStreams.Query(Position.first(shard), ChangeStreams.MAX_LIMIT, 0, true);
-        client.run(
-                1,
-                1,
-                (number, succeeded) -> client.process().streams().read(query, outcome -> {
-                    client.received(outcome);
-                    succeeded.accept(outcome instanceof ChangesOutcome.Found);
-                }));
+        BodyMemory memory = new BodyMemory(32 << 20);
+        AtomicReference<Position> position = new AtomicReference<>(Position.first(shard));
+        client.run(12, 1, (number, succeeded) -> {
+            BodyMemory.Share share = memory.open();
+            ChangeStreams.Query query =
+                    new ChangeStreams.Query(position.get(), ChangeStreams.MAX_LIMIT, 0, true, share.forStream());
+            client.process().streams().read(query, outcome -> {
+                client.received(outcome);
+                share.release();
+                if (outcome instanceof ChangesOutcome.Found found) {
+                    position.set(found.next());
+                }
+                succeeded.accept(outcome instanceof ChangesOutcome.Found);
+            });
+        });
     }
 }

@@ -8,6 +8,7 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.catalogue.BucketTable;
 import dev.gramme.protocol.node.admin.KeyComparison;
@@ -115,7 +116,7 @@ public record StrongBuckets(Buckets buckets, RequestCoordinator coordinator, Acc
     }
 
     private Uni<Void> refuseUnlessEmpty(ListPosition from) {
-        return new KeyListing(coordinator, from).read().chain(page -> {
+        return new KeyListing(coordinator, from, Reservation.UNCOUNTED).read().chain(page -> {
             if (!page.entries().isEmpty()) {
                 String bucket = from.range().bucket();
                 throw ProblemKind.BUCKET_REFUSED.failed(

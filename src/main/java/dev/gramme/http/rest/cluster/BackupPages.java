@@ -3,6 +3,7 @@ package dev.gramme.http.rest.cluster;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
+import dev.gramme.http.Turns;
 import dev.gramme.http.rest.RequestOptionsParser;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
@@ -33,7 +34,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the requests of a backup for pages, alone or several together. */
-record BackupPages(LocalNode node, RingAdmin ring, Backups backups) {
+final class BackupPages {
     /** The most pages that one request may ask for. */
     static final int MOST_TOGETHER = 64;
     /** An answer with several pages gets no further ones when it has this size, or after this time. */
@@ -41,6 +42,20 @@ record BackupPages(LocalNode node, RingAdmin ring, Backups backups) {
 
     private static final long ENOUGH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int MAX_PARTITION_DIGITS = 6;
+
+    /** Pages that are read at the same time. Each may end with a state of the largest size. */
+    private static final int AT_ONCE = 8;
+
+    private final Turns turns = new Turns(AT_ONCE);
+    private final LocalNode node;
+    private final RingAdmin ring;
+    private final Backups backups;
+
+    BackupPages(LocalNode node, RingAdmin ring, Backups backups) {
+        this.node = node;
+        this.ring = ring;
+        this.backups = backups;
+    }
 
     /**
      * @param part null for the states
@@ -65,6 +80,10 @@ record BackupPages(LocalNode node, RingAdmin ring, Backups backups) {
     }
 
     Uni<Reply> read(BackupRequest asked) {
+        return turns.run(() -> readNow(asked));
+    }
+
+    private Uni<Reply> readNow(BackupRequest asked) {
         return backups.read(asked).map(answer -> reply(answer, asked));
     }
 
@@ -81,10 +100,14 @@ record BackupPages(LocalNode node, RingAdmin ring, Backups backups) {
         }
         Queue<BackupRequest> waiting = new ArrayDeque<>();
         pages.forEach(page -> waiting.add(parse(page)));
+        return turns.run(() -> readTogetherNow(waiting, uri));
+    }
+
+    private Uni<Reply> readTogetherNow(Queue<BackupRequest> waiting, String uri) {
         long endNanos = System.nanoTime() + ENOUGH_NANOS;
         int[] bytes = {0};
         return Uni.createFrom()
-                .deferred(() -> read(waiting.remove()))
+                .deferred(() -> readNow(waiting.remove()))
                 .onFailure()
                 .recoverWithItem(failure -> ProblemReply.of(failure, uri))
                 .map(BackupPages::bundled)

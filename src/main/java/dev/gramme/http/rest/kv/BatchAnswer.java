@@ -2,7 +2,9 @@ package dev.gramme.http.rest.kv;
 
 import com.fasterxml.jackson.databind.util.RawValue;
 import dev.gramme.api.KeyName;
+import dev.gramme.http.Chunks;
 import dev.gramme.http.Reply;
+import dev.gramme.http.rest.JsonWeight;
 import dev.gramme.http.rest.ValueForm;
 import dev.gramme.model.ring.Key;
 import io.vertx.core.buffer.Buffer;
@@ -24,7 +26,29 @@ final class BatchAnswer {
             "idempotency-key", "idempotencyKey",
             "retry-after", "retryAfter");
 
+    private static final int SIBLINGS = 300;
+
     private BatchAnswer() {}
+
+    /** Returns the answer as it is sent. */
+    static Chunks encode(Key key, Reply reply, boolean asJson) {
+        if (reply.status() != SIBLINGS) {
+            return Chunks.of(of(key, reply, asJson).toBuffer().getBytes());
+        }
+        // The body is an object with the name, the context and the siblings. It is too large to be parsed again.
+        JsonObject head = head(reply);
+        head.remove("context");
+        byte[] fields = head.toBuffer().getBytes();
+        fields[fields.length - 1] = ',';
+        return Chunks.of(fields).add(reply.chunks(), 1);
+    }
+
+    /** Estimates the memory that {@link #encode} needs for a moment: the JSON is copied twice. */
+    static long weight(Reply reply) {
+        return reply.status() != SIBLINGS && reply.body() instanceof byte[] body
+                ? 3 * JsonWeight.escapedBytes(body)
+                : 0;
+    }
 
     /** @param asJson whether a value has the form {@link ValueForm#JSON} */
     static JsonObject of(Key key, Reply reply, boolean asJson) {
@@ -44,7 +68,7 @@ final class BatchAnswer {
         return of(reply, false);
     }
 
-    private static JsonObject of(Reply reply, boolean asJson) {
+    private static JsonObject head(Reply reply) {
         JsonObject json = new JsonObject().put("status", reply.status());
         JsonObject metadata = new JsonObject();
         reply.forEachHeader((name, value) -> {
@@ -61,6 +85,11 @@ final class BatchAnswer {
         if (!metadata.isEmpty()) {
             json.put("metadata", metadata);
         }
+        return json;
+    }
+
+    private static JsonObject of(Reply reply, boolean asJson) {
+        JsonObject json = head(reply);
         byte[] body = reply.body();
         boolean mayBeJson = asJson && reply.status() == 200 && !json.containsKey("contentEncoding");
         String value = body != null && mayBeJson ? ValueForm.json(body) : null;
@@ -73,8 +102,7 @@ final class BatchAnswer {
             } else {
                 json.put("text", text);
             }
-        } else if (body != null && reply.status() == 300) {
-            json.put("siblings", new JsonObject(Buffer.buffer(body)).getJsonArray("siblings"));
+
         } else if (body != null) {
             json.put("problem", new JsonObject(Buffer.buffer(body)));
         }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.gramme.api.Json;
+import dev.gramme.http.Chunks;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
@@ -11,9 +12,7 @@ import dev.gramme.http.rest.JsonBody;
 import dev.gramme.model.version.Bytes;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -153,21 +152,15 @@ record BatchBody(List<JsonObject> operations, boolean isLines) {
         }
     }
 
-    /** @param answers as JSON, in the order of the operations. This takes them out of the array */
-    Reply answer(byte[][] answers) {
-        int separators = isLines ? answers.length : 2 + Math.max(0, answers.length - 1);
-        ByteBuffer body = ByteBuffer.allocate(separators
-                + Arrays.stream(answers).mapToInt(each -> each.length).sum());
-        body.position(isLines ? 0 : 1);
-        for (int i = 0; i < answers.length; i++) {
-            body.put(answers[i]).put((byte) (isLines ? '\n' : ','));
-            answers[i] = Bytes.EMPTY.array();
+    /** @param answers as JSON, in the order of the operations */
+    Reply answer(List<Chunks> answers) {
+        Chunks body = new Chunks().add(isLines ? "" : "[");
+        for (int i = 0; i < answers.size(); i++) {
+            body.add(answers.get(i), 0).add(isLines ? "\n" : i + 1 < answers.size() ? "," : "");
         }
-        if (!isLines) {
-            body.put(0, (byte) '[').put(body.limit() - 1, (byte) ']');
-        }
+        body.add(isLines ? "" : "]");
         return Reply.of(200, Reply.Ending.OK)
-                .body(isLines ? "application/x-ndjson" : "application/json", body.array())
+                .body(isLines ? "application/x-ndjson" : "application/json", body)
                 .header("Cache-Control", "no-store");
     }
 

@@ -2,6 +2,7 @@ package dev.gramme.http.rest.kv;
 
 import dev.gramme.http.AuditLog;
 import dev.gramme.http.BodyMemory;
+import dev.gramme.http.Chunks;
 import dev.gramme.http.Client;
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.KeyPathFilter;
@@ -14,10 +15,12 @@ import dev.gramme.http.RequestBody;
 import dev.gramme.http.RequestRunner;
 import dev.gramme.http.RestLimits;
 import dev.gramme.http.rest.RequestOptionsParser;
+import dev.gramme.http.rest.ReservingCoordinator;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
@@ -33,6 +36,7 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -111,7 +115,7 @@ public class BatchResource {
                             body.size(),
                             http))
                     .chain(Batch::run)
-                    .chain(batch -> RequestBody.convert(batch::answer, batch.answerBytes.get(), http));
+                    .map(Batch::answer);
         });
     }
 
@@ -156,11 +160,15 @@ public class BatchResource {
         private final String uri;
         private final @Nullable Client client;
         private final BodyMemory.Share memory;
-        private final byte[][] answers;
+        private final RequestCoordinator forWrites;
+        private final KvWrites batchWrites;
+        private final KvReads batchReads;
+        private final Chunks[] answers;
         private final Map<Key, List<Step>> steps = new LinkedHashMap<>();
         private final AtomicLong answerBytes = new AtomicLong();
         private final AtomicLong jsonBytes = new AtomicLong();
         private final ReadWindow window = new ReadWindow();
+        private volatile boolean isOutOfMemory;
         private boolean hasGets;
         private int inFlight;
         private boolean isBeginning;
@@ -171,8 +179,9 @@ public class BatchResource {
             this.asJson = query.asJson;
             this.uri = KeyPathFilter.uri(http);
             this.client = Client.of(http);
-            this.memory = BodyMemory.of(http);
-            this.answers = new byte[body.operations().size()][];
+            this.forWrites = ReservingCoordinator.ofBatch(coordinator, BodyMemory.of(http));
+            this.batchWrites = writes.through(forWrites);
+            this.answers = new Chunks[body.operations().size()];
             if (idempotencyKey != null) {
                 // Refuses the whole batch if the longest of its keys would be too long.
                 idempotencyKeys.of(idempotencyKey + '/' + Math.max(0, answers.length - 1));
@@ -190,14 +199,16 @@ public class BatchResource {
                     steps.computeIfAbsent(operation.request().key(), key -> new ArrayList<>(1))
                             .add(new Step(i, operation));
                 } catch (ProblemException e) {
-                    answers[i] = BatchAnswer.of(ProblemReply.of(e.problem(), uri))
+                    answers[i] = Chunks.of(BatchAnswer.of(ProblemReply.of(e.problem(), uri))
                             .toBuffer()
-                            .getBytes();
+                            .getBytes());
                     if (e.problem().kind() == ProblemKind.RIGHT_MISSING) {
                         missingRights.add(e.problem().detail());
                     }
                 }
             }
+            this.memory = hasGets ? BodyMemory.of(http).forReads() : BodyMemory.of(http);
+            this.batchReads = reads.through(ReservingCoordinator.ofBatch(coordinator, memory));
             // One line for each permission and bucket, however many operations lack it.
             missingRights.forEach(why -> auditLog.logRefusal(http, ProblemKind.RIGHT_MISSING.status(), why));
         }
@@ -263,7 +274,7 @@ public class BatchResource {
         }
 
         Reply answer() {
-            return body.answer(answers);
+            return body.answer(Arrays.asList(answers));
         }
 
         /** Begins operations until enough are in flight. Each that ends calls this again. */
@@ -292,9 +303,9 @@ public class BatchResource {
 
         private Uni<Void> runTogether(List<List<Step>> group) {
             if (group.size() == 1) {
-                return run(group.getFirst(), writes);
+                return run(group.getFirst(), batchWrites);
             }
-            GatheredPuts gathered = new GatheredPuts(coordinator, group.size());
+            GatheredPuts gathered = new GatheredPuts(forWrites, group.size());
             KvWrites together = writes.through(gathered);
             return Uni.combine()
                     .all()
@@ -317,23 +328,24 @@ public class BatchResource {
 
         private Uni<Void> run(Step step, KvWrites writes) {
             BatchOperation operation = step.operation();
-            return Uni.createFrom()
-                    .deferred(() -> start(operation, writes))
-                    .onItemOrFailure()
-                    .invoke((reply, failure) -> noteSize(reply))
-                    .map(reply -> operation.kind() == BatchOperation.Kind.GET
-                            ? counted(operation, reply)
-                            : json(operation, reply))
+            return BodyMemory.during(
+                            memory,
+                            scratch -> start(operation, writes, scratch)
+                                    .onItemOrFailure()
+                                    .invoke((reply, failure) -> noteSize(reply))
+                                    .map(reply -> operation.kind() == BatchOperation.Kind.GET
+                                            ? counted(operation, reply, scratch)
+                                            : json(operation, reply)))
+                    .onFailure(BodyMemory::isExhausted)
+                    .invoke(() -> isOutOfMemory = true)
                     .onFailure()
                     .recoverWithItem(failure -> json(operation, ProblemReply.of(failure, uri)))
                     .invoke(answer -> answers[step.index()] = answer)
                     .replaceWithVoid();
         }
 
-        private byte[] json(BatchOperation operation, Reply reply) {
-            return BatchAnswer.of(operation.request().key(), reply, asJson)
-                    .toBuffer()
-                    .getBytes();
+        private Chunks json(BatchOperation operation, Reply reply) {
+            return BatchAnswer.encode(operation.request().key(), reply, asJson);
         }
 
         private synchronized void noteSize(@Nullable Reply reply) {
@@ -341,33 +353,38 @@ public class BatchResource {
         }
 
         /** Returns the answer to a get, if there is room for it. */
-        private byte[] counted(BatchOperation get, Reply reply) {
+        private Chunks counted(BatchOperation get, Reply reply, Reservation scratch) {
             checkRoom();
-            // Twice, because it is copied into the whole answer.
-            memory.require(2L * reply.size());
-            byte[] json = json(get, reply);
-            memory.require(2L * Math.max(0, json.length - reply.size()));
+            BodyMemory.require(scratch, BatchAnswer.weight(reply));
+            Chunks json = json(get, reply);
+            scratch.release();
+            memory.require(json.size());
             answerBytes.addAndGet(reply.size());
-            jsonBytes.addAndGet(json.length);
+            jsonBytes.addAndGet(json.size());
             return json;
         }
 
-        private Uni<Reply> start(BatchOperation operation, KvWrites writes) {
+        private Uni<Reply> start(BatchOperation operation, KvWrites writes, Reservation scratch) {
             return switch (operation.kind()) {
-                case GET -> get(operation.request());
+                case GET -> get(operation.request(), scratch);
                 case PUT -> put(operation, writes);
                 case PATCH -> patch(operation, writes.documents());
                 case DELETE -> writes.delete(operation.request());
             };
         }
 
-        private Uni<Reply> get(KvRequest request) {
+        private Uni<Reply> get(KvRequest request, Reservation scratch) {
             checkRoom();
-            return reads.get(request);
+            if (isOutOfMemory) {
+                // Further values would only be read to be dropped.
+                throw BodyMemory.exhausted();
+            }
+            return batchReads.get(request, scratch);
         }
 
         private void checkRoom() {
-            if (answerBytes.get() > MAX_ANSWER_BYTES || jsonBytes.get() > MAX_ANSWER_JSON_BYTES) {
+            if (answerBytes.get() > MAX_ANSWER_BYTES
+                    || jsonBytes.get() > Math.min(MAX_ANSWER_JSON_BYTES, memory.maxAnswerBytes())) {
                 String detail = "the values before this one have " + answerBytes + " bytes, too many for one response";
                 throw ProblemKind.BATCH_TOO_LARGE.exception(detail);
             }

@@ -1,8 +1,9 @@
 package dev.gramme.http.rest.kv;
 
 import dev.gramme.api.ChangeList;
-import dev.gramme.api.Json;
 import dev.gramme.http.AcceptHeader;
+import dev.gramme.http.BodyMemory;
+import dev.gramme.http.Chunks;
 import dev.gramme.http.KeyPath;
 import dev.gramme.http.MeasuredOperation;
 import dev.gramme.http.Problem;
@@ -11,20 +12,22 @@ import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
 import dev.gramme.http.access.AccessFilter;
+import dev.gramme.http.rest.JsonWeight;
 import dev.gramme.http.rest.RequestOptionsParser;
 import dev.gramme.http.rest.ValueForm;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.protocol.changes.ChangeStreams;
 import dev.gramme.protocol.changes.ChangesOutcome;
 import dev.gramme.protocol.changes.Position;
+import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.ValueChange;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.Changes;
 import io.smallrye.mutiny.Uni;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
@@ -36,7 +39,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** Reads the stream of changes of a bucket, by long polls or as server-sent events. */
 @Path("/v1/changes/{bucket}")
@@ -48,6 +53,9 @@ public class ChangesResource {
 
     /** Proxies close connections that are silent for long. */
     private static final int HEARTBEAT_MILLIS = 15_000;
+
+    private static final int FIRST_PAUSE_MILLIS = 20;
+    private static final int MAX_PAUSE_MILLIS = 1_000;
 
     private final Changes changes;
     private final Buckets buckets;
@@ -100,9 +108,8 @@ public class ChangesResource {
             int waitMillis = 1_000 * number(http, "wait", 0, MAX_WAIT_SECONDS, 0);
             Uni<Position> first = firstPosition(http, KeyPath.checkBucketName(bucket));
             return reader.limit > 0 && AcceptHeader.prefers(AcceptHeader.of(http), EVENTS)
-                    ? first.chain(from -> reader.read(from, 0)).map(reader::asEvents)
-                    : first.chain(from -> reader.read(from, waitMillis))
-                            .map(found -> Reply.json(200, reader.json(found)));
+                    ? first.chain(from -> reader.answer(from, 0, HEARTBEAT_MILLIS, reader::asEvents))
+                    : first.chain(from -> reader.answer(from, waitMillis, waitMillis, reader::asPage));
         });
     }
 
@@ -131,7 +138,9 @@ public class ChangesResource {
                     "the stream has " + stream.shards() + " shards: read each of them, with shard=0 and so on");
         }
         Shard shard = new Shard(bucket, stream.id(), number(http, "shard", 0, stream.shards() - 1, 0));
-        return (after.equals("now") ? changes.end(shard) : changes.start(shard))
+        return (after.equals("now")
+                        ? changes.end(shard)
+                        : changes.start(shard, BodyMemory.of(http).forStream()))
                 .map(outcome -> found(outcome).next());
     }
 
@@ -175,18 +184,65 @@ public class ChangesResource {
             this.values = values;
         }
 
+        /**
+         * Reads the next events and encodes them. One large write wakes all readers at once, so those that find no
+         * memory try again while their clients are willing to wait.
+         *
+         * @param waitMillis how long to wait for events
+         * @param patienceMillis how long to wait for memory
+         */
+        Uni<Reply> answer(
+                Position from, int waitMillis, int patienceMillis, Function<ChangesOutcome.Found, Reply> encoding) {
+            BodyMemory.Share share = BodyMemory.of(http).forStream();
+            share.stepBack();
+            long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMillis);
+            Uni<Reply> attempt = BodyMemory.during(
+                    share,
+                    memory -> read(from, waitMillis, memory)
+                            .invoke(found -> BodyMemory.require(memory, weight(found)))
+                            .map(encoding)
+                            .invoke(share::requireRoomToSend));
+            return untilRoom(attempt, share, endNanos, new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS));
+        }
+
+        private Uni<Reply> untilRoom(Uni<Reply> attempt, BodyMemory.Share share, long endNanos, Backoff backoff) {
+            return attempt.onFailure(failure -> BodyMemory.isExhausted(failure)
+                            && System.nanoTime() - endNanos < 0
+                            && !http.response().closed())
+                    .recoverWithUni(() -> {
+                        share.stepBack();
+                        long pauseMillis = 1 + ThreadLocalRandom.current().nextLong(backoff.nextMillis());
+                        return Uni.createFrom()
+                                .<Long>emitter(timer -> http.vertx().setTimer(pauseMillis, timer::complete))
+                                .chain(() -> untilRoom(attempt, share, endNanos, backoff));
+                    });
+        }
+
         /** The access key may have been revoked during the wait. */
-        Uni<ChangesOutcome.Found> read(Position from, int waitMillis) {
-            return changes.read(new ChangeStreams.Query(from, limit, waitMillis, values != ValueForm.NONE))
+        private Uni<ChangesOutcome.Found> read(Position from, int waitMillis, Reservation memory) {
+            return changes.read(new ChangeStreams.Query(from, limit, waitMillis, values != ValueForm.NONE, memory))
                     .invoke(() -> access.requireToRead(http, from.shard().bucket()))
                     .map(ChangesResource::found)
                     .invoke(ChangesResource::refuseAtEnd);
         }
 
-        ChangeList json(ChangesOutcome.Found found) {
-            return new ChangeList(
-                    found.events().stream().map(this::json).toList(),
-                    found.next().text());
+        private static long weight(ChangesOutcome.Found found) {
+            long bytes = 0;
+            for (ChangesOutcome.Event event : found.events()) {
+                bytes += JsonWeight.of(new ListOutcome.Entry(event.key().fullName(), event.value()));
+                if (event.value() != null && event.change() instanceof ValueChange change) {
+                    bytes += JsonWeight.ofSiblings(List.of(change.before()));
+                }
+            }
+            return bytes;
+        }
+
+        Reply asPage(ChangesOutcome.Found found) {
+            return Reply.json(
+                    200,
+                    new ChangeList(
+                            found.events().stream().map(this::json).toList(),
+                            found.next().text()));
         }
 
         private ChangeList.Change json(ChangesOutcome.Event event) {
@@ -207,23 +263,24 @@ public class ChangesResource {
                     event.next().text());
         }
 
-        Reply asEvents(ChangesOutcome.Found first) {
+        Reply asEvents(ChangesOutcome.Found found) {
+            Position next = found.next();
             return Reply.of(200, Reply.Ending.OK)
-                    .body(EVENTS, events(first))
+                    .body(EVENTS, events(found))
                     .header("Cache-Control", "no-cache, no-transform")
                     .header("X-Accel-Buffering", "no")
-                    .continuedBy(() -> goOn(first.next()));
+                    .continuedBy(() -> goOn(next));
         }
 
         /** The last id has no data: it moves the client's position, and keeps the connection busy. */
-        private byte[] events(ChangesOutcome.Found found) {
-            Buffer text = Buffer.buffer();
-            for (ChangeList.Change change : json(found).changes()) {
-                text.appendString("id: " + change.position() + "\ndata: ")
-                        .appendBytes(Json.write(change))
-                        .appendString("\n\n");
+        private Chunks events(ChangesOutcome.Found found) {
+            Chunks text = new Chunks();
+            for (ChangesOutcome.Event event : found.events()) {
+                text.add("id: " + event.next().text() + "\ndata: ")
+                        .addJson(json(event))
+                        .add("\n\n");
             }
-            return text.appendString("id: " + found.next().text() + "\n\n").getBytes();
+            return text.add("id: " + found.next().text() + "\n\n");
         }
 
         /**
@@ -231,19 +288,16 @@ public class ChangesResource {
          * client. Any failure ends the answer, and the client learns the reason when it connects again.
          */
         private void goOn(Position from) {
-            AtomicReference<Position> next = new AtomicReference<>(from);
+
             requestRunner
                     .run(
                             MeasuredOperation.CHANGES,
                             http,
-                            () -> read(from, HEARTBEAT_MILLIS).map(found -> {
-                                next.set(found.next());
-                                return Reply.of(200, Reply.Ending.OK).body(EVENTS, events(found));
-                            }))
+                            () -> answer(from, HEARTBEAT_MILLIS, HEARTBEAT_MILLIS, this::asEvents))
                     .subscribe()
                     .with(reply -> {
                         if (reply.status() == 200) {
-                            reply.continuedBy(() -> goOn(next.get())).appendTo(http.response());
+                            reply.appendTo(http.response());
                         } else if (!http.response().closed()) {
                             http.response().end();
                         }

@@ -16,6 +16,7 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
@@ -225,7 +226,15 @@ public record DocumentWrites(
 
     static KvReplies.ReadRequest read(KvRequest request) {
         return new KvReplies.ReadRequest(
-                request.key(), request.uri(), Conditions.NONE, null, ConflictPolicy.MERGE, false, false, false);
+                request.key(),
+                request.uri(),
+                Conditions.NONE,
+                null,
+                ConflictPolicy.MERGE,
+                false,
+                false,
+                false,
+                Reservation.UNCOUNTED);
     }
 
     /**

@@ -9,6 +9,7 @@ import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
@@ -20,7 +21,6 @@ import io.smallrye.mutiny.Uni;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +33,7 @@ final class IndexListing {
     private static final int MAX_VALUE_BYTES = 1 << 20;
 
     private final RequestCoordinator coordinator;
+    private final Reservation memory;
     private final int partitions;
     private final IndexParameters asked;
     private final IndexQuery query;
@@ -44,8 +45,25 @@ final class IndexListing {
     private long valueBytes;
     private boolean hasAdvanced;
 
+    /** The position before the first entry for whose value there was no room; null if there is none. */
+    private @Nullable Bytes cut;
+
+    /**
+     * An entry of the index, with its value.
+     *
+     * @param before the position at which the page ends without this entry; null if the page needs it to advance
+     * @param outcome null if the value need not be read
+     */
+    private record Candidate(
+            @Nullable Bytes before,
+            FullName entry,
+            Key key,
+            @Nullable GetOutcome outcome,
+            Reservation memory) {}
+
     /** @param partitions Q */
-    IndexListing(RequestCoordinator coordinator, int partitions, IndexParameters asked) {
+    IndexListing(RequestCoordinator coordinator, Reservation memory, int partitions, IndexParameters asked) {
+        this.memory = memory;
         this.coordinator = coordinator;
         this.partitions = partitions;
         this.asked = asked;
@@ -60,7 +78,7 @@ final class IndexListing {
     /** Behind this the next page begins; null on the last page. */
     @Nullable
     Bytes position() {
-        return cursor.position();
+        return cut != null ? cut : cursor.position();
     }
 
     /** Reads until the page is full, or half of its time is over. Fails with a {@link ProblemException}. */
@@ -68,7 +86,11 @@ final class IndexListing {
         long nanos = System.nanoTime() - beganNanos;
         boolean isLate = hasAdvanced
                 && nanos > TimeUnit.MILLISECONDS.toNanos(asked.options().timeoutMillis()) / 2;
-        if (found.size() >= asked.limit() || valueBytes >= MAX_VALUE_BYTES || isLate || cursor.isAtEnd()) {
+        if (cut != null
+                || found.size() >= asked.limit()
+                || valueBytes >= MAX_VALUE_BYTES
+                || isLate
+                || cursor.isAtEnd()) {
             return Uni.createFrom().item(this);
         }
         KeyRange range = cursor.wanted();
@@ -91,10 +113,12 @@ final class IndexListing {
     }
 
     private Uni<?> lookAtListed(RequestOptions left) {
-        List<Uni<Optional<ListOutcome.Entry>>> reads = new ArrayList<>();
+        Reservation ahead = memory.part(ReadWindow.MAX_BYTES);
+        List<Uni<Candidate>> reads = new ArrayList<>();
         while (!cursor.isAtEnd()
                 && cursor.wanted() == null
                 && reads.size() < Math.min(window.size(READS_AT_ONCE), asked.limit() - found.size())) {
+            Bytes before = hasAdvanced ? cursor.position() : null;
             FullName entry = cursor.next();
             hasAdvanced = true;
             FullName name = entry == null ? null : query.valueOf(entry);
@@ -103,32 +127,48 @@ final class IndexListing {
             }
             if (asked.withValues() || query.mustRead(entry)) {
                 Key key = Key.of(query.bucket(), name, partitions);
-                reads.add(coordinator.get(new GetCommand(key, left)).map(outcome -> checked(entry, key, outcome)));
+                Reservation part = (reads.isEmpty() ? memory : ahead).part();
+                reads.add(coordinator
+                        .get(new GetCommand(key, left, part))
+                        .map(outcome -> new Candidate(before, entry, key, outcome, part)));
             } else if (reads.isEmpty()) {
                 add(new ListOutcome.Entry(name, null));
             } else {
                 // It keeps its place behind the values that are being read.
-                reads.add(Uni.createFrom().item(Optional.of(new ListOutcome.Entry(name, null))));
+                Key key = Key.of(query.bucket(), name, partitions);
+                reads.add(Uni.createFrom().item(new Candidate(before, entry, key, null, Reservation.UNCOUNTED)));
             }
         }
         return reads.isEmpty()
                 ? Uni.createFrom().voidItem()
-                : Uni.join()
-                        .all(reads)
-                        .andFailFast()
-                        .invoke(values -> values.forEach(value -> value.ifPresent(this::add)));
+                : Uni.join().all(reads).andFailFast().invoke(values -> values.forEach(this::take));
     }
 
-    private Optional<ListOutcome.Entry> checked(FullName entry, Key key, GetOutcome outcome) {
-        window.ended(outcome instanceof GetOutcome.Read read ? StateCodec.sizeHint(read.versions()) : 0);
-        return switch (outcome) {
-            case GetOutcome.Failed failed ->
-                throw ProblemReply.of(failed.failure(), failed.detail()).toException();
-            case GetOutcome.Read read ->
-                query.isStillTrue(entry, key, read, partitions)
-                        ? Optional.of(new ListOutcome.Entry(key.fullName(), asked.withValues() ? read : null))
-                        : Optional.empty();
-        };
+    private void take(Candidate candidate) {
+        long bytesBefore = valueBytes;
+        if (cut == null) {
+            switch (candidate.outcome) {
+                case null -> add(new ListOutcome.Entry(candidate.key.fullName(), null));
+                case GetOutcome.Read read -> take(candidate, read);
+                case GetOutcome.Failed failed
+                when candidate.before != null && failed.equals(GetOutcome.NO_MEMORY) -> cut = candidate.before;
+                case GetOutcome.Failed failed ->
+                    throw ProblemReply.of(failed.failure(), failed.detail()).toException();
+            }
+        }
+        if (valueBytes == bytesBefore) {
+            candidate.memory.release();
+        }
+    }
+
+    private void take(Candidate candidate, GetOutcome.Read read) {
+        int bytes = StateCodec.sizeHint(read.versions());
+        window.ended(bytes);
+        if (!ReadWindow.fitsPage(valueBytes, bytes)) {
+            cut = candidate.before;
+        } else if (query.isStillTrue(candidate.entry, candidate.key, read, partitions)) {
+            add(new ListOutcome.Entry(candidate.key.fullName(), asked.withValues() ? read : null));
+        }
     }
 
     private void add(ListOutcome.Entry value) {

@@ -1,9 +1,10 @@
 package dev.gramme.http.rest.kv;
 
-import dev.gramme.api.Json;
 import dev.gramme.api.KeyList;
 import dev.gramme.api.KeyName;
 import dev.gramme.http.AcceptHeader;
+import dev.gramme.http.BodyMemory;
+import dev.gramme.http.Chunks;
 import dev.gramme.http.Client;
 import dev.gramme.http.ForwardedPrefix;
 import dev.gramme.http.KeyPath;
@@ -15,6 +16,7 @@ import dev.gramme.http.RestLimits;
 import dev.gramme.http.listing.IndexBuilds;
 import dev.gramme.http.listing.KeyListing;
 import dev.gramme.http.listing.ListPosition;
+import dev.gramme.http.rest.JsonWeight;
 import dev.gramme.http.rest.ValueForm;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.bucket.Index;
@@ -30,7 +32,6 @@ import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.inject.Singleton;
-import java.io.ByteArrayOutputStream;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,12 @@ public record KeyListings(
         Client.check(http, bucket, query.position().range().prefix(), Right.READ);
         return query.parts() > 0
                 ? Uni.createFrom().item(parts(http, query, Math.min(query.parts(), partitions)))
-                : new KeyListing(coordinator, query.position()).read().map(listing -> page(http, query, listing));
+                : new KeyListing(
+                                coordinator,
+                                query.position(),
+                                BodyMemory.of(http).forReads())
+                        .read()
+                        .map(listing -> page(http, query, listing));
     }
 
     private Uni<Reply> listByIndex(RoutingContext http, String bucket) {
@@ -71,7 +77,8 @@ public record KeyListings(
                 buckets.view().ring());
         return builds.partitionsDone(bucket, asked.query().index())
                 .invoke(done -> refuseUnlessBuilt(asked.query().index(), done))
-                .chain(() -> new IndexListing(coordinator, buckets.partitions(), asked).read())
+                .chain(() -> new IndexListing(coordinator, BodyMemory.of(http).forReads(), buckets.partitions(), asked)
+                        .read())
                 .map(listing -> {
                     Bytes position = listing.position();
                     String link = position == null
@@ -117,6 +124,9 @@ public record KeyListings(
             List<ListOutcome.Entry> entries,
             boolean asJson,
             @Nullable String link) {
+        BodyMemory.of(http)
+                .forReads()
+                .require(entries.stream().mapToLong(JsonWeight::of).sum());
         List<KeyList.ListedKey> keys =
                 entries.stream().map(entry -> listed(bucket, entry, asJson)).toList();
         Reply reply = AcceptHeader.prefers(AcceptHeader.of(http), LINES)
@@ -127,12 +137,9 @@ public record KeyListings(
     }
 
     private static Reply lines(List<KeyList.ListedKey> keys) {
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
-        for (KeyList.ListedKey key : keys) {
-            body.writeBytes(Json.write(key));
-            body.write('\n');
-        }
-        return Reply.of(200, Reply.Ending.OK).body(LINES, body.toByteArray()).header("Cache-Control", "no-cache");
+        Chunks body = new Chunks();
+        keys.forEach(key -> body.addJson(key).add("\n"));
+        return Reply.of(200, Reply.Ending.OK).body(LINES, body).header("Cache-Control", "no-cache");
     }
 
     private static String link(RoutingContext http, ListQuery query, ListPosition position) {

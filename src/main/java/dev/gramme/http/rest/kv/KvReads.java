@@ -5,6 +5,7 @@ import dev.gramme.http.Reply;
 import dev.gramme.http.rest.ReadParameters;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.CausalContexts;
@@ -16,7 +17,13 @@ import jakarta.inject.Singleton;
 @Singleton
 public record KvReads(RequestCoordinator coordinator, Buckets buckets, CausalContexts contexts) {
 
-    Uni<Reply> get(KvRequest request) {
+    /** The same reads through another coordinator. */
+    KvReads through(RequestCoordinator other) {
+        return new KvReads(other, buckets, contexts);
+    }
+
+    /** @param memory is charged for the value, and for an answer with siblings */
+    Uni<Reply> get(KvRequest request, Reservation memory) {
         BucketProperties bucket = buckets.properties(request.key().bucket());
         ReadParameters parameters = ReadParameters.parse(request.query(), bucket, buckets.replicas());
         if (parameters.conflicts() && bucket.policy() != ConflictPolicy.MERGE) {
@@ -33,9 +40,10 @@ public record KvReads(RequestCoordinator coordinator, Buckets buckets, CausalCon
                 bucket.policy(),
                 parameters.latest(bucket),
                 parameters.tombstones(),
-                parameters.conflicts());
+                parameters.conflicts(),
+                memory);
         return coordinator
-                .get(new GetCommand(request.key(), parameters.options()))
+                .get(new GetCommand(request.key(), parameters.options(), memory))
                 .map(outcome -> KvReplies.of(outcome, read, contexts));
     }
 }

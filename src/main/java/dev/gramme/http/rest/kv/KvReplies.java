@@ -1,16 +1,19 @@
 package dev.gramme.http.rest.kv;
 
+import dev.gramme.http.BodyMemory;
 import dev.gramme.http.HttpDate;
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
+import dev.gramme.http.rest.JsonWeight;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.HybridLogicalClock;
@@ -38,6 +41,7 @@ final class KvReplies {
      * @param latest whether to answer siblings with the latest value only
      * @param tombstones whether to show tombstones among the siblings
      * @param conflicts whether to show the values of a document that later ones hide
+     * @param memory is charged for a body that is more than the stored value
      */
     record ReadRequest(
             Key key,
@@ -47,7 +51,8 @@ final class KvReplies {
             ConflictPolicy policy,
             boolean latest,
             boolean tombstones,
-            boolean conflicts) {}
+            boolean conflicts,
+            Reservation memory) {}
 
     static Reply of(GetOutcome outcome, ReadRequest request, CausalContexts contexts) {
         return switch (outcome) {
@@ -87,6 +92,10 @@ final class KvReplies {
                 ContentHeaders.expires(known, only.content().expiresMillis());
             }
             return known;
+        }
+        if (only == null || request.conflicts()) {
+            BodyMemory.require(
+                    request.memory(), JsonWeight.ofSiblings(read.replicaState().siblings()));
         }
         Reply reply = only == null
                 ? SiblingsBody.write(request.key(), siblings, context, form)

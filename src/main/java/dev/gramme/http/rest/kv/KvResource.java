@@ -1,5 +1,6 @@
 package dev.gramme.http.rest.kv;
 
+import dev.gramme.http.BodyMemory;
 import dev.gramme.http.ForwardedPrefix;
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.KeyPath;
@@ -89,7 +90,9 @@ public class KvResource {
         }
         boolean head = http.request().method() == HttpMethod.HEAD;
         return requestRunner.run(
-                head ? MeasuredOperation.HEAD : MeasuredOperation.GET, http, () -> reads.get(request(http)));
+                head ? MeasuredOperation.HEAD : MeasuredOperation.GET,
+                http,
+                () -> reads.get(request(http), BodyMemory.of(http).forReads()));
     }
 
     /** Changes parts of a document, or renews the expiry of any value. */
@@ -100,8 +103,8 @@ public class KvResource {
         return requestRunner.run(isChange ? MeasuredOperation.PATCH : MeasuredOperation.RENEW, http, () -> {
             KvRequest request = request(http);
             return isChange && documents.canPatch(request.key())
-                    ? documents.patch(request, () -> value(http))
-                    : writes.renew(http, request.key());
+                    ? writes(http).documents().patch(request, () -> value(http))
+                    : writes(http).renew(http, request.key());
         });
     }
 
@@ -111,7 +114,7 @@ public class KvResource {
         return requestRunner.run(MeasuredOperation.PUT, http, () -> {
             KvRequest request = request(http);
             Bytes idempotencyKey = idempotencyKeys.of(http.request().getHeader(IdempotencyKeys.HEADER));
-            return writes.put(request, idempotencyKey, () -> value(http), KvWrites.noContent());
+            return writes(http).put(request, idempotencyKey, () -> value(http), KvWrites.noContent());
         });
     }
 
@@ -121,7 +124,8 @@ public class KvResource {
         KeyPath path = KeyPathFilter.find(http);
         return path != null && path.isRange()
                 ? deleteMany(http)
-                : requestRunner.run(MeasuredOperation.DELETE, http, () -> writes.delete(request(http)));
+                : requestRunner.run(
+                        MeasuredOperation.DELETE, http, () -> writes(http).delete(request(http)));
     }
 
     @GET
@@ -156,8 +160,13 @@ public class KvResource {
             String name = IdempotencyKeys.nameFor(bucket, idempotencyKey);
             Reply created = Reply.of(201, Reply.Ending.OK)
                     .header("Location", ForwardedPrefix.before(KeyPath.KV + bucket + '/' + name, http));
-            return writes.put(KvRequest.of(http, Key.of(bucket, name)), idempotencyKey, () -> value(http), created);
+            return writes(http)
+                    .put(KvRequest.of(http, Key.of(bucket, name)), idempotencyKey, () -> value(http), created);
         });
+    }
+
+    private KvWrites writes(RoutingContext http) {
+        return writes.within(BodyMemory.of(http));
     }
 
     private KvRequest request(RoutingContext http) {

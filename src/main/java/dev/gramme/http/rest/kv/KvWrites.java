@@ -9,6 +9,7 @@ import dev.gramme.http.Reply;
 import dev.gramme.http.RequestBody;
 import dev.gramme.http.RestLimits;
 import dev.gramme.http.rest.RequestOptionsParser;
+import dev.gramme.http.rest.ReservingCoordinator;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.request.GetCommand;
@@ -17,6 +18,7 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Renewal;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
@@ -41,6 +43,11 @@ public record KvWrites(
         RestLimits limits,
         IdempotencyKeys idempotencyKeys,
         DocumentWrites documents) {
+
+    /** The same writes for a request for one key, which is charged for what they read. */
+    KvWrites within(Reservation memory) {
+        return through(ReservingCoordinator.ofOneKey(coordinator, memory));
+    }
 
     /** The same writes through another coordinator. */
     KvWrites through(RequestCoordinator other) {

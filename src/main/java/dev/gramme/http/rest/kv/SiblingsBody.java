@@ -1,16 +1,15 @@
 package dev.gramme.http.rest.kv;
 
-import dev.gramme.api.Json;
 import dev.gramme.api.KeyName;
 import dev.gramme.api.Siblings;
 import dev.gramme.http.AcceptHeader;
+import dev.gramme.http.Chunks;
 import dev.gramme.http.Reply;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Version;
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
@@ -37,7 +36,7 @@ final class SiblingsBody {
         }
         Siblings all = new Siblings(
                 named(key), context, siblings.stream().map(SiblingsBody::json).toList());
-        return reply.body("application/json", Json.write(all));
+        return reply.body("application/json", new Chunks().addJson(all));
     }
 
     /** The key is always there in Base64, and also as text if it is UTF-8. */
@@ -67,9 +66,9 @@ final class SiblingsBody {
         return AcceptHeader.prefers(accept, MULTIPART);
     }
 
-    private static byte[] multipart(List<Version> siblings, String boundary) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        Consumer<String> line = text -> out.writeBytes((text + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
+    private static Chunks multipart(List<Version> siblings, String boundary) {
+        Chunks out = new Chunks();
+        Consumer<String> line = text -> out.add((text + "\r\n").getBytes(StandardCharsets.ISO_8859_1));
         for (Version sibling : siblings) {
             Content content = sibling.content();
             line.accept("--" + boundary);
@@ -85,11 +84,11 @@ final class SiblingsBody {
             line.accept("Content-Length: " + content.value().size());
             content.userMetadata().forEach((name, value) -> line.accept(ContentHeaders.META + name + ": " + value));
             line.accept("");
-            out.writeBytes(content.value().array());
+            out.add(content.value().array());
             line.accept("");
         }
         line.accept("--" + boundary + "--");
-        return out.toByteArray();
+        return out;
     }
 
     /** A boundary that no value contains: the siblings' ETag, and a hash of all values if one of them has that. */

@@ -1,6 +1,7 @@
 package dev.gramme.http.rest.kv;
 
 import dev.gramme.http.BodyMemory;
+import dev.gramme.http.Chunks;
 import dev.gramme.http.Client;
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.KeyPathFilter;
@@ -14,6 +15,7 @@ import dev.gramme.http.RequestBody;
 import dev.gramme.http.RequestRunner;
 import dev.gramme.http.RestLimits;
 import dev.gramme.http.rest.JsonBody;
+import dev.gramme.http.rest.JsonWeight;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
@@ -36,6 +38,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Carries out all operations of a request, or none. Its body and its answer are those of a batch. */
 @Path("/v1/transactions")
@@ -46,6 +49,9 @@ public class TransactionResource {
 
     /** Longer than any deadline, so that a coordinator still finds its own decision. */
     private static final long READS_REMEMBERED_MILLIS = TimeUnit.MINUTES.toMillis(10);
+
+    /** Values up to this size in total are always shown. */
+    private static final int UNCOUNTED_BYTES = 64 << 10;
 
     private final RequestRunner requestRunner;
     private final TransactionCoordinator coordinator;
@@ -82,9 +88,13 @@ public class TransactionResource {
                     .chain(body -> RequestBody.convert(
                             () -> read(body, idempotencyKey, timeoutMillis, http), body.size(), http))
                     .chain(request -> coordinator.run(request.transaction).chain(outcome -> switch (outcome) {
-                        case Transaction.Decided decided ->
-                            RequestBody.convert(
-                                    () -> answer(request, decided, query.asJson(), http), shownBytes(decided), http);
+                        case Transaction.Decided decided -> {
+                            boolean hasRoom = reserveForAnswer(request, decided, http);
+                            yield RequestBody.convert(
+                                    () -> answer(request, decided, query.asJson(), hasRoom, http),
+                                    hasRoom ? shownBytes(decided) : 0,
+                                    http);
+                        }
                         case Transaction.TooLarge large -> throw tooLarge(large.detail());
                         case Transaction.Failed failed ->
                             throw problemOf(failed, idempotencyKey).toException();
@@ -141,21 +151,62 @@ public class TransactionResource {
         return List.copyOf(byKey.values());
     }
 
-    private static long shownBytes(Transaction.Decided decided) {
+    private static Stream<Bytes> shownValues(Transaction.Decided decided) {
         return decided.outcomes().stream()
-                .mapToLong(each -> each instanceof PutOutcome.Written w && w.shown() != null
-                        ? w.shown().value().size()
-                        : 0)
-                .sum();
+                .map(each -> each instanceof PutOutcome.Written w && w.shown() != null
+                        ? w.shown().value()
+                        : Bytes.EMPTY);
     }
 
-    private Reply answer(Request request, Transaction.Decided decided, boolean asJson, RoutingContext http) {
+    private static long shownBytes(Transaction.Decided decided) {
+        return shownValues(decided).mapToLong(Bytes::size).sum();
+    }
+
+    /**
+     * Returns false if a transaction that has written must be answered without its values.
+     *
+     * @throws ProblemException if there is no room, and the transaction only reads
+     */
+    private static boolean reserveForAnswer(Request request, Transaction.Decided decided, RoutingContext http) {
+        if (!decided.isCommitted() || shownBytes(decided) <= UNCOUNTED_BYTES) {
+            return true;
+        }
+        long bytes = shownValues(decided)
+                .mapToLong(value -> value.size() + JsonWeight.escapedBytes(value.array()))
+                .sum();
+        boolean hasRoom = BodyMemory.of(http).forReads().take(bytes);
+        if (!hasRoom && request.transaction.operations().stream().noneMatch(Transaction.Operation::writes)) {
+            throw BodyMemory.exhausted();
+        }
+        return hasRoom;
+    }
+
+    private static Reply withoutValue(TransactionOperation operation) {
+        return operation.operation().writes()
+                ? KvWrites.noContent()
+                : ProblemReply.of(
+                        Problem.of(
+                                        ProblemKind.VALUE_NOT_KEPT,
+                                        "the transaction is committed, but other requests leave no memory for this value")
+                                .withHint("Read the key again."),
+                        operation.request().uri());
+    }
+
+    private Reply answer(
+            Request request, Transaction.Decided decided, boolean asJson, boolean hasRoom, RoutingContext http) {
+        List<Chunks> encoded = new ArrayList<>();
         List<JsonObject> answers = new ArrayList<>();
         List<String> reasons = new ArrayList<>();
         boolean isCommitted = decided.isCommitted();
-        for (TransactionOperation operation : request.operations) {
+        for (int i = 0; i < request.operations.size(); i++) {
+            TransactionOperation operation = request.operations.get(i);
             Key key = operation.request().key();
-            Reply reply = operation.reply(decided.outcomes().get(answers.size()), isCommitted, contexts);
+            Reply reply = operation.reply(decided.outcomes().get(i), isCommitted, contexts);
+            if (isCommitted) {
+                encoded.add(BatchAnswer.encode(
+                        key, hasRoom || reply.status() != 200 ? reply : withoutValue(operation), asJson));
+                continue;
+            }
             answers.add(BatchAnswer.of(key, reply, asJson));
             JsonObject problem = answers.getLast().getJsonObject("problem");
             if (problem != null) {
@@ -163,8 +214,7 @@ public class TransactionResource {
             }
         }
         if (isCommitted) {
-            return request.body.answer(
-                    answers.stream().map(each -> each.toBuffer().getBytes()).toArray(byte[][]::new));
+            return request.body.answer(encoded);
         }
         String detail = reasons.getFirst() + (reasons.size() > 1 ? " (and " + (reasons.size() - 1) + " more)" : "");
         return ProblemReply.of(

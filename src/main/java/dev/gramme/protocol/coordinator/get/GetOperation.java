@@ -45,6 +45,7 @@ public final class GetOperation extends Operation {
     static final int LINGER_MILLIS = 1_000;
 
     private final GetRequest request;
+    private final ReservedRead memory;
     private final CoordinatorContext context;
     private final List<NodeId> candidates;
     private final ReadAttempts attempts;
@@ -58,9 +59,15 @@ public final class GetOperation extends Operation {
     private boolean answered;
 
     private GetOperation(
-            long id, GetRequest request, List<NodeId> candidates, EventContext event, CoordinatorContext context) {
+            long id,
+            GetRequest request,
+            ReservedRead memory,
+            List<NodeId> candidates,
+            EventContext event,
+            CoordinatorContext context) {
         super(id, request.partition(), event.cluster().purgeFences().fence(request.partition()));
         this.request = request;
+        this.memory = memory;
         this.context = context;
         this.candidates = candidates;
         this.deadlineNanos = request.deadlineNanos();
@@ -74,8 +81,15 @@ public final class GetOperation extends Operation {
     }
 
     public static void start(
-            GetRequest.Requester requester, GetCommand command, EventContext event, CoordinatorContext context) {
-        if (event.cluster().policy(command.key()) == ConflictPolicy.STRONG) {
+            GetRequest.Requester client, GetCommand command, EventContext event, CoordinatorContext context) {
+        ConflictPolicy policy = event.cluster().policy(command.key());
+        ReservedRead requester = new ReservedRead(client, command.memory(), policy);
+        boolean isStrong = policy == ConflictPolicy.STRONG;
+        if (!command.memory().take(0) || (isStrong && !requester.reserveOwn(command.key(), event, context))) {
+            requester.answer(GetOutcome.NO_MEMORY, event);
+            return;
+        }
+        if (isStrong) {
             context.proposer().get(requester, command, event, context);
             return;
         }
@@ -93,8 +107,8 @@ public final class GetOperation extends Operation {
         }
         event.out().count(MetricEvent.GET_COORDINATED);
         context.hedges().earn();
-        GetOperation get =
-                new GetOperation(event.out().nextId(RequestOrigin.COORDINATOR), request, replicas, event, context);
+        GetOperation get = new GetOperation(
+                event.out().nextId(RequestOrigin.COORDINATOR), request, requester, replicas, event, context);
         context.operations().add(get);
         get.askUntilEnough(event);
         for (int i = get.next; i < replicas.size(); i++) {
@@ -295,7 +309,9 @@ public final class GetOperation extends Operation {
     private void answerIfDecided(EventContext event) {
         GetTracker tracker = attempts.tracker();
         if (!answered) {
-            if (tracker.isEnough() || isEnoughWithIncomplete(event)) {
+            if (!memory.reserve(tracker.merged())) {
+                abandon(event);
+            } else if (tracker.isEnough() || isEnoughWithIncomplete(event)) {
                 answerRead(event);
             } else if (tracker.verdict() == GetTracker.Verdict.UNAVAILABLE) {
                 answerFailed(
@@ -338,6 +354,14 @@ public final class GetOperation extends Operation {
         event.out().count(failure == Failure.TIMEOUT ? MetricEvent.REQUEST_TIMED_OUT : MetricEvent.GET_QUORUM_FAILED);
         String detail = attempts.tracker().replies() + " of " + request.needed() + why;
         request.requester().answer(new GetOutcome.Failed(failure, detail), event);
+    }
+
+    /** Ends at once and repairs nothing, so that the states are no longer held. */
+    private void abandon(EventContext event) {
+        answered = true;
+        over = true;
+        timers.stop();
+        request.requester().answer(GetOutcome.NO_MEMORY, event);
     }
 
     private void finish(EventContext event) {

@@ -10,6 +10,7 @@ import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
@@ -23,6 +24,7 @@ import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.QuorumRules;
 import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.coordinator.get.GetOperation;
+import dev.gramme.protocol.coordinator.get.ReservedRead;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
@@ -145,7 +147,7 @@ public final class ListOperation extends Operation {
         int majority = cluster.view().ring().majority();
         RequestOptions asked = keys.options();
         RequestOptions strict = new RequestOptions(majority, 0, true, asked.timeoutMillis(), asked.preferred());
-        return new ListCommand.Keys(keys.partition(), keys.range(), keys.limit(), keys.values(), strict);
+        return new ListCommand.Keys(keys.partition(), keys.range(), keys.limit(), keys.values(), strict, keys.memory());
     }
 
     private static int needed(ListCommand.Page command, ClusterState cluster) {
@@ -283,12 +285,18 @@ public final class ListOperation extends Operation {
                         oldestFence = Math.min(oldestFence, page.fence());
                     }
                 }
+                KeyPage merged = KeyPageMerge.merge(pages, keys.range().order(), keys.limit());
+                if (!keys.memory().take(merged.nameBytes())) {
+                    answer(new ListOutcome.Failed(Failure.OVERLOADED, GetOutcome.NO_MEMORY.detail()), event);
+                    return;
+                }
                 long halfTime = event.nanos() + (deadlineNanos - event.nanos()) / 2;
                 reads = new ListedKeyReads(
-                        KeyPageMerge.merge(pages, keys.range().order(), keys.limit()),
+                        merged,
                         keys.values(),
+                        keys.memory(),
                         halfTime,
-                        (key, then, at) -> get(keys, key, then, at));
+                        (key, memory, then, at) -> get(keys, key, memory, then, at));
                 readOn(event);
             }
             case ListCommand.Buckets ignored -> {
@@ -299,13 +307,20 @@ public final class ListOperation extends Operation {
         }
     }
 
-    private void get(ListCommand.Keys keys, KeyPage.ListedKey key, GetRequest.Requester then, EventContext event) {
+    private void get(
+            ListCommand.Keys keys,
+            KeyPage.ListedKey key,
+            Reservation memory,
+            GetRequest.Requester then,
+            EventContext event) {
         VersionSet agreed = key.state();
         if (agreed != null && complete.size() >= needed) {
             long wallMillis = event.now().wallMillis();
-            VersionSet resolved = DocumentState.resolve(
-                    agreed, event.cluster().bucket(keys.range().bucket()).policy(), wallMillis);
-            then.answer(new GetOutcome.Read(resolved, wallMillis, null, needed, agreed, oldestFence), event);
+            ConflictPolicy policy =
+                    event.cluster().bucket(keys.range().bucket()).policy();
+            VersionSet resolved = DocumentState.resolve(agreed, policy, wallMillis);
+            new ReservedRead(then, memory, policy)
+                    .answer(new GetOutcome.Read(resolved, wallMillis, null, needed, agreed, oldestFence), event);
             return;
         }
         long leftMillis = (deadlineNanos - event.nanos()) / EventContext.NANOS_PER_MILLI;
@@ -316,7 +331,8 @@ public final class ListOperation extends Operation {
                         key.name(),
                         event.cluster().view().ring().partitions()),
                 new RequestOptions(needed, asked.w(), asked.strict(), (int) Math.max(1, leftMillis), asked.preferred())
-                        .withQuorum(asked.quorum()));
+                        .withQuorum(asked.quorum()),
+                memory);
         GetOperation.start(then, get, event, context);
     }
 

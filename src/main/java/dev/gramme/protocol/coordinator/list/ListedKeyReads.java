@@ -4,6 +4,7 @@ import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.ReadWindow;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.GetRequest;
 import dev.gramme.protocol.core.EventContext;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Gets those keys of a page on which the replicas differ, and all of them if the client wants their values. The gets
- * also repair what is stale.
+ * also repair what is stale. The page ends before the first key for which there is no memory.
  */
 final class ListedKeyReads {
     private static final int MAX_IN_FLIGHT = 16;
@@ -23,7 +24,7 @@ final class ListedKeyReads {
 
     /** Begins the get of one key, and passes its outcome to {@code then}, maybe at once. */
     interface Getter {
-        void get(KeyPage.ListedKey key, GetRequest.Requester then, EventContext event);
+        void get(KeyPage.ListedKey key, Reservation memory, GetRequest.Requester then, EventContext event);
     }
 
     private final KeyPage page;
@@ -32,11 +33,19 @@ final class ListedKeyReads {
     private final long untilNanos;
 
     private final Getter getter;
+    private final Reservation memory;
+
+    /** For all keys but the first, which the page can't do without. */
+    private final Reservation ahead;
+
     private final ReadWindow window = new ReadWindow();
     /** By position in the page: keys of which a get has found no value. */
     private final BitSet gone = new BitSet();
     /** By position in the page, what the gets have found, if the client wants that. */
     private final GetOutcome.@Nullable Read[] found;
+
+    /** The position at which the page ends at the latest. */
+    private int end;
 
     private int next;
     private int inFlight;
@@ -45,11 +54,14 @@ final class ListedKeyReads {
     private boolean hasBegunAll;
     private GetOutcome.@Nullable Failed failure;
 
-    ListedKeyReads(KeyPage page, boolean withValues, long untilNanos, Getter getter) {
+    ListedKeyReads(KeyPage page, boolean withValues, Reservation memory, long untilNanos, Getter getter) {
         this.page = page;
         this.withValues = withValues;
         this.untilNanos = untilNanos;
         this.getter = getter;
+        this.memory = memory;
+        this.ahead = memory.part(ReadWindow.MAX_BYTES);
+        this.end = page.keys().size();
         this.found = new GetOutcome.Read[page.keys().size()];
     }
 
@@ -69,11 +81,16 @@ final class ListedKeyReads {
             KeyPage.ListedKey key = page.keys().get(position);
             if (withValues || !key.certain()) {
                 inFlight++;
+                Reservation ofKey = (position == 0 ? memory : ahead).part();
                 getter.get(
                         key,
+                        ofKey,
                         new GetRequest.Requester() {
                             @Override
                             public void answer(GetOutcome outcome, EventContext at) {
+                                if (!withValues) {
+                                    ofKey.release();
+                                }
                                 ended(position, outcome);
                                 then.answer(outcome, at);
                             }
@@ -92,7 +109,7 @@ final class ListedKeyReads {
 
     private boolean isMoreWanted(EventContext event) {
         return failure == null
-                && next < found.length
+                && next < end
                 && (next == 0 || (valueBytes < MAX_VALUE_BYTES && event.nanos() < untilNanos));
     }
 
@@ -108,6 +125,8 @@ final class ListedKeyReads {
                     window.ended(bytes);
                 }
             }
+            case GetOutcome.Failed failed
+            when position > 0 && failed.equals(GetOutcome.NO_MEMORY) -> end = Math.min(end, position);
             case GetOutcome.Failed failed -> failure = failed;
         }
     }
@@ -121,13 +140,14 @@ final class ListedKeyReads {
         if (isBeginning || inFlight > 0 || !hasBegunAll) {
             return null;
         }
-        List<ListOutcome.Entry> entries = new ArrayList<>(next);
-        for (int i = 0; i < next; i++) {
+        int count = Math.min(next, end);
+        List<ListOutcome.Entry> entries = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
             if (!gone.get(i)) {
                 entries.add(new ListOutcome.Entry(page.keys().get(i).name(), found[i]));
             }
         }
-        boolean isCut = next < found.length;
-        return new ListOutcome.Keys(entries, isCut ? page.keys().get(next - 1).name() : page.last());
+        boolean isCut = count < found.length;
+        return new ListOutcome.Keys(entries, isCut ? page.keys().get(count - 1).name() : page.last());
     }
 }

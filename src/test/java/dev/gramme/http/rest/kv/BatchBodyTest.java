@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.gramme.http.Chunks;
 import dev.gramme.http.ProblemException;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.testing.Allocations;
 import dev.gramme.testing.MutatedInput;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -96,7 +98,10 @@ class BatchBodyTest {
     private static String answer(String body, String... answers) {
         byte[][] parts =
                 Stream.of(answers).map(each -> Bytes.utf8(each).array()).toArray(byte[][]::new);
-        return Bytes.of(parse(Bytes.utf8(body)).answer(parts).body()).text();
+        return Bytes.of(parse(Bytes.utf8(body))
+                        .answer(Arrays.stream(parts).map(Chunks::of).toList())
+                        .body())
+                .text();
     }
 
     @Test

@@ -11,6 +11,7 @@ import dev.gramme.http.MemoryNode;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.Reply;
 import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -82,7 +83,8 @@ class DocumentWritesTest {
     }
 
     private Reply get(NodeId node, String query) {
-        return await(new KvReads(new MiniClusterCoordinator(five, node), properties, properties).get(request(query)));
+        return await(new KvReads(new MiniClusterCoordinator(five, node), properties, properties)
+                .get(request(query), Reservation.UNCOUNTED));
     }
 
     private String document(NodeId node) {

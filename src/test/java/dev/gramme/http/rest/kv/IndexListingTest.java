@@ -7,6 +7,7 @@ import dev.gramme.http.rest.ValueForm;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
@@ -71,6 +72,7 @@ class IndexListingTest {
         do {
             IndexListing page = new IndexListing(
                             node,
+                            Reservation.UNCOUNTED,
                             node.partitions(),
                             new IndexParameters(
                                     query,
@@ -85,6 +87,11 @@ class IndexListingTest {
             assertThat(page.entries())
                     .hasSizeLessThanOrEqualTo(limit)
                     .allMatch(entry -> (entry.value() != null) == withValues);
+            assertThat(page.entries().stream()
+                            .mapToInt(entry ->
+                                    withValues ? entry.value().latestValue().size() : 0)
+                            .sum())
+                    .isLessThan(6 << 20);
             page.entries().forEach(entry -> keys.add(entry.name().key().text()));
             after = page.position();
         } while (after != null);
@@ -129,6 +136,21 @@ class IndexListingTest {
         return element instanceof Number number
                 ? !tag.equals("tea") && number.doubleValue() == Double.parseDouble(tag)
                 : element.equals(tag);
+    }
+
+    @Test
+    void a_page_that_is_cut_among_large_values_skips_none() {
+        List<String> names = IntStream.range(10, 26).mapToObj(i -> "p" + i).toList();
+        for (String name : names) {
+            String text = "x".repeat(names.indexOf(name) < 4 ? 1 : 1_000_000);
+            put(
+                    Key.of("posts", name),
+                    JsonObject.of("tags", JsonArray.of("tea"), "at", 1, "text", text)
+                            .encode());
+            storeEntries(name);
+        }
+
+        assertThat(list(query("tea", 0, 9, false), 100, true)).isEqualTo(names);
     }
 
     @Test

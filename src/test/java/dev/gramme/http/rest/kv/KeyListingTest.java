@@ -12,6 +12,7 @@ import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
@@ -57,8 +58,15 @@ class KeyListingTest {
         List<String> keys = new ArrayList<>();
         ListPosition position = first;
         while (!position.isAtEnd()) {
-            KeyListing page = new KeyListing(node, position).read().await().indefinitely();
+            KeyListing page = new KeyListing(node, position, Reservation.UNCOUNTED)
+                    .read()
+                    .await()
+                    .indefinitely();
             assertTrue(page.entries().size() <= position.limit());
+            assertTrue(page.entries().stream()
+                            .filter(entry -> entry.name().toString().startsWith("large"))
+                            .count()
+                    <= 1);
             page.entries().forEach(entry -> keys.add(entry.name().toString()));
             position = ListPosition.decode(page.position().encode(), "b", PARTITIONS);
         }
@@ -97,6 +105,16 @@ class KeyListingTest {
     }
 
     @Test
+    void pages_that_are_cut_among_large_values_skip_none() {
+        Content large = Content.value(Bytes.of(new byte[3 << 20]), "text/plain");
+        for (int i = 0; i < 20; i++) {
+            put(Key.of("b", "large-" + i), large);
+        }
+
+        assertEquals(KEYS + 21, list(query("values=true").position()).size());
+    }
+
+    @Test
     void a_cursor_is_valid_whole_and_for_its_bucket_only() {
         String cursor = query("prefix=key&limit=3").position().encode();
         assertEquals(cursor, query("cursor=" + cursor).position().encode());
@@ -114,7 +132,7 @@ class KeyListingTest {
     @Test
     void a_listing_that_can_not_begin_says_why() {
         node.nextListEndsAs(new ListOutcome.Failed(Failure.OVERLOADED, "the index is still being built"));
-        KeyListing listing = new KeyListing(node, query("").position());
+        KeyListing listing = new KeyListing(node, query("").position(), Reservation.UNCOUNTED);
         ProblemException failure = assertThrows(
                 ProblemException.class, () -> listing.read().await().indefinitely());
         assertEquals(503, failure.problem().kind().status());

@@ -12,6 +12,7 @@ import dev.gramme.http.Reply;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
@@ -95,7 +96,8 @@ class StrongBucketTest {
     }
 
     private Reply get(NodeId node) {
-        return await(new KvReads(new MiniClusterCoordinator(five, node), properties, properties).get(request(true)));
+        return await(new KvReads(new MiniClusterCoordinator(five, node), properties, properties)
+                .get(request(true), Reservation.UNCOUNTED));
     }
 
     private static Reply await(Uni<Reply> reply) {

@@ -1,0 +1,79 @@
+package dev.gramme.http.rest;
+
+import dev.gramme.http.BodyMemory;
+import dev.gramme.http.Turns;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.ReadWindow;
+import dev.gramme.model.request.Reservation;
+import dev.gramme.model.request.WriteMode;
+import dev.gramme.protocol.codec.StateCodec;
+import io.smallrye.mutiny.Uni;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Bounds the stored values that the operations of one batch hold at once. A value counts until its outcome is handed
+ * over, and the batch reserves what it keeps. Thread-safe.
+ */
+final class BatchWindow {
+    /** A write holds the old and the new state, until it is durable. */
+    private static final long MAX_WRITE_BYTES = 4 * ReadWindow.MAX_BYTES;
+
+    private static final int UNCOUNTED_BYTES = 16 << 10;
+
+    private final Reservation all;
+    private final Reservation ofReads;
+    private final Reservation ofWrites;
+    private final Turns overflow = new Turns(2);
+    private volatile boolean isExhausted;
+
+    BatchWindow(Reservation memory) {
+        this.all = memory;
+        this.ofReads = all.part(ReadWindow.MAX_BYTES);
+        this.ofWrites = all.part(MAX_WRITE_BYTES);
+    }
+
+    Uni<GetOutcome> get(Function<Reservation, Uni<GetOutcome>> get) {
+        return isExhausted ? Uni.createFrom().item(GetOutcome.NO_MEMORY) : run(get, ofReads, GetOutcome.NO_MEMORY);
+    }
+
+    /** The write of a document carries the state that was read, so it keeps that read's place in the window. */
+    Uni<PutOutcome> put(PutCommand command, Function<Reservation, Uni<PutOutcome>> put) {
+        long carriedBytes = command.mode() instanceof WriteMode.AfterRead read ? StateCodec.sizeHint(read.state()) : 0;
+        if (carriedBytes <= UNCOUNTED_BYTES) {
+            return run(put, ofWrites, PutOutcome.NO_MEMORY);
+        }
+        Supplier<Uni<PutOutcome>> write = () -> outsideWindow(put, PutOutcome.NO_MEMORY);
+        return BodyMemory.during(
+                ofReads,
+                inWindow -> inWindow.take(carriedBytes)
+                        ? write.get()
+                        : BodyMemory.during(
+                                all,
+                                beyond -> beyond.take(carriedBytes)
+                                        ? overflow.runFirst(write)
+                                        : Uni.createFrom().item(PutOutcome.NO_MEMORY)));
+    }
+
+    /** Repeats the requests beyond the window in turns, so a batch never fails because of its own size. */
+    private <T> Uni<T> run(Function<Reservation, Uni<T>> request, Reservation window, T refusal) {
+        return BodyMemory.during(window, request)
+                .chain(outcome -> refusal.equals(outcome)
+                        ? overflow.run(() -> outsideWindow(request, refusal))
+                        : Uni.createFrom().item(outcome));
+    }
+
+    private <T> Uni<T> outsideWindow(Function<Reservation, Uni<T>> request, T refusal) {
+        if (isExhausted) {
+            return Uni.createFrom().item(refusal);
+        }
+        return BodyMemory.during(all, request).invoke(outcome -> {
+            if (refusal.equals(outcome)) {
+                // Other requests have the memory. Further values would only be read to be dropped.
+                isExhausted = true;
+            }
+        });
+    }
+}

@@ -1,0 +1,48 @@
+package dev.gramme.http.rest;
+
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.version.Version;
+import dev.gramme.protocol.codec.StateCodec;
+import java.util.List;
+
+/** Estimates the memory that values take while they become JSON, so that it can be reserved first. */
+public final class JsonWeight {
+    /** A control character takes six bytes. */
+    private static final int MAX_ESCAPED_BYTES = 6;
+
+    private JsonWeight() {}
+
+    /** Returns at least the size of a value as a JSON string, if it is UTF-8. */
+    public static long escapedBytes(byte[] value) {
+        long bytes = value.length;
+        for (byte each : value) {
+            if (each >= 0 && each < ' ') {
+                bytes += MAX_ESCAPED_BYTES - 1;
+            } else if (each == '"' || each == '\\') {
+                bytes++;
+            } else if ((each & 0xF8) == 0xF0) {
+                // A character of four bytes becomes two escaped surrogates.
+                bytes += 2 * MAX_ESCAPED_BYTES - 4;
+            }
+        }
+        return bytes;
+    }
+
+    /** Each is shown in Base64 and as text, and both exist as a string and as JSON. */
+    public static long ofSiblings(List<Version> siblings) {
+        long bytes = 0;
+        for (Version sibling : siblings) {
+            bytes += 4L * StateCodec.sizeHint(sibling.content())
+                    + escapedBytes(sibling.content().value().array());
+        }
+        return bytes;
+    }
+
+    public static long of(ListOutcome.Entry entry) {
+        GetOutcome.Read read = entry.value();
+        long nameBytes = escapedBytes(entry.name().key().array())
+                + escapedBytes(entry.name().sort().array());
+        return 2 * nameBytes + (read == null ? 0 : ofSiblings(read.versions().siblings()));
+    }
+}

@@ -1,0 +1,83 @@
+package dev.gramme.http.rest;
+
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Renewal;
+import dev.gramme.model.request.Reservation;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.node.admin.Explanation;
+import dev.gramme.runtime.beans.RequestCoordinator;
+import io.smallrye.mutiny.Uni;
+import java.util.List;
+import java.util.function.Function;
+
+/** The coordinator for one request, which charges the request's memory for the values that it finds. */
+public final class ReservingCoordinator implements RequestCoordinator {
+    private final RequestCoordinator coordinator;
+    private final Function<GetCommand, Uni<GetOutcome>> gets;
+    private final Function<PutCommand, Uni<PutOutcome>> puts;
+
+    private ReservingCoordinator(
+            RequestCoordinator coordinator,
+            Function<GetCommand, Uni<GetOutcome>> gets,
+            Function<PutCommand, Uni<PutOutcome>> puts) {
+        this.coordinator = coordinator;
+        this.gets = gets;
+        this.puts = puts;
+    }
+
+    /** The values count until the request ends. */
+    public static RequestCoordinator ofOneKey(RequestCoordinator coordinator, Reservation memory) {
+        return new ReservingCoordinator(
+                coordinator,
+                command -> coordinator.get(command.within(memory)),
+                command -> coordinator.put(command.within(memory.part())));
+    }
+
+    public static RequestCoordinator ofBatch(RequestCoordinator coordinator, Reservation memory) {
+        BatchWindow window = new BatchWindow(memory);
+        return new ReservingCoordinator(
+                coordinator,
+                command -> window.get(part -> coordinator.get(command.within(part))),
+                command -> window.put(command, part -> coordinator.put(command.within(part))));
+    }
+
+    @Override
+    public Uni<GetOutcome> get(GetCommand command) {
+        return gets.apply(command);
+    }
+
+    @Override
+    public Uni<PutOutcome> put(PutCommand command) {
+        return puts.apply(command);
+    }
+
+    @Override
+    public Uni<List<PutOutcome>> putTogether(List<PutCommand> commands) {
+        return coordinator.putTogether(commands);
+    }
+
+    @Override
+    public Uni<PutOutcome> renew(Renewal renewal) {
+        return coordinator.renew(renewal);
+    }
+
+    @Override
+    public Uni<ListOutcome> list(ListCommand command) {
+        return coordinator.list(command);
+    }
+
+    @Override
+    public Uni<Explanation> explain(Key key) {
+        return coordinator.explain(key);
+    }
+
+    @Override
+    public long nanoTime() {
+        return coordinator.nanoTime();
+    }
+}

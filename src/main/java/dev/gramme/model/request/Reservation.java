@@ -1,0 +1,41 @@
+package dev.gramme.model.request;
+
+/**
+ * Port: the memory that one request holds at the node that was asked. It travels with the request's reads, so that a
+ * loop reserves a value before it keeps it. Several loops may use it at once.
+ */
+public interface Reservation {
+    /** For a node's own work, which has other bounds. It grants everything, and so do its parts. */
+    Reservation UNCOUNTED = new Reservation() {
+        @Override
+        public boolean take(long sizeBytes) {
+            return true;
+        }
+
+        @Override
+        public Reservation part(long fullBytes) {
+            return this;
+        }
+
+        @Override
+        public void release() {}
+
+        @Override
+        public String toString() {
+            return "uncounted";
+        }
+    };
+
+    /** Reserves more memory, and returns false if there is no room. A size of 0 only asks whether a part is full. */
+    boolean take(long sizeBytes);
+
+    /** Returns a part that can be released earlier. It refuses more while it holds {@code fullBytes} or more. */
+    Reservation part(long fullBytes);
+
+    default Reservation part() {
+        return part(Long.MAX_VALUE);
+    }
+
+    /** Gives back everything, including the parts, and refuses whatever is asked for later. */
+    void release();
+}

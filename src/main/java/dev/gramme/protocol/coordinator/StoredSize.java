@@ -1,0 +1,28 @@
+package dev.gramme.protocol.coordinator;
+
+import dev.gramme.model.request.Reservation;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Version;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.ReadResult;
+
+/** Tells how large the values are that a request for a key will make this node hold, before the request begins. */
+public final class StoredSize {
+    private StoredSize() {}
+
+    /** Returns 0 if this node does not own the key. It reads nothing if the request's memory is not counted. */
+    public static long of(Key key, Reservation memory, EventContext event, CoordinatorContext context) {
+        int partition = event.cluster().partitionOf(key);
+        if (memory.equals(Reservation.UNCOUNTED) || !event.cluster().owns(context.self(), partition)) {
+            return 0;
+        }
+        ReadResult own = context.local().read(partition, key, event.cluster());
+        long bytes = 0;
+        if (own != null) {
+            for (Version sibling : own.state().siblings()) {
+                bytes += sibling.content().value().size();
+            }
+        }
+        return bytes;
+    }
+}
