@@ -2,6 +2,7 @@ package dev.gramme.it.harness;
 
 import dev.gramme.cli.JvmFlags;
 import dev.gramme.cli.StartCache;
+import dev.gramme.cli.server.HeapLimit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -59,8 +60,13 @@ public final class Program {
      * A build of the program.
      *
      * @param javaFlags the flags of its JVM, separated by spaces
+     * @param nativeFlags those of the native executable
      */
-    public record Build(Path jar, String javaFlags) {}
+    public record Build(Path jar, String javaFlags, List<String> nativeFlags) {
+        public Build(Path jar, String javaFlags) {
+            this(jar, javaFlags, List.of());
+        }
+    }
 
     /** The flags with which {@code build} uses the start cache beside its jar. */
     private static List<String> startCache(Build build) {
@@ -94,6 +100,12 @@ public final class Program {
                 OWN.jar(), String.join(" ", JvmFlags.ofNode(Runtime.version().feature(), own)));
     }
 
+    /** Returns this build with the heap and the collector that the launcher gives a node with this {@code --memory}. */
+    public static Build withMemory(long processBytes) {
+        String heap = "-Xmx" + HeapLimit.heapBytes(processBytes);
+        return new Build(OWN.jar(), deployed(heap).javaFlags(), List.of(heap));
+    }
+
     public static List<String> command(String... arguments) {
         return command(OWN, arguments);
     }
@@ -102,6 +114,7 @@ public final class Program {
         List<String> command = new ArrayList<>();
         if (build.jar().equals(OWN.jar()) && isNative()) {
             command.add(BINARY.toAbsolutePath().toString());
+            command.addAll(build.nativeFlags());
         } else {
             command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
             command.addAll(List.of(build.javaFlags().split(" ")));
