@@ -6,6 +6,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.message.TransactionMessage.Attempt;
 import java.util.LinkedHashSet;
@@ -26,7 +27,10 @@ final class Heartbeats {
 
     private static final int LAPSE_MILLIS = 1_500;
 
-    private record Heard(Map<Bytes, List<Attempt>> byTransaction, long lapseNanos) {}
+    /** Comes on top while the failure detector trusts the sender. Taking over from a busy node only adds load. */
+    private static final int BUSY_MILLIS = 4_500;
+
+    private record Heard(Map<Bytes, List<Attempt>> byTransaction, long lapseNanos, long runId) {}
 
     private final NodeId self;
     private final Transactions.Node node;
@@ -90,10 +94,16 @@ final class Heartbeats {
                 return true;
             }
         }
-        heard.values().removeIf(each -> node.hasPassed(each.lapseNanos));
+        heard.entrySet().removeIf(each -> hasLapsed(each.getKey(), each.getValue()));
         return heard.values().stream()
                 .flatMap(each -> each.byTransaction.getOrDefault(transaction, List.of()).stream())
                 .anyMatch(counts);
+    }
+
+    private boolean hasLapsed(NodeId sender, Heard last) {
+        ClusterView view = node.view();
+        boolean isTrusted = view.isReadable(sender) && view.runId(sender) == last.runId;
+        return node.hasPassed(last.lapseNanos + (isTrusted ? BUSY_MILLIS * EventContext.NANOS_PER_MILLI : 0));
     }
 
     void received(NodeId from, TransactionMessage.Working working) {
@@ -101,7 +111,8 @@ final class Heartbeats {
                 from,
                 new Heard(
                         working.attempts().stream().collect(Collectors.groupingBy(Attempt::transaction)),
-                        node.nanosIn(LAPSE_MILLIS + node.view().sites().roundTripMillis())));
+                        node.nanosIn(LAPSE_MILLIS + node.view().sites().roundTripMillis()),
+                        node.view().runId(from)));
     }
 
     /** All members are told, because a client may repeat its request at any of them. */

@@ -58,6 +58,16 @@ class BoundedTransactionsTest {
         assertThat(nodes.shownBytes).isLessThan(LARGE);
     }
 
+    @Test
+    void a_coordinator_that_is_up_may_miss_heartbeats_for_some_seconds() {
+        nodes.delayMillis = command -> InternalClient.sizeBytes(command.action()) > 1_000 ? 4_500 : 10;
+        List<Transaction.Outcome> answer = nodes.run(1, transaction(5_000, puts(0, 2, 1_000)));
+        nodes.pass(500);
+        nodes.losesHeartbeats = true;
+        nodes.pass(4_500);
+        assertThat(answer).matches(BoundedTransactionsTest::isCommitted);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {25, 3_000})
     void the_locks_of_a_dead_coordinator_go_within_three_seconds(int lifeMillis) {

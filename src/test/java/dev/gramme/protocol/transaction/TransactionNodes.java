@@ -12,7 +12,9 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.Liveness;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.ring.Views;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.KeyLock;
@@ -27,7 +29,9 @@ import dev.gramme.sim.engine.Timeline;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -44,6 +48,7 @@ final class TransactionNodes {
     Predicate<PutCommand> fails = command -> false;
     ClusterView view = FiveNodes.without().view();
     long shownBytes;
+    boolean losesHeartbeats;
 
     private final Timeline timeline = new Timeline();
     private final Map<NodeId, Member> members = new TreeMap<>();
@@ -63,6 +68,11 @@ final class TransactionNodes {
 
     void crash(int node) {
         members.get(new NodeId("n" + node)).isUp = false;
+        SortedMap<NodeId, Liveness> noticed = new TreeMap<>(view.liveness());
+        noticed.put(new NodeId("n" + node), Liveness.DOWN);
+        timeline.after(
+                Timeline.SECOND,
+                () -> view = Views.of(view.topology(), noticed, new TreeSet<>(), view.olderFormats(), new TreeMap<>()));
     }
 
     void pass(int millis) {
@@ -145,6 +155,9 @@ final class TransactionNodes {
         @Override
         public void send(NodeId to, TransactionMessage message) {
             assertThat(view.olderFormats()).doesNotContainKey(to);
+            if (losesHeartbeats && message instanceof TransactionMessage.Working) {
+                return;
+            }
             members.get(to).after(1, now -> members.get(to).transactions.received(id, message));
         }
 
