@@ -8,6 +8,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.Admission;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.GetRequest;
@@ -15,6 +16,7 @@ import dev.gramme.protocol.coordinator.Proposer;
 import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.ReadResult;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.ShardMessage;
 import java.util.ArrayList;
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * Commands that have met the lock of a transaction wait here, and follow its release in the order of their age.
  */
 public final class LocalProposer implements Proposer {
+    private final RoundMemory memory = new RoundMemory();
     private final Acceptor acceptor;
     private final LaggingOwners laggingOwners;
     private final PacedWrites pacedWrites;
@@ -112,11 +115,24 @@ public final class LocalProposer implements Proposer {
 
     void enqueue(Key key, List<StrongWrite> writes, EventContext event, CoordinatorContext context) {
         Round running = rounds.get(key);
+        if (running == null && !writes.isEmpty() && !hasRoom(key, event, context)) {
+            writes.forEach(write -> write.awaitMemory(event));
+            return;
+        }
+        memory.stopWaiting(key);
         if (running != null) {
             writes.forEach(running::add);
         } else if (!writes.isEmpty()) {
             startRound(writes, event, context);
         }
+    }
+
+    private boolean hasRoom(Key key, EventContext event, CoordinatorContext context) {
+        return rounds.isEmpty()
+                || memory.tryReserve(key, () -> {
+                    ReadResult own = context.local().read(event.cluster().partitionOf(key), key, event.cluster());
+                    return own == null ? 0 : StateCodec.sizeHint(own.state());
+                });
     }
 
     void park(StrongWrite write) {
@@ -144,6 +160,8 @@ public final class LocalProposer implements Proposer {
         rounds.remove(key);
         if (!waiting.isEmpty()) {
             startRound(waiting, event, context);
+        } else if (memory.release(key) instanceof Key next) {
+            released(next, event);
         }
     }
 

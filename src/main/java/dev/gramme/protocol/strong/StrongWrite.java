@@ -112,6 +112,12 @@ final class StrongWrite extends Operation {
         return true;
     }
 
+    /** Parks the command until other rounds leave room for the state of its key. */
+    void awaitMemory(EventContext event) {
+        park(event);
+        reportProgress(event);
+    }
+
     PutCommand command() {
         return command;
     }
