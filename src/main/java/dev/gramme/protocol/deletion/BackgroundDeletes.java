@@ -15,8 +15,10 @@ import dev.gramme.protocol.core.LocalClient;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -38,6 +40,9 @@ public final class BackgroundDeletes {
 
     /** A running delete of another node. Its record has had this revision since then. */
     private record Watched(long revision, long sinceNanos) {}
+
+    /** The ids of the deletes whose first records this node is writing. */
+    private final Set<String> beginning = new TreeSet<>();
 
     private final NodeId self;
     private final int partitions;
@@ -117,9 +122,20 @@ public final class BackgroundDeletes {
     public void begin(String id, KeyRange range, int r, Consumer<DeleteAnswer> then) {
         withRecords(then, entries -> {
             DeleteRecords.Entry known = entries.get(id);
-            long running = entries.values().stream()
-                    .filter(entry -> !entry.delete().isOver())
-                    .count();
+            // Other requests may have begun deletes since the records were read.
+            Set<String> ids = new TreeSet<>(beginning);
+            runs.forEach((other, run) -> {
+                if (!run.isStopped() && !entries.containsKey(other)) {
+                    ids.add(other);
+                }
+            });
+            entries.forEach((other, entry) -> {
+                if (!entry.delete().isOver()) {
+                    ids.add(other);
+                }
+            });
+            ids.remove(id);
+            int running = ids.size();
             if (known != null) {
                 then.accept(repeated(latest(known), range));
             } else if (running >= MAX_RUNNING) {
@@ -127,7 +143,8 @@ public final class BackgroundDeletes {
                         + " wait until one is done, or cancel one";
                 then.accept(new DeleteAnswer.Failed(Failure.OVERLOADED, detail, false));
             } else {
-                beginUnlessOver(id, range, r, forgotten(entries), then);
+                beginning.add(id);
+                beginUnlessOver(id, range, r, forgotten(entries), then.andThen(answer -> beginning.remove(id)));
             }
         });
     }

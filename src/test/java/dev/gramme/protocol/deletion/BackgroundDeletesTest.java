@@ -313,6 +313,19 @@ class BackgroundDeletesTest {
     }
 
     @Test
+    void simultaneous_requests_at_one_node_begin_no_more_deletes_than_may_run() {
+        store.refusesDeletes = true;
+        for (int i = 0; i < 50; i++) {
+            node.deletes.begin("running" + i, RANGE, 2, answers::add);
+        }
+        store.pass(100);
+
+        assertEquals(
+                BackgroundDeletes.MAX_RUNNING,
+                answers.stream().filter(DeleteAnswer.Found.class::isInstance).count());
+    }
+
+    @Test
     void the_number_of_running_and_of_remembered_deletes_is_bounded() {
         store.refusesDeletes = true;
         for (int i = 0; i <= BackgroundDeletes.MAX_RUNNING; i++) {
