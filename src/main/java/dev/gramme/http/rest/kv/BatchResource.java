@@ -354,7 +354,6 @@ public class BatchResource {
 
         /** Returns the answer to a get, if there is room for it. */
         private Chunks counted(BatchOperation get, Reply reply, Reservation scratch) {
-            checkRoom();
             BodyMemory.require(scratch, BatchAnswer.weight(reply));
             Chunks json = json(get, reply);
             scratch.release();
@@ -379,7 +378,7 @@ public class BatchResource {
                 // Further values would only be read to be dropped.
                 throw BodyMemory.exhausted();
             }
-            return batchReads.get(request, scratch);
+            return batchReads.get(request, scratch, this::checkRoom);
         }
 
         private void checkRoom() {

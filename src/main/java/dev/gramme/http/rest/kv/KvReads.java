@@ -24,6 +24,11 @@ public record KvReads(RequestCoordinator coordinator, Buckets buckets, CausalCon
 
     /** @param memory is charged for the value, and for an answer with siblings */
     Uni<Reply> get(KvRequest request, Reservation memory) {
+        return get(request, memory, () -> {});
+    }
+
+    /** @param beforeAnswer may throw, if the answer is no longer worth encoding */
+    Uni<Reply> get(KvRequest request, Reservation memory, Runnable beforeAnswer) {
         BucketProperties bucket = buckets.properties(request.key().bucket());
         ReadParameters parameters = ReadParameters.parse(request.query(), bucket, buckets.replicas());
         if (parameters.conflicts() && bucket.policy() != ConflictPolicy.MERGE) {
@@ -44,6 +49,9 @@ public record KvReads(RequestCoordinator coordinator, Buckets buckets, CausalCon
                 memory);
         return coordinator
                 .get(new GetCommand(request.key(), parameters.options(), memory))
-                .map(outcome -> KvReplies.of(outcome, read, contexts));
+                .map(outcome -> {
+                    beforeAnswer.run();
+                    return KvReplies.of(outcome, read, contexts);
+                });
     }
 }
