@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 
 /** The features whose cost is checked. With three replicas, a write costs three times its size at best. */
 enum CostCase {
-    LARGE_VALUES(5, run -> RequestCases.largeValues(run, ConflictPolicy.LAST_WRITE_WINS)),
+    LARGE_VALUES(8, run -> RequestCases.largeValues(run, ConflictPolicy.LAST_WRITE_WINS)),
     LARGE_STRONG_VALUES(6, run -> RequestCases.largeValues(run, ConflictPolicy.STRONG)),
     LARGE_READS(4, run -> RequestCases.largeReads(run, ConflictPolicy.LAST_WRITE_WINS)),
     LARGE_STRONG_READS(4, run -> RequestCases.largeReads(run, ConflictPolicy.STRONG)),
