@@ -21,7 +21,9 @@ enum Lane {
     static final int MAX_SMALL_BYTES = 8 << 10;
     static final int MAX_MEDIUM_BYTES = 128 << 10;
 
-    /** After so many batches in a row without its waiting messages, the lane comes first; 0 if it needs no such turn. */
+    /**
+     * After so many batches in a row without its waiting messages, the lane comes first; 0 if it needs no such turn.
+     */
     final int maxSkips;
 
     Lane(int maxSkips) {

@@ -58,7 +58,8 @@ public final class SendQueue {
     private long inspectionNanos = Long.MIN_VALUE;
 
     /**
-     * @param maxBytes of messages about keys. A quarter is reserved for small ones, and transfers get half as much on top
+     * @param maxBytes of messages about keys. A quarter is reserved for small ones, and transfers get half as much on
+     *     top
      * @param firstNumber of the fragmented messages; far from those of this node's earlier queues, and not negative
      */
     public SendQueue(long maxBytes, long firstNumber) {

@@ -9,6 +9,7 @@ import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.engine.Randomness;
 import dev.gramme.sim.engine.Timeline;
+import dev.gramme.sim.faults.Fault;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +36,10 @@ final class ShardReader {
         this.shard = shard;
         this.checker = checker;
         this.random = cluster.random().fork("reader of " + shard.bucket() + shard.number());
+        if (cluster.scenario().faults().contains(Fault.LOSE_STREAM_HEAD)) {
+            // A reader that asks for the start only after the loss rightly begins behind it.
+            position = Position.first(shard);
+        }
     }
 
     Shard shard() {

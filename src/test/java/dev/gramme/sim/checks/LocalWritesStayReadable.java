@@ -15,8 +15,8 @@ import java.util.List;
 
 /**
  * Checks that no local quorum can miss a local write of its site. Whenever such a write is acknowledged, and whenever a
- * node starts to read by another ring, the site's owners without the write must be too few for a read. In a healthy site
- * of several nodes, the write must also be on two disks.
+ * node starts to read by another ring, the site's owners without the write must be too few for a read. In a healthy
+ * site of several nodes, the write must also be on two disks.
  */
 public final class LocalWritesStayReadable extends LiveChecker {
     private record LocalWrite(NodeId asked, Key key, Dot dot) {}

@@ -3,7 +3,9 @@ package dev.gramme.sim.cost;
 import dev.gramme.sim.SimCluster;
 import java.util.List;
 
-/** Checks that soon after clients and faults have stopped, no work is left and the nodes send and write next to nothing. */
+/**
+ * Checks that soon after clients and faults have stopped, no work is left and the nodes send and write next to nothing.
+ */
 final class ClusterBecomesQuiet {
     private static final int LIMIT_SECONDS = 90;
 

@@ -3,7 +3,6 @@ package dev.gramme.sim.cost;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.sim.Tampering;
-import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -17,13 +16,9 @@ class CostSimulationTest {
     private static final long FIRST = Long.getLong("cost.first", 1);
     private static final int SEEDS = Integer.getInteger("cost.seeds", 2);
 
-    /** Known failures, which run only if they are named. */
-    private static final Set<String> KNOWN_FAILURES = Set.of("LARGE_VALUES", "STREAM_READER");
-
     static Stream<Arguments> runs() {
         return Stream.of(CostCase.values())
                 .filter(each -> each.name().matches(System.getProperty("cost.case", ".*")))
-                .filter(each -> System.getProperty("cost.case") != null || !KNOWN_FAILURES.contains(each.name()))
                 .flatMap(each -> LongStream.range(FIRST, FIRST + SEEDS).mapToObj(seed -> Arguments.of(each, seed)));
     }
 
