@@ -181,7 +181,7 @@ class ItemCallTest {
         }
 
         five.heal();
-        five.pass(200);
+        five.pass(300);
 
         assertThat(five.count(MetricEvent.STRONG_PROPOSED) - before).isEqualTo(3);
         assertThat(stored()).isEqualTo(number(9));
