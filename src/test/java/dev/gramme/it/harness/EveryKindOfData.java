@@ -43,7 +43,8 @@ public final class EveryKindOfData {
     /** Creates the buckets and the tables. All members must be up. */
     public EveryKindOfData(TestNode node) {
         ok(node.put("/v1/buckets/profiles", "{\"conflictPolicy\":\"merge\"}", "Content-Type", JSON));
-        ok(node.put("/v1/buckets/accounts", "{\"consistency\":\"strong\"}", "Content-Type", JSON));
+        ok(Retries.untilAnswered(
+                () -> node.put("/v1/buckets/accounts", "{\"consistency\":\"strong\"}", "Content-Type", JSON)));
         ok(node.put(
                 "/v1/buckets/orders", "{\"records\":true,\"indexes\":{\"city\":[\"/city\"]}}", "Content-Type", JSON));
         try (DynamoDbClient client = client(node)) {
