@@ -48,7 +48,7 @@ class MutantsTest {
             Map.entry(Mutant.USES_NO_FALLBACKS, 9L),
             Map.entry(Mutant.GIVES_UP_ON_SUSPECTS, 4L),
             Map.entry(Mutant.OVERLOOKS_LONG_PAUSES, 4L),
-            Map.entry(Mutant.DROPS_NOTICES_AFTER_NEW_CHANGES, 5L),
+            Map.entry(Mutant.DROPS_NOTICES_AFTER_NEW_CHANGES, 17L),
             Map.entry(Mutant.DROPS_NOTICES_WHEN_SENT, 3L),
             Map.entry(Mutant.OVERLOOKS_LOST_PAGES, 7L),
             Map.entry(Mutant.CLOSES_SHARDS_AT_ONCE, 5L),
