@@ -78,16 +78,12 @@ final class Fixture {
         must(Request.of("PUT", "/v1/kv/" + prefix + number).json(number < 0 ? "{'tag':'a'}" : LARGEST_JSON));
     }
 
-    /** Ten large records beneath each of five keys, with an index and a stream of keys. */
+    /** Records beneath the key {@code k}, with an index and a stream of keys. */
     String records() {
         return bucket(
                 "records",
                 "{'conflictPolicy':'last-write-wins','records':true,'changes':'keys','indexes':{'tag':['/tag']}}",
-                i -> put("records/" + keyOfRecord(i), i));
-    }
-
-    static String keyOfRecord(int number) {
-        return "k" + number / 10 + "/";
+                i -> put("records/k/", i));
     }
 
     String documents() {

@@ -43,11 +43,7 @@ final class RestRows {
                 Row.of("getRecord", "largest", 200, i -> get(record(i))),
                 Row.of("headRecord", "largest", 200, i -> Request.of("HEAD", record(i))),
                 Row.of("explain", "siblings", 200, i -> get("/v1/explain/" + data.siblings() + "/" + i)),
-                Row.of(
-                        "explainRecord",
-                        "largest",
-                        200,
-                        i -> get("/v1/explain/" + data.records() + "/" + Fixture.keyOfRecord(i) + i)));
+                Row.of("explainRecord", "largest", 200, i -> get("/v1/explain/" + data.records() + "/k/" + i)));
     }
 
     private List<Row> pages() {
@@ -55,7 +51,7 @@ final class RestRows {
                 Row.of("list", "siblings", 200, i -> get("/v1/kv/" + data.siblings() + "?values=true")),
                 Row.of("list", "strong", 200, i -> get("/v1/kv/" + data.strong() + "?values=json")),
                 Row.of("list", "index", 200, i -> get("/v1/kv/" + data.records() + "?index=tag&equals=a&values=true")),
-                Row.of("listRecords", "values", 200, i -> get(kv(data.records(), "k0/?values=true"))),
+                Row.of("listRecords", "values", 200, i -> get(record("?values=true"))),
                 Row.of("readChanges", "keys", 200, i -> get("/v1/changes/" + data.records() + "?after=start")),
                 Row.of(
                         "readChanges",
@@ -80,7 +76,7 @@ final class RestRows {
                         200,
                         i -> get("/v1/changes/" + data.history() + "?after=start")
                                 .header("Accept", "text/event-stream")),
-                Row.of("deleteRecords", "all", 202, i -> deleteAll(kv(data.records(), "k0/"), i % 8)),
+                Row.of("deleteRecords", "all", 202, i -> deleteAll(record(""), i % 8)),
                 Row.of("deleteMany", "siblings", 202, i -> deleteAll("/v1/kv/" + data.siblings(), 8 + i % 8)));
     }
 
@@ -143,7 +139,7 @@ final class RestRows {
                         "putRecord",
                         "largest",
                         204,
-                        i -> largest("PUT", kv(data.records(), LONG_NAME + i + "/" + LONG_NAME + i))),
+                        i -> largest("PUT", kv(data.records(), LONG_NAME + "/" + LONG_NAME + i))),
                 Row.of(
                         "patch",
                         "document",
@@ -174,8 +170,8 @@ final class RestRows {
         return "/v1/kv/" + bucket + "/" + key;
     }
 
-    private String record(int number) {
-        return kv(data.records(), Fixture.keyOfRecord(number) + number);
+    private String record(Object sort) {
+        return kv(data.records(), "k/" + sort);
     }
 
     private Request backup(String path) {
