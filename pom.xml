@@ -25,6 +25,7 @@
     <surefire-plugin.version>3.5.4</surefire-plugin.version>
     <enforcer-plugin.version>3.6.2</enforcer-plugin.version>
     <antrun-plugin.version>3.1.0</antrun-plugin.version>
+    <build-helper-plugin.version>3.6.1</build-helper-plugin.version>
     <clean-plugin.version>3.5.0</clean-plugin.version>
     <assembly-plugin.version>3.8.0</assembly-plugin.version>
     <install-plugin.version>3.1.4</install-plugin.version>
@@ -133,6 +134,20 @@
           <execution><goals><goal>build</goal><goal>generate-code</goal><goal>generate-code-tests</goal></goals></execution>
         </executions>
       </plugin>
+      <!-- The command line uses the Java client. Its sources are compiled here too, so nothing must be installed first. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>build-helper-maven-plugin</artifactId>
+        <version>${build-helper-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>client</id>
+            <phase>generate-sources</phase>
+            <goals><goal>add-source</goal></goals>
+            <configuration><sources><source>clients/java/src/main/java</source></sources></configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <version>${compiler-plugin.version}</version>
@@ -232,6 +247,7 @@
             <version>${spotless-plugin.version}</version>
             <configuration>
               <java>
+                <includes><include>src/*/java/**/*.java</include><include>clients/**/src/*/java/**/*.java</include></includes>
                 <palantirJavaFormat><version>${palantir-java-format.version}</version></palantirJavaFormat>
                 <removeUnusedImports/>
               </java>

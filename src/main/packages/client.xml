@@ -5,7 +5,7 @@
     <property name="out" value="${project.build.directory}/client"/>
     <delete dir="${out}"/>
     <mkdir dir="${out}/classes"/>
-    <copy todir="${out}/sources"><fileset dir="${project.build.sourceDirectory}" includes="dev/gramme/client/**"/></copy>
+    <copy todir="${out}/sources"><fileset dir="${basedir}/clients/java/src/main/java" includes="dev/gramme/client/**"/></copy>
     <javac srcdir="${out}/sources" destdir="${out}/classes" release="17" encoding="UTF-8" debug="true"
            classpathref="maven.compile.classpath" includeantruntime="false">
       <compilerarg line="-parameters -proc:none"/>

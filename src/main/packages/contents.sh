@@ -9,7 +9,7 @@ mkdir -p "$contents"
 touch "$target/package-time"
 date -r "$target/package-time" +%s > "$target/package-seconds"
 # An executable of an earlier build may be older than the sources.
-if [ -x "$target/gramme-runner" ] && [ -z "$(find src/main pom.xml -newer "$target/gramme-runner" | head -n 1)" ]; then
+if [ -x "$target/gramme-runner" ] && [ -z "$(find src/main clients/java/src/main pom.xml -newer "$target/gramme-runner" | head -n 1)" ]; then
   cp "$target/gramme-runner" "$contents/"
 else
   "$(dirname "$0")/runtime.sh" "$java_home" "$target/runtime"

@@ -16,7 +16,7 @@ class CommentsTest {
     @Test
     void comments_have_short_lines_and_no_clauses_as_subjects() throws IOException {
         List<String> offences = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(Path.of("src"))) {
+        try (Stream<Path> files = Stream.concat(Files.walk(Path.of("src")), Files.walk(Path.of("clients")))) {
             for (Path file :
                     files.filter(f -> f.toString().endsWith(".java")).sorted().toList()) {
                 offences.addAll(CommentRules.offences(file.toString(), Files.readString(file)));

@@ -28,7 +28,7 @@ class DocumentationTest {
     private final Map<String, String> sources = new HashMap<>();
 
     DocumentationTest() throws IOException {
-        try (Stream<Path> files = Files.walk(Path.of("src"))) {
+        try (Stream<Path> files = Stream.concat(Files.walk(Path.of("src")), Files.walk(Path.of("clients")))) {
             files.filter(file -> file.toString().endsWith(".java"))
                     .forEach(file -> sources.put(file.getFileName().toString().replace(".java", ""), read(file)));
         }

@@ -104,6 +104,12 @@ class LauncherTest {
         gramme("status");
         gramme("status");
         assertEquals(3, builds());
+
+        age();
+        Files.createDirectories(checkout.resolve("clients/java/src/main"));
+        write("clients/java/src/main/Client.java", "class Client {}");
+        gramme("status");
+        assertEquals(4, builds());
     }
 
     @Test

@@ -138,7 +138,7 @@ class DocumentedJavaTest {
         Path classes = directory.resolve("classes");
         List<String> arguments =
                 new ArrayList<>(List.of("--release", "17", "-proc:none", "-cp", libraries, "-d", classes.toString()));
-        try (Stream<Path> client = Files.list(Path.of("src/main/java/dev/gramme/client"))) {
+        try (Stream<Path> client = Files.list(Path.of("clients/java/src/main/java/dev/gramme/client"))) {
             Stream.concat(client, Stream.of(programs)).map(Path::toString).forEach(arguments::add);
         }
         ByteArrayOutputStream messages = new ByteArrayOutputStream();
