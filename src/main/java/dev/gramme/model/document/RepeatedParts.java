@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -50,9 +51,17 @@ final class RepeatedParts {
         Map<Leaf, List<Part>> equal = new HashMap<>();
         parts.forEach(part -> equal.computeIfAbsent(part.leaf().trace(), leaf -> new ArrayList<>(1))
                 .add(part));
-        copies.replaceAll((id, some) -> some.size() == 1
-                ? List.of(onlyCopy(some.getFirst(), equal.getOrDefault(id.leaf(), some)))
-                : joinedCopies(some));
+        Set<Stamp> recreating = recreating(equal.getOrDefault(Leaf.ROOT.trace(), List.of()));
+        copies.replaceAll((id, some) -> {
+            if (some.size() > 1) {
+                return joinedCopies(some);
+            }
+            Part part = some.getFirst();
+            return List.of(
+                    recreating.contains(part.written())
+                            ? writtenAnew(part, equal)
+                            : onlyCopy(part, equal.getOrDefault(id.leaf(), some)));
+        });
         List<Part> joined = new ArrayList<>(parts.size());
         for (Part part : parts) {
             joined.add(copies.getOrDefault(idOfAll(part), List.of(part)).stream()
@@ -90,6 +99,41 @@ final class RepeatedParts {
                 .max(Comparator.comparing(Part::written))
                 .map(found -> part.merge(new Part(part.leaf(), part.written(), found.removals())))
                 .orElse(part);
+    }
+
+    /** Returns the attempts of repeated changes that found the document expired, cleared it and created it again. */
+    private Set<Stamp> recreating(List<Part> roots) {
+        Set<Stamp> clearing = roots.stream()
+                .flatMap(root -> root.removals().stream()
+                        .filter(removal ->
+                                removal.written().equals(root.written().dot()))
+                        .map(Removal::by)
+                        .filter(by -> !isSameChange(by, root.written())))
+                .collect(Collectors.toSet());
+        return roots.stream()
+                .map(Part::written)
+                .filter(written -> clearing.contains(written) && informed.contains(name(written)))
+                .collect(Collectors.toSet());
+    }
+
+    /**
+     * An attempt after the expiry has written again what an attempt before it left unchanged. The new part takes the
+     * place of the original, and goes if any other change has removed that. A sum of increments has no original, and
+     * goes with the document.
+     */
+    private Part writtenAnew(Part part, Map<Leaf, List<Part>> equal) {
+        return clearedBy(part.written(), equal.getOrDefault(part.leaf().trace(), List.of()))
+                .or(() -> clearedBy(part.written(), equal.getOrDefault(Leaf.ROOT.trace(), List.of())))
+                .filter(original ->
+                        original.removals().stream().anyMatch(removal -> !isSameChange(removal.by(), part.written())))
+                .map(original -> part.merge(new Part(part.leaf(), part.written(), original.removals())))
+                .orElse(part);
+    }
+
+    private Optional<Part> clearedBy(Stamp attempt, List<Part> parts) {
+        return parts.stream()
+                .filter(part -> part.isRemovedBy(attempt) && !isSameChange(part.written(), attempt))
+                .max(Comparator.comparing(Part::written));
     }
 
     /** Of copies that nobody has removed, the first one stays; of an appended element, the first in its list. */

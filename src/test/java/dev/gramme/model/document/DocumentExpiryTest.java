@@ -76,6 +76,35 @@ class DocumentExpiryTest {
     }
 
     @Test
+    void a_put_that_another_node_repeats_after_the_expiry_keeps_the_whole_document() {
+        retryPutAcrossExpiry();
+        assertThat(merged()).isEqualTo("{\"cart\":[\"milk\",\"tea\"],\"role\":\"admin\",\"visits\":1}");
+    }
+
+    @Test
+    void a_delete_after_the_first_attempt_removes_what_the_repeated_put_wrote_anew() {
+        retryPutAcrossExpiry();
+        change(one, Change.DELETE, "", 9 * LIFE_MILLIS);
+        assertThat(merged()).isEqualTo("absent");
+    }
+
+    @Test
+    void a_put_that_was_repeated_after_the_expiry_expires_whole_with_its_first_attempt() {
+        retryPutAcrossExpiry();
+        time.wallMillis += 8 * LIFE_MILLIS + LIFE_MILLIS / 2;
+        assertThat(merged()).isEqualTo("absent");
+    }
+
+    private void retryPutAcrossExpiry() {
+        String create = "{\"set\":{\"/role\":\"admin\"},\"increment\":{\"/visits\":1},\"add\":{\"/cart\":[\"tea\"]}}";
+        change(one, Change.patch(Bytes.utf8(create)), "", LIFE_MILLIS);
+        Change put = Change.put(Bytes.utf8(merged().replace("]", ",\"milk\"]")));
+        change(one, put, "retried", 9 * LIFE_MILLIS);
+        time.wallMillis += LIFE_MILLIS;
+        change(two, put, "retried", 9 * LIFE_MILLIS);
+    }
+
+    @Test
     void a_change_that_is_concurrent_with_a_forced_expiry_keeps_the_whole_document() {
         one.put("{\"cart\":\"tea\",\"coupon\":true,\"ends\":1}", CausalContext.EMPTY);
         merged();
