@@ -224,7 +224,7 @@ final class ControlMessageHandler implements MembershipEffects {
     }
 
     private void noteRing(NodeId from, Gossip gossip) {
-        if (ring.topology().settled().version() > 0 && gossip.ringHash() == ring.tableHash()) {
+        if (ring.isConfirmedBy(gossip.ringHash())) {
             ringConfirmation.usesSameRing(from);
         }
     }

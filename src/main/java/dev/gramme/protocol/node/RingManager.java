@@ -113,6 +113,20 @@ public final class RingManager {
         return RingGossip.hash(currentState().table()) == hash;
     }
 
+    /**
+     * Whether a member whose table has this digest uses the same ring as this node. It may also have changes that this
+     * node can't write to its full disk: they can't take effect without this node, unless they remove it by force.
+     */
+    boolean isConfirmedBy(long hash) {
+        if (topology.settled().version() == 0) {
+            return false;
+        }
+        return hash == tableHash()
+                || (isBeingPersisted(hash)
+                        && transition.settled().equals(topology.settled())
+                        && transition.topology().serves(settings.self()));
+    }
+
     /** For this node's record: only what is on the disk. Must be called after each event. */
     public TransitionProgress progress(Now now) {
         operations.transferProgress().tick(now);

@@ -81,6 +81,7 @@ public final class ControlCluster {
 
         public SortedMap<NodeId, String> peers = new TreeMap<>();
         public boolean paused;
+        boolean isDiskFull;
         boolean dead;
 
         private Process(
@@ -326,6 +327,9 @@ public final class ControlCluster {
                 deliver(
                         process,
                         new Event.LoopCaughtUp(0, view.view().topology().epoch()));
+            case Effect.PersistTopology keep
+            when process.isDiskFull ->
+                deliver(process, new Event.TopologyPersisted(keep.sequence(), "the disk is full"));
             case Effect.PersistTopology keep -> {
                 process.savedTopology = keep.topology();
                 deliver(process, new Event.TopologyPersisted(keep.sequence(), ""));

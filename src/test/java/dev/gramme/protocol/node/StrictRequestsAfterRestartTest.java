@@ -70,6 +70,19 @@ class StrictRequestsAfterRestartTest {
     }
 
     @Test
+    void a_staged_change_that_a_full_disk_refuses_does_not_keep_the_ring_unconfirmed() {
+        Process first = restarted();
+        first.isDiskFull = true;
+        cluster.at(2)
+                .handle(new Event.Administer(
+                        1, new ClusterCommand.Stage(StagedChange.Kind.WEIGHT, ControlCluster.node(3), 50, null)));
+        cluster.run(2_000);
+        cluster.healLinks();
+        cluster.run(4_000);
+        assertTrue(first.plane.view().isCurrent());
+    }
+
+    @Test
     void the_ring_is_not_current_if_a_member_has_published_a_later_one() {
         cluster.startAll();
         cluster.run(1_000);
