@@ -27,6 +27,7 @@ public final class PeerLatency {
     }
 
     private final int maxInFlight;
+    private final Congestion congestion = new Congestion();
     private final Map<NodeId, Peer> peers = new HashMap<>();
     /** While requests begin {@link #together}: whether each node had room for the first of them. */
     private @Nullable Map<NodeId, Boolean> roomForAll;
@@ -34,6 +35,11 @@ public final class PeerLatency {
     /** @param maxInFlight unanswered messages to one peer; at this number the peer has no room for another */
     public PeerLatency(int maxInFlight) {
         this.maxInFlight = maxInFlight;
+    }
+
+    /** The delay that all peers have in common. */
+    public Congestion congestion() {
+        return congestion;
     }
 
     private Peer of(NodeId node) {

@@ -167,7 +167,8 @@ public final class ForwardedPut extends Operation {
         event.out().count(isFirst ? MetricEvent.PUT_FORWARDED : MetricEvent.PUT_FORWARD_RETRIED);
         long leftMillis = Math.max(1, (request.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI);
         long farMillis = farMillis(candidate, event.cluster().sites());
-        long waitMillis = Math.min(leftMillis / 2, patienceMillis() + farMillis);
+        long loadedMillis = context.latency().congestion().patienceMillis(event.nanos());
+        long waitMillis = Math.min(leftMillis / 2, Math.max(patienceMillis(), loadedMillis) + farMillis);
         // A short timeout can't hurry the link. It would only make each owner a proposer, and stall other clients too.
         retryNanos = event.nanosIn(request.isStrong() ? Math.max(waitMillis, farMillis) : waitMillis);
         tried.add(candidate);

@@ -22,6 +22,7 @@ final class VersionSender {
     private final CoordinatorContext context;
     private final NodeId self;
     private Message.@Nullable ReplicaPut lastMessage;
+    private boolean isMeasured;
 
     /** @param strictRing for a strict quorum, the version of the newest ring that the owners are from; else 0 */
     VersionSender(PutOperation put, Key key, VersionSet state, long strictRing, CoordinatorContext context) {
@@ -57,7 +58,12 @@ final class VersionSender {
     void startTimer(WriteAttempt attempt, EventContext event) {
         int millis = context.limits().replicaTimeoutMillis()
                 + event.cluster().sites().extraMillis(attempt.node);
-        attempt.dueNanos = event.nanosIn(Patience.millis(millis, key.isRecord() ? 0 : StateCodec.sizeHint(state)));
+        long idleMillis = Patience.millis(millis, key.isRecord() ? 0 : StateCodec.sizeHint(state));
+        // A fallback must still have time to answer.
+        long halfLeftMillis = (put.deadlineNanos() - event.nanos()) / EventContext.NANOS_PER_MILLI / 2;
+        long loadedMillis =
+                Math.min(halfLeftMillis, context.latency().congestion().patienceMillis(event.nanos()));
+        attempt.dueNanos = event.nanosIn(Math.max(idleMillis, loadedMillis));
     }
 
     /** Returns the token of the write; 0 if nothing was written. */
@@ -81,6 +87,7 @@ final class VersionSender {
             lastMessage = message;
         }
         attempt.state = next;
+        attempt.sentNanos = event.nanos();
         context.latency().sent(attempt.node);
         event.out().send(attempt.node, message, put.deadlineNanos());
     }
@@ -91,6 +98,10 @@ final class VersionSender {
             context.latency().ended(attempt.node);
             if (result == State.NOT_YET) {
                 attempt.scheduleRetry(event);
+            } else if (result == State.STORED && !isMeasured) {
+                isMeasured = true;
+                long farNanos = event.cluster().sites().extraMillis(attempt.node) * EventContext.NANOS_PER_MILLI;
+                context.latency().congestion().measured(event.nanos() - attempt.sentNanos - farNanos, event.nanos());
             }
         }
         attempt.state = result;

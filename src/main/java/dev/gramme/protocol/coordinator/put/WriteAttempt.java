@@ -38,6 +38,9 @@ final class WriteAttempt {
     /** When a node that is waited for becomes late, or when one that could not store the version is asked again. */
     long dueNanos = Operation.NEVER;
 
+    /** When the version was last sent to the node. */
+    long sentNanos;
+
     /** Null until the first retry, which few attempts need. */
     private @Nullable Backoff backoff;
 

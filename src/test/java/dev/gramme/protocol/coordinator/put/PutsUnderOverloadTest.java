@@ -1,0 +1,59 @@
+package dev.gramme.protocol.coordinator.put;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.node.MiniCluster;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** When all replicas are slow, hints would only add to their load. */
+class PutsUnderOverloadTest {
+    private static final int DISK_MILLIS = 900;
+    private static final int PUTS = 100;
+
+    private final MiniCluster cluster = new MiniCluster(3, 3);
+    private int keys;
+
+    @BeforeEach
+    void overload() {
+        cluster.diskMillis = DISK_MILLIS;
+        hintsOfPuts(DISK_MILLIS + 100);
+    }
+
+    /** Begins many puts at once, and returns how many hints were stored in the given time. */
+    private long hintsOfPuts(int millis) {
+        long before = cluster.count(MetricEvent.HINT_STORED);
+        for (int i = 0; i < PUTS; i++) {
+            PutCommand put = cluster.command(Key.of("b", "k" + keys++), CausalContext.EMPTY, "v");
+            cluster.send(cluster.ids.getFirst(), MiniCluster.with(put, RequestOptions.DEFAULT));
+        }
+        cluster.pass(millis);
+        return cluster.count(MetricEvent.HINT_STORED) - before;
+    }
+
+    @Test
+    void replicas_that_are_as_slow_as_all_others_get_no_hints() {
+        assertThat(hintsOfPuts(2 * DISK_MILLIS)).isZero();
+        assertThat(cluster.puts.values()).hasSize(2 * PUTS).hasOnlyElementsOfType(PutOutcome.Written.class);
+    }
+
+    @Test
+    void a_silent_replica_is_replaced_after_half_of_the_timeout_at_the_latest() {
+        cluster.silentlyDown(cluster.ids.getLast());
+        assertThat(hintsOfPuts(RequestOptions.DEFAULT_TIMEOUT_MILLIS / 2 + 100)).isEqualTo(PUTS);
+    }
+
+    @Test
+    void after_the_overload_a_silent_replica_is_replaced_as_early_as_before() {
+        cluster.diskMillis = 0;
+        cluster.pass(2_000);
+        cluster.silentlyDown(cluster.ids.getLast());
+        assertThat(hintsOfPuts(DISK_MILLIS)).isEqualTo(PUTS);
+    }
+}
