@@ -18,6 +18,9 @@ final class ReservedPart implements Reservation {
     private long chargedBytes;
     private boolean isReleased;
 
+    /** A window that has found no room stays shut. Otherwise each further value would be read only to be dropped. */
+    private boolean isShut;
+
     ReservedPart(BodyMemory.Share share, @Nullable ReservedPart parent, long fullBytes) {
         this.share = share;
         this.parent = parent;
@@ -34,9 +37,11 @@ final class ReservedPart implements Reservation {
     }
 
     private boolean take(long sizeBytes, long charge) {
-        boolean fits = !isReleased
-                && heldBytes < fullBytes
-                && (parent == null ? share.take(charge) : parent.take(sizeBytes, charge));
+        if (isReleased || isShut || heldBytes >= fullBytes) {
+            return false;
+        }
+        boolean fits = parent == null ? share.take(charge) : parent.take(sizeBytes, charge);
+        isShut = !fits && fullBytes != Long.MAX_VALUE;
         if (fits) {
             heldBytes += sizeBytes;
             chargedBytes += charge;

@@ -191,4 +191,14 @@ class BodyMemoryTest {
                 .write(Bytes.utf8("GET /?40000000 HTTP/1.1\r\nHost: x\r\n\r\n").array());
         assertThat(client.getInputStream().read()).isEqualTo('H');
     }
+
+    @Test
+    void a_window_that_has_found_no_room_refuses_further_reads_before_they_begin() {
+        memory.open().require(LIMIT / 4 * 3);
+        BodyMemory.Share request = memory.open();
+        Reservation window = request.part(LIMIT);
+        assertThat(window.part().take(LIMIT / 3)).isFalse();
+        assertThat(window.part().take(0)).isFalse();
+        assertThat(request.part().take(100)).isTrue();
+    }
 }

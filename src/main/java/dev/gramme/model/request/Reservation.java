@@ -29,7 +29,10 @@ public interface Reservation {
     /** Reserves more memory, and returns false if there is no room. A size of 0 only asks whether a part is full. */
     boolean take(long sizeBytes);
 
-    /** Returns a part that can be released earlier. It refuses more while it holds {@code fullBytes} or more. */
+    /**
+     * Returns a part that can be released earlier, as a window for reading ahead. It refuses more while it holds {@code
+     * fullBytes} or more, and permanently once the whole has had no room for it.
+     */
     Reservation part(long fullBytes);
 
     default Reservation part() {

@@ -57,6 +57,12 @@ public class BatchResource {
     static final int MAX_BYTES = 16 << 20;
     /** An operation may take this much besides its value. */
     private static final int OVERHEAD_BYTES = 64 << 10;
+    /** The heap that an operation takes until the batch ends, with its options and an answer without a value. */
+    private static final int OPERATION_BYTES = 2 << 10;
+
+    /** So many are not counted, so that clients which send single requests as batches are served under any load. */
+    private static final int UNCOUNTED_OPERATIONS = 32;
+
     /** The values of one key's records. They travel between nodes in one message. */
     private static final int MAX_TOGETHER_BYTES = 8 << 20;
 
@@ -208,6 +214,7 @@ public class BatchResource {
                 }
             }
             this.memory = hasGets ? BodyMemory.of(http).forReads() : BodyMemory.of(http);
+            memory.require((long) OPERATION_BYTES * Math.max(0, answers.length - UNCOUNTED_OPERATIONS));
             this.batchReads = reads.through(ReservingCoordinator.ofBatch(coordinator, memory));
             // One line for each permission and bucket, however many operations lack it.
             missingRights.forEach(why -> auditLog.logRefusal(http, ProblemKind.RIGHT_MISSING.status(), why));
