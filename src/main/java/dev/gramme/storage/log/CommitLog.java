@@ -27,6 +27,9 @@ public final class CommitLog implements AutoCloseable {
     private static final int MAX_GROUP_BYTES = 4 << 20;
     private static final int PROBE_MILLIS = 250;
 
+    /** Records up to this size may exceed the queue's limit by an eighth, so that large ones can't keep them out. */
+    private static final int SMALL_BYTES = 16 << 10;
+
     /**
      * An encoded record. It does not refer to its mutations, or their values would take memory twice.
      *
@@ -108,8 +111,8 @@ public final class CommitLog implements AutoCloseable {
         boolean freesSpace =
                 record.states().isEmpty() && mutations.stream().allMatch(Mutation.DropPartition.class::isInstance);
         synchronized (lock) {
-            boolean fits =
-                    queuedMutations + mutations.size() <= maxQueuedMutations && queuedBytes + bytes <= maxQueuedBytes;
+            long maxBytes = bytes <= SMALL_BYTES ? maxQueuedBytes + maxQueuedBytes / 8 : maxQueuedBytes;
+            boolean fits = queuedMutations + mutations.size() <= maxQueuedMutations && queuedBytes + bytes <= maxBytes;
             // A full disk may have refused the base while the record was encoded.
             if (closing || (queuedMutations > 0 && !fits) || lacksBase(record, bases)) {
                 refusedBases.refused(bases);

@@ -94,6 +94,16 @@ class CommitLogTest {
     }
 
     @Test
+    void large_mutations_leave_room_for_small_ones() throws IOException {
+        CommitLog queue = open(withQueue(1_000_000));
+        queue.append(LogRecord.of(List.of(mutation(1, 1_000_000))), outcome -> {});
+        assertThat(queue.append(LogRecord.of(List.of(mutation(2, 20_000))), outcome -> {}))
+                .isFalse();
+        assertThat(queue.append(LogRecord.of(List.of(mutation(3, 2_000))), outcome -> {}))
+                .isTrue();
+    }
+
+    @Test
     void mutations_of_all_sizes_are_read_as_they_were_queued() throws IOException {
         List<Mutation> queued = new ArrayList<>();
         for (int number = 0; number < 8; number++) {
