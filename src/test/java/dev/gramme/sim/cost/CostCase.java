@@ -21,6 +21,7 @@ enum CostCase {
     HISTORY_OF_ONE_KEY(25, StreamCases::oneBusyKey),
     HISTORY_UNDER_OVERLOAD(12, StreamCases::overload),
     HISTORY_OF_DELETES(15, StreamCases::deletes),
+    HISTORY_OF_A_TRANSACTION(15, StreamCases::transactionOverLargeValues),
     STREAM_READER(8, StreamCases::reader),
     HINTS(4, BackgroundCases::hints),
     REBUILD(3, BackgroundCases::rebuild),

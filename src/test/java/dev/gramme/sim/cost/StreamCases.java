@@ -5,13 +5,16 @@ import static dev.gramme.sim.cost.HeavyClient.MEGABYTE;
 import dev.gramme.http.BodyMemory;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.protocol.changes.ChangeStreams;
 import dev.gramme.protocol.changes.ChangesOutcome;
 import dev.gramme.protocol.changes.Position;
 import dev.gramme.protocol.message.Shard;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 
 /** Change streams with large values, and with a busy key. */
 final class StreamCases {
@@ -54,6 +57,21 @@ final class StreamCases {
         run.measureFromHere();
         run.addVolume(25 * 400_000);
         client.write(100, 100, number -> client.put(client.key(number), Content.delete()));
+    }
+
+    /** The same in one transaction, whose own record is small. */
+    static void transactionOverLargeValues(CostSimulation run) {
+        HeavyClient client = withHistory(run);
+        int keys = 40;
+        client.write(keys, 4, number -> client.put(client.key(number), client.value(400_000)));
+        awaitPublished(run);
+        run.measureFromHere();
+        run.addVolume(keys * 400_000);
+        List<PutCommand> deletes = IntStream.range(0, keys)
+                .mapToObj(number -> client.put(client.key(number), Content.delete()))
+                .toList();
+        client.run(1, 1, (number, ended) -> client.transact(run.first(), deletes, outcome -> ended.accept(true)));
+        awaitPublished(run);
     }
 
     /** The first pages of a stream of keys in which many large values follow some small ones. */
