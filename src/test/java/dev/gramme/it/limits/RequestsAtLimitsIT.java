@@ -24,7 +24,6 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -84,10 +83,6 @@ class RequestsAtLimitsIT {
     }
 
     @TestFactory
-    @EnabledIfSystemProperty(
-            named = "limits.rows",
-            matches = ".+",
-            disabledReason = "some rows still exhaust the heap: see limits.md")
     Stream<DynamicTest> the_node_serves_or_refuses_each_request_and_goes_on() {
         return rows().filter(row -> CHOSEN.matcher(row.name()).find())
                 .map(row -> DynamicTest.dynamicTest(row.name(), () -> {
