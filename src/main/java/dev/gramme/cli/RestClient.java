@@ -323,7 +323,7 @@ public final class RestClient {
             return ClientTls.describe(e);
         }
         if (!Nodes.mayHaveArrived(e)) {
-            return "can't connect";
+            return Nodes.describe(url, e);
         }
         String message = e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage();
         return url.startsWith("http:") && message.contains(NO_HTTP)

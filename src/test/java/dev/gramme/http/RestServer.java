@@ -113,6 +113,8 @@ public final class RestServer implements AutoCloseable {
         router.get("/v1/explain/*").handler(answer(new ExplainResource(coordinator, runner, buckets)::explain));
         router.get("/v1/kv/:bucket").handler(answer(kv::list));
         router.get("/v1/kv/*").handler(answer(kv::get));
+        router.put("/v1/kv/*").handler(answer(kv::put));
+        router.delete("/v1/kv/:bucket").handler(answer(kv::deleteMany));
         router.patch("/v1/kv/*").handler(answer(kv::patch));
         router.delete("/v1/kv/*").handler(answer(kv::delete));
     }

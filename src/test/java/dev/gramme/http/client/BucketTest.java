@@ -110,7 +110,7 @@ class BucketTest {
         assertThatThrownBy(() -> texts.get("\uD800")).hasMessageContaining("lone surrogate");
         assertThatThrownBy(() -> texts.put("k", "a\uD800")).hasMessageContaining("lone surrogate");
         assertThatThrownBy(() -> texts.patch("k", Change.set("/a", "\uD800"))).hasMessageContaining("lone surrogate");
-        assertThatThrownBy(() -> texts.expiringAfter(Duration.ofMillis(1500))).hasMessageContaining("whole seconds");
+        assertThatThrownBy(() -> texts.expiringAfter(Duration.ZERO)).hasMessageContaining("must be positive");
         assertThatThrownBy(() -> texts.put("large", "x".repeat((1 << 20) + 1)))
                 .isInstanceOfSatisfying(
                         RequestFailedException.class, e -> assertThat(e.type()).endsWith("value-too-large"));

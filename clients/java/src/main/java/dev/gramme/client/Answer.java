@@ -9,32 +9,68 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/** A node's response to a request, or to one operation. Either way, {@code fields} are named as in a batch. */
-record Answer(String node, int status, JsonNode fields) {
+/**
+ * A node's response to a request, or to one operation. Either way, {@code fields} are named as in a batch.
+ *
+ * @param cause the exception that came instead of a response
+ */
+record Answer(
+        String node, int status, JsonNode fields, @Nullable Throwable cause) {
     static final ObjectMapper JSON = new ObjectMapper();
+    static final String METADATA = "gramme-meta-";
+
+    private static final Map<String, String> FIELDS = Map.of(
+            "gramme-context",
+            "context",
+            "etag",
+            "etag",
+            "gramme-expires",
+            "expires",
+            "content-type",
+            "contentType",
+            "content-encoding",
+            "contentEncoding",
+            "retry-after",
+            "retryAfter",
+            "gramme-stream-ended",
+            "streamEnded",
+            "gramme-shards",
+            "shards");
 
     /** The body of a success becomes the field {@code base64}. */
-    static Answer of(String node, HttpResponse<byte[]> response) {
+    static Answer of(String node, HttpResponse.ResponseInfo head, byte[] body) {
         ObjectNode fields = JSON.createObjectNode();
-        response.headers().firstValue("Gramme-Context").ifPresent(context -> fields.put("context", context));
-        if (response.statusCode() < 300) {
-            fields.put("base64", response.body());
-        } else if (response.statusCode() == 300) {
-            fields.set("siblings", parse(response.body()).path("siblings"));
+        head.headers().map().forEach((header, values) -> {
+            String name = header.toLowerCase(Locale.ROOT);
+            if (FIELDS.containsKey(name)) {
+                fields.put(FIELDS.get(name), values.get(0));
+            } else if (name.startsWith(METADATA)) {
+                fields.withObjectProperty("metadata").put(name.substring(METADATA.length()), values.get(0));
+            }
+        });
+        if (head.statusCode() < 300) {
+            fields.put("base64", body);
+        } else if (head.statusCode() == 300) {
+            fields.set("siblings", parse(body).path("siblings"));
         } else {
-            fields.set("problem", parse(response.body()));
-            response.headers().firstValue("Retry-After").ifPresent(seconds -> fields.put("retryAfter", seconds));
-            response.headers().firstValue("Gramme-Stream-Ended").ifPresent(any -> fields.put("streamEnded", true));
+            fields.set("problem", parse(body));
         }
-        return new Answer(node, response.statusCode(), fields);
+        return new Answer(node, head.statusCode(), fields, null);
+    }
+
+    static Answer of(String node, boolean mayHaveArrived, Throwable cause) {
+        return new Answer(node, Attempts.LOST, none(node, mayHaveArrived, Nodes.describe(node, cause)).fields, cause);
     }
 
     /** Stands for a response that has not come. */
     static Answer none(String node, boolean mayHaveArrived, String why) {
         ObjectNode fields = JSON.createObjectNode();
         fields.putObject("problem").put("title", why).put("outcome", mayHaveArrived ? "indeterminate" : "failed");
-        return new Answer(node, Attempts.LOST, fields);
+        return new Answer(node, Attempts.LOST, fields, null);
     }
 
     private static JsonNode parse(byte[] json) {
@@ -66,7 +102,7 @@ record Answer(String node, int status, JsonNode fields) {
         JsonNode all = status == 200 ? json() : JSON.missingNode();
         List<Answer> answers = new ArrayList<>();
         if (all.isArray() && all.size() == operations) {
-            all.forEach(each -> answers.add(new Answer(node, each.path("status").asInt(Attempts.LOST), each)));
+            all.forEach(each -> answers.add(new Answer(node, each.path("status").asInt(Attempts.LOST), each, null)));
         } else {
             Answer whole = status > 300 ? this : none(node, true, "the response is not that of a Gramme node");
             answers.addAll(Collections.nCopies(operations, whole));
@@ -85,7 +121,14 @@ record Answer(String node, int status, JsonNode fields) {
         return fields.path("problem").path(member).asText("");
     }
 
+    boolean isTooLargeForProxy() {
+        return status == 413 && problem("type").isEmpty();
+    }
+
     String describe() {
+        if (isTooLargeForProxy()) {
+            return "HTTP 413: a proxy finds the request too large. Raise its limit, such as nginx's client_max_body_size";
+        }
         String title = problem("title").isEmpty() ? "HTTP " + status : problem("title");
         return problem("detail").isEmpty() ? title : title + ": " + problem("detail") + ". " + problem("hint");
     }

@@ -1,8 +1,13 @@
 package dev.gramme.client;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +17,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Change {
     /** Puts {@code value} at {@code path} in the body of the request. */
-    private record Step(List<String> path, @Nullable Object value) {}
+    private record Step(List<String> path, @Nullable Object value) {
+        JsonNode json(Operands operands) {
+            String field = path.get(1);
+            String element = field + Operand.ANY_ELEMENT;
+            ArrayNode array = Answer.JSON.createArrayNode();
+            return switch (path.get(0).equals("if") ? path.get(2) : path.get(0)) {
+                case "increment", "exists" -> array.pojoNode(value);
+                case "contains", "lacks" -> array.pojoNode(operands.at(element, value));
+                case "add", "append", "discard" -> {
+                    ((List<?>) Objects.requireNonNull(value))
+                            .forEach(each -> array.addPOJO(operands.at(element, each)));
+                    yield array;
+                }
+                default -> array.pojoNode(operands.at(field, value));
+            };
+        }
+    }
 
     private final List<Step> steps;
 
@@ -42,19 +63,34 @@ public final class Change {
         return new Change(amount, "increment", field);
     }
 
-    /** Adds elements to a set. */
+    /** Adds elements to a set. A collection counts as one element here: for its contents, use {@link #addAll}. */
     public static Change add(String field, Object... elements) {
-        return new Change(Arrays.asList(elements.clone()), "add", field);
+        return addAll(field, Arrays.asList(elements));
     }
 
-    /** Appends elements to a list. */
+    /** Adds each element of a collection to a set. */
+    public static Change addAll(String field, Collection<?> elements) {
+        return new Change(new ArrayList<>(elements), "add", field);
+    }
+
+    /** Appends elements to a list. A collection counts as one element here: for its contents, use {@link #appendAll}. */
     public static Change append(String field, Object... elements) {
-        return new Change(Arrays.asList(elements.clone()), "append", field);
+        return appendAll(field, Arrays.asList(elements));
     }
 
-    /** Removes elements from a set or list. */
+    /** Appends each element of a collection to a list. */
+    public static Change appendAll(String field, Collection<?> elements) {
+        return new Change(new ArrayList<>(elements), "append", field);
+    }
+
+    /** Removes elements from a set or list. A collection counts as one element here: for its contents, use {@link #discardAll}. */
     public static Change discard(String field, Object... elements) {
-        return new Change(Arrays.asList(elements.clone()), "discard", field);
+        return discardAll(field, Arrays.asList(elements));
+    }
+
+    /** Removes each element of a collection from a set or list. */
+    public static Change discardAll(String field, Collection<?> elements) {
+        return new Change(new ArrayList<>(elements), "discard", field);
     }
 
     /** Returns a change that does both. They can't have the same operation on the same field. */
@@ -83,8 +119,13 @@ public final class Change {
         return onlyIf(field, "exists", true);
     }
 
-    /** Returns the body of the request. The values in it are still objects, for the application's mapper. */
-    ObjectNode json() {
+    /** Prepares a value for the application's mapper. */
+    interface Operands {
+        Operand at(String pointer, @Nullable Object value);
+    }
+
+    /** Returns the body of the request. */
+    ObjectNode json(Operands operands) {
         ObjectNode json = Answer.JSON.createObjectNode();
         for (Step step : steps) {
             String name = step.path.get(step.path.size() - 1);
@@ -99,7 +140,7 @@ public final class Change {
             if (parent.has(name)) {
                 throw new IllegalArgumentException("the change has " + String.join(" ", step.path) + " twice");
             }
-            parent.putPOJO(name, step.value);
+            parent.set(name, step.json(operands));
         }
         return json;
     }

@@ -1,142 +1,196 @@
 package dev.gramme.client;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.BitSet;
-import java.util.Collections;
-import java.util.Iterator;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Spliterator;
-import java.util.Spliterators;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The stream of changes of a bucket, with all its shards. Its Java streams are lazy and endless: they block until the
- * next event, and end only if the thread is interrupted. If no node can serve them for the client's timeout, they throw
- * a {@link RequestFailedException}, and the caller can go on from the last position. They throw one too after the last
- * event of a stream that has been disabled. Immutable and thread-safe.
+ * next event, and end only if the thread is interrupted, or the stream or the client is closed. If no node can serve
+ * them for the client's timeout, they throw a {@link RequestFailedException}, and the caller can go on from the last
+ * position. They throw one too after the last event of a stream that has been disabled. Immutable and thread-safe.
+ *
+ * <p>In a reactive service, use {@link AsyncFeed}, which occupies no thread while it waits.
  */
-public final class Feed<T> {
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+public class Feed<T> {
+    private final Calls calls;
+    private final BucketCursors<T> cursors;
 
-    private final Requests requests;
-    private final String bucket;
-    private final BiFunction<String, Iterable<JsonNode>, T> merge;
-    private final BiFunction<Range, String, Stream<Bucket.Entry<T>>> list;
-
-    /** @param bucket its encoded name */
-    Feed(
-            Requests requests,
-            String bucket,
-            BiFunction<String, Iterable<JsonNode>, T> merge,
-            BiFunction<Range, String, Stream<Bucket.Entry<T>>> list) {
-        this.requests = requests;
-        this.bucket = bucket;
-        this.merge = merge;
-        this.list = list;
+    Feed(Calls calls, BucketCursors<T> cursors) {
+        this.calls = calls;
+        this.cursors = cursors;
     }
-
-    /**
-     * A key that has changed.
-     *
-     * @param sort the sort key of a record; empty for other values
-     * @param value empty if the key was deleted
-     * @param old the value before the change; empty if there was none, or if the stream is no history
-     * @param position for {@link #after}; empty while a bucket is being copied
-     */
-    public record Event<T>(String key, String sort, Optional<T> value, Optional<T> old, String position) {}
 
     /** Returns the position behind all changes so far. */
     public String now() {
-        return now(properties());
+        return calls.block(cursors.now());
     }
 
-    private JsonNode properties() {
-        return requests.read("/v1/buckets/" + bucket).json();
-    }
-
-    private String now(JsonNode properties) {
-        return IntStream.range(0, properties.path("shards").asInt(1))
-                .mapToObj(shard -> read("after=now&limit=0&shard=" + shard))
-                .map(page -> page.required("next").asText())
-                .collect(Collectors.joining(","));
-    }
-
-    private JsonNode read(String query) {
-        return requests.read("/v1/changes/" + bucket + '?' + query).json();
-    }
-
-    /** Returns the events behind a position, which {@link #now} or an event has given. */
+    /**
+     * Returns the events behind a position.
+     *
+     * @param position from {@link #now} or an event; or {@code "now"}, or {@code "start"} for the last day's events. If
+     *     it does not cover all shards, the stream throws an {@link IllegalArgumentException}
+     */
     public Stream<Event<T>> after(String position) {
-        return StreamSupport.stream(new Events(position.split(",", -1)), false);
+        Follower<T> follower = cursors.after(position);
+        if (follower.isRelative()) {
+            calls.block(follower.next());
+        }
+        return CursorSpliterator.stream(calls, follower);
     }
 
-    /** Returns all values of the bucket and then its changes. A copy that applies them in order becomes equal to it. */
+    /**
+     * Returns all values of the bucket and then its changes. A copy becomes equal to the bucket if it applies them in
+     * order, and drops each value when it {@linkplain Event#expires expires}.
+     */
     public Stream<Event<T>> copyAndFollow() {
-        JsonNode properties = properties();
-        String position = now(properties);
-        Stream<Event<T>> values = list.apply(
-                        Range.all(), "&quorum=strict&r=" + (properties.path("n").asInt() / 2 + 1))
-                .map(each -> new Event<>(each.key(), each.sort(), Optional.of(each.value()), Optional.empty(), ""));
-        return Stream.concat(values, after(position));
+        Cursor<Event<T>> follower = cursors.copyAndFollow();
+        calls.block(follower.next());
+        return CursorSpliterator.stream(calls, follower);
     }
 
-    /** Asks the shards in turn. */
-    private final class Events extends Spliterators.AbstractSpliterator<Event<T>> {
-        private final String[] positions;
-        private final BitSet ended = new BitSet();
-        private Iterator<JsonNode> changes = Collections.emptyIterator();
-        private int shard;
+    /**
+     * A key that has changed. If a part of the event can't be read, only the method for that part throws, so a follower
+     * can skip the event and save its position.
+     */
+    public static final class Event<T> {
+        private final Part<String> key;
+        private final Part<String> sort;
+        private final Part<Optional<T>> value;
+        private final Part<Optional<T>> old;
+        private final String position;
+        private final Optional<Instant> expires;
+        private final Map<String, String> metadata;
+        private final boolean isDeleted;
 
-        Events(String[] positions) {
-            super(Long.MAX_VALUE, Spliterator.ORDERED);
-            this.positions = positions;
+        /** Creates an event without expiry and metadata, for example in a test. */
+        @JsonCreator
+        public Event(
+                @JsonProperty("key") String key,
+                @JsonProperty("sort") String sort,
+                @JsonProperty("value") Optional<T> value,
+                @JsonProperty("old") Optional<T> old,
+                @JsonProperty("position") String position) {
+            this.key = Part.of(() -> key);
+            this.sort = Part.of(() -> sort);
+            this.value = Part.of(() -> value);
+            this.old = Part.of(() -> old);
+            this.position = position;
+            this.expires = Optional.empty();
+            this.metadata = Map.of();
+            this.isDeleted = value.isEmpty();
+        }
+
+        Event(JsonNode change, Codec<T> codec, String position) {
+            String name = change.path("key").asText();
+            Siblings siblings = Siblings.of(change.path("siblings"));
+            Siblings before = Siblings.of(change.has("old") ? List.of(change.get("old")) : List.of());
+            this.key = Part.of(() -> Answer.name(change, "key"));
+            this.sort = Part.of(() -> Answer.name(change, "sort"));
+            this.value = Part.of(() -> codec.value(name, siblings));
+            this.old = Part.of(() -> codec.value(name, before));
+            this.position = position;
+            this.expires = siblings.expires();
+            this.metadata = siblings.metadata();
+            this.isDeleted = siblings.isEmpty();
+        }
+
+        /** Returns the key, and throws an {@link IllegalStateException} if it is not UTF-8 text. */
+        @JsonProperty
+        public String key() {
+            return key.get();
+        }
+
+        /** Returns the sort key of a record; empty for other values. */
+        @JsonProperty
+        public String sort() {
+            return sort.get();
+        }
+
+        /** Returns the value; empty if the key was deleted. Throws as {@link Bucket#get} does if it can't be read. */
+        @JsonProperty
+        public Optional<T> value() {
+            return value.get();
+        }
+
+        /** Returns the value before the change; empty if there was none, or if the stream is no history. */
+        @JsonProperty
+        public Optional<T> old() {
+            return old.get();
+        }
+
+        /** Returns the position for {@link Feed#after}. It is empty for the values of a copy, except for the last. */
+        @JsonProperty
+        public String position() {
+            return position;
+        }
+
+        /** Returns when the value expires. A stream of keys may have no further event at that time. */
+        public Optional<Instant> expires() {
+            return expires;
+        }
+
+        public Map<String, String> metadata() {
+            return metadata;
+        }
+
+        /** Whether the key has no value any more. Unlike {@link #value}, this never throws. */
+        @JsonIgnore
+        public boolean isDeleted() {
+            return isDeleted;
+        }
+
+        private List<Object> identity() {
+            return List.of(key, sort, value, old, position);
         }
 
         @Override
-        public boolean tryAdvance(Consumer<? super Event<T>> action) {
-            // Half of what an attempt may take. With several shards, waiting for one would delay the others.
-            long waitSeconds = positions.length > 1 ? 0 : TimeUnit.NANOSECONDS.toSeconds(requests.timeoutNanos() / 7);
-            for (int empty = 0; !changes.hasNext(); empty++) {
-                if (empty > 0 && empty % positions.length == 0 && waitSeconds == 0) {
-                    Requests.pause(PAUSE_NANOS);
-                }
-                do {
-                    shard = (shard + 1) % positions.length;
-                } while (ended.get(shard));
-                try {
-                    changes = read("after=" + Bucket.encode(positions[shard]) + "&wait=" + Math.min(waitSeconds, 30))
-                            .required("changes")
-                            .elements();
-                } catch (RequestFailedException e) {
-                    if (Thread.currentThread().isInterrupted()) {
-                        return false;
-                    }
-                    if (!e.isEndOfStream() || ended.cardinality() == positions.length - 1) {
-                        throw e;
-                    }
-                    ended.set(shard);
-                }
-            }
-            action.accept(event(changes.next()));
-            return true;
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Event<?> event && identity().equals(event.identity());
         }
 
-        private Event<T> event(JsonNode change) {
-            positions[shard] = change.required("position").asText();
-            String key = Answer.name(change, "key");
-            return new Event<>(
-                    key,
-                    Answer.name(change, "sort"),
-                    Optional.ofNullable(change.get("siblings")).map(siblings -> merge.apply(key, siblings)),
-                    Optional.ofNullable(change.get("old")).map(old -> merge.apply(key, List.of(old))),
-                    String.join(",", positions));
+        @Override
+        public int hashCode() {
+            return identity().hashCode();
+        }
+
+        @Override
+        public String toString() {
+            return "Event[key=" + key + ", sort=" + sort + ", value=" + value + ", old=" + old + ", position="
+                    + position + ']';
+        }
+    }
+
+    /** A part of an event, or the reason why it can't be read. */
+    private record Part<V>(@Nullable V value, @Nullable RuntimeException failure) {
+        static <V> Part<V> of(Supplier<V> reader) {
+            try {
+                return new Part<>(reader.get(), null);
+            } catch (RuntimeException e) {
+                return new Part<>(null, e);
+            }
+        }
+
+        V get() {
+            if (failure != null) {
+                throw failure;
+            }
+            return Objects.requireNonNull(value);
+        }
+
+        @Override
+        public String toString() {
+            return failure == null ? String.valueOf(value) : "(unreadable)";
         }
     }
 }

@@ -1,11 +1,10 @@
 package dev.gramme.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Type;
 import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,8 +16,7 @@ import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -33,30 +31,26 @@ import org.jspecify.annotations.Nullable;
  * carts.update("ann", Cart.EMPTY, cart -> cart.with("tea"));
  * }</pre>
  */
-public final class Gramme implements AutoCloseable {
-    private static final long PROBE_NANOS = 1_000_000_000;
-    private static final int MAX_PROBES = 40;
-
-    final Requests requests;
-    final ObjectMapper mapper;
+public class Gramme implements AutoCloseable {
     private final HttpClient http;
-    private final Nodes nodes;
-    /** A bucket that is strong stays so. */
-    private final Set<String> strongBuckets = ConcurrentHashMap.newKeySet();
+    private final Calls calls;
+    private final Requests requests;
+    private final BucketProperties buckets;
+    private final Task<Boolean> readiness;
+    private final ObjectMapper mapper;
 
     private Gramme(Builder builder) {
         HttpClient client = builder.http.build();
+        Nodes nodes = new Nodes(builder.urls, builder.remoteUrls, () -> client, builder.authorization);
         http = client;
-        nodes = new Nodes(builder.urls, builder.remoteUrls, () -> client, builder.authorization);
+        calls = new Calls(builder.executor, builder.authorization, builder.listener);
         requests = new Requests(nodes, builder.timeout, builder.isLocal ? "local" : builder.isStrict ? "strict" : "");
-        mapper = builder.mapper != null
-                ? builder.mapper
-                : new ObjectMapper()
-                        .findAndRegisterModules()
-                        .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+        buckets = new BucketProperties(requests, nodes);
+        readiness = Readiness.probe(requests, nodes);
+        mapper = builder.mapper != null ? builder.mapper : Codec.defaultMapper();
     }
 
-    /** Returns a client with the default settings. Name several nodes, so that it can fail over. */
+    /** Returns a client with the default settings. Name several nodes, so that it can fail over. One string may have several URLs, separated by commas. */
     public static Gramme connect(String... urls) {
         return builder(urls).connect();
     }
@@ -65,82 +59,66 @@ public final class Gramme implements AutoCloseable {
         return new Builder(List.of(urls));
     }
 
+    /** Returns the same client with asynchronous calls. */
+    public AsyncGramme async() {
+        return new AsyncGramme(this, calls, buckets, readiness);
+    }
+
     public <T> Bucket<T> bucket(String name, Class<T> type) {
-        return new Bucket<>(this, name, mapper.constructType(type), null, null, null);
+        return bucket(name, (Type) type);
     }
 
     /** Returns a bucket for a generic type, such as {@code Set<String>}. */
     public <T> Bucket<T> bucket(String name, TypeReference<T> type) {
-        return new Bucket<>(this, name, mapper.constructType(type), null, null, null);
+        return bucket(name, type.getType());
+    }
+
+    /** Returns a bucket for a type from reflection or from another library's type token. It must be that of {@code T}. */
+    public <T> Bucket<T> bucket(String name, Type type) {
+        Codec<T> codec = new Codec<>(name, mapper, mapper.constructType(type), null);
+        BucketView<T> view = new BucketView<>(codec, 0, Map.of(), null);
+        return new Bucket<>(calls, new BucketTasks<>(calls, requests, buckets, view));
     }
 
     /**
-     * Sets properties of a bucket, such as {@code Map.of("consistency", "strong")}. Then it waits up to two seconds for
-     * each node that answers to learn of them.
+     * Sets properties of a bucket, such as {@code Map.of("consistency", "strong")}, as a service does when it starts. It
+     * adds missing indexes, but leaves existing ones and an enabled change stream as they are, and logs a warning if they
+     * differ. Then it waits up to two seconds for each node that answers to learn of the change.
      */
-    public void configure(String bucket, Map<String, ?> properties) {
-        String path = "/v1/buckets/" + Bucket.encode(bucket);
-        JsonNode set = set(path, Answer.JSON.valueToTree(properties));
-        for (String node : nodes.urls()) {
-            for (int probes = 0; probes < MAX_PROBES; probes++) {
-                Answer answer = requests.ask(node, path, PROBE_NANOS, request -> request);
-                if (answer.status() != 200
-                        || properties.keySet().stream()
-                                .allMatch(p -> set.path(p).equals(answer.json().path(p)))) {
-                    break;
-                }
-                Requests.pause(2 * PROBE_NANOS / MAX_PROBES);
-            }
-        }
+    public void ensure(String bucket, Map<String, ?> properties) {
+        calls.block(buckets.ensure(bucket, properties));
     }
 
-    /** A change may need a majority of the members, but a service whose bucket is set up must start without one. */
-    private JsonNode set(String path, JsonNode wanted) {
-        try {
-            return requests.write("PUT", path, wanted.toString(), () -> false).json();
-        } catch (GrammeException e) {
-            Answer present = requests.ask(nodes.order(0).get(0), path, PROBE_NANOS, request -> request);
-            if (present.status() == 200
-                    && wanted.properties().stream()
-                            .allMatch(p -> p.getValue().equals(present.json().get(p.getKey())))) {
-                return present.json();
-            }
-            throw e;
-        }
+    /**
+     * Sets properties of a bucket exactly as given. Unlike {@link #ensure}, this drops the indexes that the property
+     * {@code indexes} does not name, with a warning in the log, and can end a change stream.
+     */
+    public void configure(String bucket, Map<String, ?> properties) {
+        calls.block(buckets.configure(bucket, properties));
     }
 
     /** Begins a transaction. Nothing is sent before its commit. */
     public Transaction transaction() {
-        return new Transaction(requests);
+        return new Transaction(calls, requests);
     }
 
     /** Whether any node is ready for requests, for a health check. Each node gets a second to answer. */
     public boolean isReady() {
-        return nodes.order(0).stream()
-                .anyMatch(n ->
-                        requests.ask(n, "/q/health/ready", PROBE_NANOS, r -> r).status() == 200);
+        return calls.block(readiness);
     }
 
-    boolean isStrong(String bucket) {
-        if (!strongBuckets.contains(bucket)
-                && requests.read("/v1/buckets/" + Bucket.encode(bucket))
-                        .json()
-                        .path("consistency")
-                        .asText()
-                        .equals("strong")) {
-            strongBuckets.add(bucket);
-        }
-        return strongBuckets.contains(bucket);
-    }
-
-    /** Waits for the requests in flight and closes the connections. Before Java 21, the garbage collector does that. */
+    /**
+     * Ends all followers, waits up to the timeout for other calls in flight, and closes the connections. Later calls fail
+     * at once with a {@link RequestFailedException}.
+     */
     @Override
     public void close() {
+        calls.close(requests.timeoutNanos());
         try {
-            if (AutoCloseable.class.isInstance(http)) {
-                AutoCloseable.class.cast(http).close();
-            }
-        } catch (Exception e) {
+            HttpClient.class.getMethod("shutdownNow").invoke(http);
+        } catch (NoSuchMethodException beforeJava21) {
+            // The garbage collector closes the connections.
+        } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("can't close the connections", e);
         }
     }
@@ -155,6 +133,8 @@ public final class Gramme implements AutoCloseable {
         private boolean isLocal;
         private List<String> remoteUrls = List.of();
         private @Nullable ObjectMapper mapper;
+        private @Nullable Executor executor;
+        private CallListener listener = (operation, bucket) -> failure -> {};
 
         private Builder(List<String> urls) {
             this.urls = urls;
@@ -165,7 +145,7 @@ public final class Gramme implements AutoCloseable {
             return token(() -> secret);
         }
 
-        /** Authenticates with tokens of an identity provider. Each call asks the supplier, which should cache. */
+        /** Authenticates with tokens of an identity provider. Each call asks the supplier on the caller's thread, so it should cache. A publisher asks it for each page, on the {@linkplain #executor executor}. */
         public Builder token(Supplier<String> token) {
             authorization = () -> {
                 String text = token.get().strip();
@@ -235,9 +215,21 @@ public final class Gramme implements AutoCloseable {
             return this;
         }
 
-        /** Sets the mapper for values. The default one has the modules on the class path, and skips unknown fields. */
+        /** Sets the mapper for values. The default one has the modules on the class path, writes dates in ISO 8601, and skips unknown fields. */
         public Builder mapper(ObjectMapper values) {
             mapper = values;
+            return this;
+        }
+
+        /** Sets where asynchronous calls run your functions and complete. By default the client has a pool of its own. */
+        public Builder executor(Executor callbacks) {
+            executor = callbacks;
+            return this;
+        }
+
+        /** Reports each call, for metrics or tracing. */
+        public Builder listener(CallListener observer) {
+            listener = observer;
             return this;
         }
 

@@ -1,5 +1,7 @@
 package dev.gramme.client;
 
+import org.jspecify.annotations.Nullable;
+
 /** A call has not succeeded, in spite of its retries. The subclass tells what became of a write. */
 public abstract sealed class GrammeException extends RuntimeException
         permits ConditionFailedException, RequestFailedException, OutcomeUnknownException {
@@ -7,8 +9,8 @@ public abstract sealed class GrammeException extends RuntimeException
 
     private final String type;
 
-    GrammeException(String message, String type) {
-        super(message);
+    GrammeException(String message, String type, @Nullable Throwable cause) {
+        super(message, cause);
         this.type = type;
     }
 

@@ -1,22 +1,35 @@
 package dev.gramme.client;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 
 /**
@@ -26,16 +39,21 @@ import javax.net.ssl.SSLHandshakeException;
 public final class Nodes {
     private static final long SHUNNED_NANOS = 5_000_000_000L;
     private static final String USER = "(?<=//)[^/]*@";
+    /** A comma, unless it is part of a password. */
+    private static final String SEPARATOR = ",(?![^/]*@)";
+    /** Java's own timeout comes first, because it knows whether the request was sent. */
+    private static final long GRACE_NANOS = 50_000_000;
 
     private final List<String> urls = new ArrayList<>();
     private final Supplier<HttpClient> http;
     private final Supplier<String> authorization;
     private final Map<String, Long> silentSinceNanos = new ConcurrentHashMap<>();
+    private final AtomicLong turn = new AtomicLong(ThreadLocalRandom.current().nextInt(1 << 16));
     private final int near;
     private String basicAuthorization = "";
 
     /**
-     * Takes the addresses of the nodes, and ignores blank ones.
+     * Takes the addresses of the nodes, also several in one string with commas, and ignores blank ones.
      *
      * @param authorization gives that header for each request; empty for {@link #basicAuthorization()}
      * @throws IllegalArgumentException if there is no address, or one that is not of HTTP
@@ -48,12 +66,19 @@ public final class Nodes {
     Nodes(List<String> given, List<String> remote, Supplier<HttpClient> http, Supplier<String> authorization) {
         this.http = http;
         this.authorization = authorization;
-        given.stream().map(String::strip).filter(url -> !url.isEmpty()).forEach(this::add);
+        given.forEach(this::addAll);
         if (urls.isEmpty()) {
             throw invalid("");
         }
         near = urls.size();
-        remote.stream().map(String::strip).filter(url -> !url.isEmpty()).forEach(this::add);
+        remote.forEach(this::addAll);
+    }
+
+    private void addAll(String list) {
+        Stream.of(list.split(SEPARATOR))
+                .map(String::strip)
+                .filter(url -> !url.isEmpty())
+                .forEach(this::add);
     }
 
     private void add(String url) {
@@ -63,18 +88,36 @@ public final class Nodes {
         } catch (IllegalArgumentException mayShowPassword) {
             throw invalid(url);
         }
-        if (!("http".equals(uri.getScheme()) || "https".equals(uri.getScheme())) || uri.getHost() == null) {
+        boolean isHttp = "http".equalsIgnoreCase(uri.getScheme()) || "https".equalsIgnoreCase(uri.getScheme());
+        if (!isHttp
+                || uri.getHost() == null
+                || uri.getPort() > 0xFFFF
+                || uri.getQuery() != null
+                || uri.getFragment() != null) {
             throw invalid(url);
         }
         if (uri.getUserInfo() != null && basicAuthorization.isEmpty()) {
             byte[] user = uri.getUserInfo().getBytes(StandardCharsets.UTF_8);
             basicAuthorization = "Basic " + Base64.getEncoder().encodeToString(user);
         }
-        urls.add(url.replaceFirst(USER, "").replaceFirst("/+$", ""));
+        String afterScheme =
+                url.substring(uri.getScheme().length()).replaceFirst(USER, "").replaceFirst("/+$", "");
+        urls.add(uri.getScheme().toLowerCase(Locale.ROOT) + afterScheme);
     }
 
     private static IllegalArgumentException invalid(String url) {
-        return new IllegalArgumentException("invalid URL '" + url.replaceFirst(USER, "") + "'. Use http://HOST:PORT");
+        // A password with a slash or another reserved character may be the very reason.
+        String shown = url.replaceFirst("^(\\w+://)?.*@", "$1");
+        String advice = "Use http://HOST:PORT";
+        if (shown.matches("\\w+://[^/]*_.*")) {
+            advice =
+                    "Java allows no underscore in a host name. Use the IP address, or give the host an alias without one";
+        } else if (shown.matches("\\w+://(\\p{XDigit}*:){2}.*")) {
+            advice = "Put an IPv6 address in brackets, as in http://[::1]:8080";
+        } else if (!shown.equals(url)) {
+            advice += ", and percent-encode special characters in the password";
+        }
+        return new IllegalArgumentException("invalid URL '" + shown + "'. " + advice);
     }
 
     /** Returns the addresses without user names and passwords, so that messages may show them. */
@@ -109,8 +152,57 @@ public final class Nodes {
         return order;
     }
 
-    String authorization() {
-        return authorization.get();
+    List<String> nextOrder() {
+        return order(turn.getAndIncrement());
+    }
+
+    /** Makes one attempt at one node. The result never fails, and cancelling it closes the connection. */
+    <V> CompletableFuture<V> send(
+            String url, Request request, Map<String, String> headers, long patienceNanos, Function<Answer, V> reader) {
+        CompletableFuture<Answer> answer = new CompletableFuture<>();
+        // The result of sendAsync is completed through the common pool, which the application may keep busy.
+        HttpResponse.BodyHandler<Boolean> handler = head -> HttpResponse.BodySubscribers.mapping(
+                HttpResponse.BodySubscribers.ofByteArray(), body -> answer.complete(Answer.of(url, head, body)));
+        CompletableFuture<?> exchange;
+        try {
+            HttpRequest.Builder builder = newRequest(url, request.path(), Duration.ofNanos(patienceNanos))
+                    .method(request.method(), request.body());
+            headers.forEach(builder::setHeader);
+            request.headers().forEach(builder::setHeader);
+            exchange = http.get().sendAsync(builder.build(), handler);
+        } catch (RuntimeException notSent) {
+            return completedFuture(reader.apply(Answer.of(url, false, notSent)));
+        }
+        exchange.whenComplete((response, failure) -> {
+            if (failure != null) {
+                answer.completeExceptionally(Call.unwrap(failure));
+            }
+        });
+        // The timeout of a request covers only the head of its response, and a node may stop in the middle of the body.
+        CompletableFuture<V> result = answer.orTimeout(patienceNanos + GRACE_NANOS, TimeUnit.NANOSECONDS)
+                .handle((received, failure) -> {
+                    if (failure == null) {
+                        silentSinceNanos.remove(url);
+                        return reader.apply(received);
+                    }
+                    silentSinceNanos.put(url, System.nanoTime());
+                    exchange.cancel(true);
+                    return reader.apply(
+                            Answer.of(url, !(failure instanceof Exception e) || mayHaveArrived(e), failure));
+                });
+        result.whenComplete((value, cancelled) -> {
+            if (cancelled != null) {
+                exchange.cancel(true);
+            }
+        });
+        return result;
+    }
+
+    private HttpRequest.Builder newRequest(String url, String path, Duration timeout) {
+        // Only this request finds out whether a silent node is back. Others keep away until then.
+        silentSinceNanos.replace(url, System.nanoTime());
+        HttpRequest.Builder builder = HttpRequest.newBuilder(uri(url, path)).timeout(timeout);
+        return basicAuthorization.isEmpty() ? builder : builder.header("Authorization", basicAuthorization);
     }
 
     /** Sends a request to one node. {@code path} includes the query, and is percent-encoded. */
@@ -121,13 +213,11 @@ public final class Nodes {
             UnaryOperator<HttpRequest.Builder> request,
             HttpResponse.BodyHandler<byte[]> body)
             throws IOException, InterruptedException {
-        HttpRequest.Builder builder = HttpRequest.newBuilder(uri(url, path)).timeout(timeout);
+        HttpRequest.Builder builder = newRequest(url, path, timeout);
         String credentials = authorization.get();
-        if (!credentials.isEmpty() || !basicAuthorization.isEmpty()) {
-            builder.header("Authorization", credentials.isEmpty() ? basicAuthorization : credentials);
+        if (!credentials.isEmpty()) {
+            builder.setHeader("Authorization", credentials);
         }
-        // Only this request finds out whether a silent node is back. Other threads keep away until then.
-        silentSinceNanos.replace(url, System.nanoTime());
         try {
             HttpResponse<byte[]> response =
                     http.get().send(request.apply(builder).build(), body);
@@ -151,5 +241,27 @@ public final class Nodes {
         return !(e instanceof ConnectException
                 || e instanceof HttpConnectTimeoutException
                 || e instanceof SSLHandshakeException);
+    }
+
+    /** Says why a node has not answered. Java's exceptions for that often have no message. */
+    public static String describe(String url, Throwable failure) {
+        if (url.isEmpty()) {
+            return failure.toString();
+        }
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof UnresolvedAddressException || cause instanceof UnknownHostException) {
+                return "the host name " + URI.create(url).getHost() + " is unknown";
+            }
+        }
+        if (failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException) {
+            return "can't connect";
+        }
+        if (failure instanceof SSLException) {
+            return failure + ". Check that the node uses TLS, and that the client has its CA";
+        }
+        if (url.startsWith("http:") && failure.toString().contains("header parser received no bytes")) {
+            return "the connection was closed without a response. If the node uses TLS, write https://";
+        }
+        return failure instanceof TimeoutException ? "no complete response in time" : failure.toString();
     }
 }

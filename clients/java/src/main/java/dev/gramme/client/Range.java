@@ -1,12 +1,14 @@
 package dev.gramme.client;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /** Selects keys, records or index entries, as in {@code Range.all().from("2026-01").reversed()}. Immutable. */
 public final class Range {
-    private final Map<String, String> parameters = new TreeMap<>();
+    private final Map<String, Object> parameters = new TreeMap<>();
 
     private Range() {}
 
@@ -23,8 +25,18 @@ public final class Range {
         return with("from", first);
     }
 
+    /** Sets the lower bound to a number, date or other value, in the form in which the mapper writes it. */
+    public Range from(Object first) {
+        return with("from", first);
+    }
+
     /** Sets the upper bound, which is exclusive. Only for records and indexes. */
     public Range to(String end) {
+        return with("to", end);
+    }
+
+    /** Sets the upper bound to a number, date or other value, in the form in which the mapper writes it. */
+    public Range to(Object end) {
         return with("to", end);
     }
 
@@ -38,14 +50,22 @@ public final class Range {
         return with("limit", Integer.toString(values));
     }
 
-    Range with(String name, String value) {
+    Range with(String name, Object value) {
         Range range = new Range();
         range.parameters.putAll(parameters);
-        range.parameters.put(name, Bucket.encode(value));
+        range.parameters.put(
+                name, Objects.requireNonNull(value, "an operand can't be null, because null is not indexed"));
         return range;
     }
 
-    String query() {
-        return parameters.entrySet().stream().map(Object::toString).collect(Collectors.joining("&"));
+    boolean hasOnlyText() {
+        return parameters.values().stream().allMatch(String.class::isInstance);
+    }
+
+    /** @param text takes the name and the value of a parameter */
+    String query(BiFunction<String, Object, String> text) {
+        return parameters.entrySet().stream()
+                .map(each -> each.getKey() + '=' + Request.encode(text.apply(each.getKey(), each.getValue())))
+                .collect(Collectors.joining("&"));
     }
 }

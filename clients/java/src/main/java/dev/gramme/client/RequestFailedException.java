@@ -5,10 +5,16 @@ public final class RequestFailedException extends GrammeException {
     private static final long serialVersionUID = 1L;
 
     private final boolean isEndOfStream;
+    private final boolean isTooLargeForProxy;
 
-    RequestFailedException(String message, String type, boolean isEndOfStream) {
-        super(message, type);
-        this.isEndOfStream = isEndOfStream;
+    RequestFailedException(String message, Answer last) {
+        super(message, last.problem("type"), last.cause());
+        this.isEndOfStream = last.fields().has("streamEnded");
+        this.isTooLargeForProxy = last.isTooLargeForProxy();
+    }
+
+    boolean isTooLargeForProxy() {
+        return isTooLargeForProxy;
     }
 
     /** Whether a change stream has ended, and the shard that was read has no further events. */

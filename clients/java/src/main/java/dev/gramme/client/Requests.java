@@ -1,24 +1,26 @@
 package dev.gramme.client;
 
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import java.io.IOException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
-import java.util.function.UnaryOperator;
+import java.util.function.Supplier;
 
-/** Sends requests as {@link Attempts} decides, and turns their outcomes into answers or exceptions. Thread-safe. */
+/**
+ * Sends requests and operations with failover. Unless it says otherwise, each method gives a success, siblings or a
+ * missing key, or fails with a {@link GrammeException}. Thread-safe.
+ */
 final class Requests {
     private static final int MAX_LANES = 1_024;
+
+    /** Each may need a connection. Blocking calls are not counted, because their threads limit them. */
+    private static final int MAX_ASYNC_IN_FLIGHT = 256;
 
     /** The cluster remembers a transaction for a day. */
     private static final long MAX_TRANSACTION_NANOS = TimeUnit.HOURS.toNanos(1);
@@ -26,14 +28,14 @@ final class Requests {
     private final Nodes nodes;
     private final long timeoutNanos;
     private final String quorum;
-    private final AtomicLong turn = new AtomicLong(ThreadLocalRandom.current().nextInt(1 << 16));
     private final Map<Lane, SharedBatches> lanes = new ConcurrentHashMap<>();
+    private final Slots asyncSlots = new Slots(MAX_ASYNC_IN_FLIGHT);
 
     /**
      * Only calls of one lane share a batch. So a get never waits for an fsync, a local bucket never waits for a strong
      * one across sites, and no call is sent with another user's token.
      */
-    private record Lane(boolean isWrite, String bucket, String authorization) {}
+    private record Lane(boolean isWrite, String bucket, Map<String, String> headers) {}
 
     Requests(Nodes nodes, Duration timeout, String quorum) {
         this.nodes = nodes;
@@ -50,26 +52,43 @@ final class Requests {
         return timeoutNanos;
     }
 
-    /** Sends a GET with failover. Like all calls here, it returns a success, siblings or a missing key, or throws. */
-    Answer read(String path) {
-        return send(path, attempts(false), request -> request, () -> false);
+    CompletableFuture<Answer> read(Call call, String path) {
+        return send(call, Request.get(path), () -> attempts(false), false);
     }
 
-    /** Sends a write with failover and one idempotency key. See {@link Attempts#outcome} for the last parameter. */
-    Answer write(String method, String path, String json, BooleanSupplier remembersRefusals, String... headers) {
-        String key = UUID.randomUUID().toString();
-        UnaryOperator<HttpRequest.Builder> request =
-                r -> (headers.length == 0 ? r : r.headers(headers)).header("Idempotency-Key", key);
-        return send(path, attempts(true), r -> with(request.apply(r), method, json), remembersRefusals);
+    /** Sends a GET that one node may hold for some seconds. If that fails, it reads {@code fallback} with failover. */
+    CompletableFuture<Answer> poll(Call call, String path, int waitSeconds, String fallback) {
+        long patienceNanos = attempts(false).patienceNanos(System.nanoTime()) + TimeUnit.SECONDS.toNanos(waitSeconds);
+        return probe(call, nodes.nextOrder().get(0), path, patienceNanos)
+                .thenCompose(answer -> answer.status() == 200 ? completedFuture(answer) : read(call, fallback));
     }
 
-    /** Sends a transaction with failover and one idempotency key. */
-    Answer commit(String operations) {
-        String key = UUID.randomUUID().toString();
-        long nowNanos = System.nanoTime();
-        Attempts attempts = new Attempts(true, timeoutNanos, MAX_TRANSACTION_NANOS, nowNanos);
-        String path = "/v1/transactions" + timeout(attempts.patienceNanos(nowNanos));
-        return send(path, attempts, r -> with(r.header("Idempotency-Key", key), "POST", operations), () -> true);
+    /** Asks one node once. The answer may have any status. */
+    CompletableFuture<Answer> probe(Call call, String node, String path, long patienceNanos) {
+        if (call.isAborted()) {
+            return completedFuture(Answer.none(node, false, call.abortReason()));
+        }
+        try {
+            CompletableFuture<Answer> sent =
+                    nodes.send(node, Request.get(path), call.headers(), patienceNanos, answer -> answer);
+            return call.await(sent, () -> {
+                sent.cancel(true);
+                return Answer.none(node, false, call.abortReason());
+            });
+        } catch (RuntimeException noToken) {
+            return completedFuture(Answer.of(node, false, noToken));
+        }
+    }
+
+    /** See {@link Attempts#outcome} for the last parameter. */
+    CompletableFuture<Answer> write(Call call, Request request, boolean remembersRefusals) {
+        return send(call, request, () -> attempts(true), remembersRefusals);
+    }
+
+    CompletableFuture<Answer> commit(Call call, ArrayNode operations) {
+        Supplier<Attempts> attempts = () -> new Attempts(true, timeoutNanos, MAX_TRANSACTION_NANOS, System.nanoTime());
+        String path = "/v1/transactions" + timeout(attempts.get().patienceNanos(System.nanoTime()));
+        return send(call, Request.write("POST", path).withJson(operations), attempts, true);
     }
 
     private Attempts attempts(boolean isWrite) {
@@ -81,191 +100,118 @@ final class Requests {
         return "?timeout=" + Math.max(1, Math.min(60_000, TimeUnit.NANOSECONDS.toMillis(patienceNanos) * 2 / 3));
     }
 
-    private Answer send(String path, Attempts attempts, UnaryOperator<HttpRequest.Builder> request, BooleanSupplier r) {
-        List<Call<String>> call = List.of(new Call<>(path, attempts));
-        retry(call, (open, patience) -> List.of(ask(node(open), path, patience, request)));
-        return call.get(0).result(path, r);
+    private CompletableFuture<Answer> send(
+            Call call, Request request, Supplier<Attempts> attempts, boolean remembersRefusals) {
+        Retries.Sender sender =
+                (open, node, headers, patience) -> nodes.send(node.get(), request, headers, patience, List::of);
+        return retry(call, 1, attempts, sender)
+                .thenApply(parts -> parts.get(0).result(request.path(), remembersRefusals));
     }
 
-    /** Runs one operation. Its first attempt may share a batch; later ones go alone, so that they hold up no others. */
-    Answer run(Operation operation, BooleanSupplier isStrong) {
-        List<Call<Operation>> call = List.of(new Call<>(operation, attempts(operation.isWrite())));
-        SharedBatches shared = batchesOf(operation);
-        retry(
-                call,
-                (open, patience) -> open.get(0).isFirst
-                        ? List.of(shared.send(operation, patience, batch -> ask(node(open), batch, patience)))
-                        : ask(node(open), List.of(operation), patience));
-        return call.get(0).result(operation.path(), isStrong);
+    /**
+     * Runs one operation. Its first attempt may share a batch; later ones go alone, so that they hold up no others.
+     *
+     * @param isStrong is asked only if the outcome depends on it
+     */
+    CompletableFuture<Answer> run(Call call, Operation operation, Supplier<CompletableFuture<Boolean>> isStrong) {
+        Retries.Sender sender = (open, node, headers, patience) -> open.get(0).wasSent() || operation.returnsValue()
+                ? ask(node.get(), List.of(operation), headers, patience)
+                : batchesOf(operation, headers)
+                        .send(operation, batch -> ask(node.get(), batch, headers, patience))
+                        .thenApply(List::of);
+        return retry(call, 1, () -> attempts(operation.isWrite()), sender).thenCompose(parts -> {
+            Retries.Part only = parts.get(0);
+            return only.outcome(true) == only.outcome(false)
+                    ? completedFuture(only.result(operation.path(), false))
+                    : isStrong.get()
+                            .exceptionally(unknown -> false)
+                            .thenApply(strong -> only.result(operation.path(), strong));
+        });
     }
 
-    private SharedBatches batchesOf(Operation operation) {
+    private SharedBatches batchesOf(Operation operation, Map<String, String> headers) {
         if (lanes.size() >= MAX_LANES) {
             lanes.clear();
         }
-        try {
-            String bucket = operation.fields().path("bucket").asText();
-            return lanes.computeIfAbsent(
-                    new Lane(operation.isWrite(), bucket, nodes.authorization()), first -> new SharedBatches());
-        } catch (RuntimeException noToken) {
-            return new SharedBatches(); // The attempt asks for a token again, and reports the failure.
-        }
+        String bucket = operation.fields().path("bucket").asText();
+        return lanes.computeIfAbsent(new Lane(operation.isWrite(), bucket, headers), first -> new SharedBatches());
     }
 
     /** Runs operations in batches of their own, and stops after the first batch in which one does not succeed. */
-    List<Answer> runAll(List<Operation> operations) {
-        List<Answer> answers = new ArrayList<>();
-        while (answers.size() < operations.size()) {
-            List<Call<Operation>> calls = new ArrayList<>();
-            int bytes = 0;
-            for (Operation next : operations.subList(answers.size(), operations.size())) {
-                bytes += next.size();
-                if (calls.size() == SharedBatches.MAX_OPERATIONS
-                        || (bytes > SharedBatches.MAX_BYTES && !calls.isEmpty())) {
-                    break;
-                }
-                calls.add(new Call<>(next, attempts(next.isWrite())));
-            }
-            retry(
-                    calls,
-                    (open, patience) ->
-                            ask(node(open), open.stream().map(c -> c.request).toList(), patience));
+    CompletableFuture<List<Answer>> runAll(Call call, List<Operation> operations) {
+        return runRest(call, operations, new ArrayList<>());
+    }
+
+    private CompletableFuture<List<Answer>> runRest(Call call, List<Operation> operations, List<Answer> answers) {
+        List<Operation> batch = firstBatch(operations.subList(answers.size(), operations.size()));
+        if (batch.isEmpty()) {
+            return completedFuture(answers);
+        }
+        boolean isWrite = batch.get(0).isWrite();
+        Retries.Sender sender = (open, node, headers, patience) -> ask(
+                node.get(), open.stream().map(part -> batch.get(part.index())).toList(), headers, patience);
+        return retry(call, batch.size(), () -> attempts(isWrite), sender).thenCompose(parts -> {
             try {
-                calls.forEach(call -> answers.add(call.result(call.request.path(), () -> false)));
+                parts.forEach(
+                        part -> answers.add(part.result(batch.get(part.index()).path(), false)));
             } catch (RequestFailedException e) {
                 boolean isPartlyDone = !answers.isEmpty()
-                        || calls.stream().anyMatch(c -> c.attempts.outcome(() -> false) != Attempts.Outcome.FAILED);
-                throw operations.get(0).isWrite() && isPartlyDone
-                        ? new OutcomeUnknownException("only some values were written: " + e.getMessage(), e.type())
+                        || parts.stream().anyMatch(part -> part.outcome(false) != Attempts.Outcome.FAILED);
+                throw isWrite && isPartlyDone
+                        ? new OutcomeUnknownException(
+                                "only some values were written: " + e.getMessage(), e.type(), e.getCause())
                         : e;
             }
-        }
-        return answers;
+            return runRest(call, operations, answers);
+        });
     }
 
-    /** A request or operation, and its attempts so far. */
-    private final class Call<R> {
-        final R request;
-        final Attempts attempts;
-        Answer last = Answer.none("", false, "not sent");
-        boolean isFirst = true;
-
-        Call(R request, Attempts attempts) {
-            this.request = request;
-            this.attempts = attempts;
-        }
-
-        /** Returns whether to try again. */
-        boolean ended(Answer answer) {
-            last = answer;
-            isFirst = false;
-            long retryAfterNanos =
-                    TimeUnit.SECONDS.toNanos(answer.fields().path("retryAfter").asInt());
-            return attempts.ended(answer.node(), answer.status(), answer.problem("outcome"), retryAfterNanos);
-        }
-
-        Answer result(String path, BooleanSupplier remembersRefusals) {
-            Attempts.Outcome outcome = last.isAbsent() ? Attempts.Outcome.DONE : attempts.outcome(remembersRefusals);
-            if (outcome == Attempts.Outcome.DONE) {
-                return last;
+    private static List<Operation> firstBatch(List<Operation> operations) {
+        List<Operation> batch = new ArrayList<>();
+        int bytes = 0;
+        for (Operation next : operations) {
+            bytes += next.size();
+            if (batch.size() == SharedBatches.MAX_OPERATIONS || (bytes > SharedBatches.MAX_BYTES && !batch.isEmpty())) {
+                break;
             }
-            String message = last.node() + path + ": " + last.describe();
-            throw switch (outcome) {
-                case CONDITION_FAILED -> new ConditionFailedException(message, last.problem("type"));
-                case FAILED ->
-                    new RequestFailedException(
-                            message, last.problem("type"), last.fields().has("streamEnded"));
-                case DONE, UNKNOWN ->
-                    new OutcomeUnknownException("the write may still take effect: " + message, last.problem("type"));
-            };
+            batch.add(next);
         }
+        return batch;
     }
 
-    private interface Attempt<R> {
-        /** Sends these calls in one request, and returns an answer for each. */
-        List<Answer> send(List<Call<R>> open, long patienceNanos);
-    }
-
-    private <R> void retry(List<Call<R>> calls, Attempt<R> attempt) {
-        List<Call<R>> open = calls;
-        while (!open.isEmpty() && !Thread.currentThread().isInterrupted()) {
-            long patienceNanos = open.get(0).attempts.patienceNanos(System.nanoTime());
-            if (patienceNanos == 0) {
-                return;
-            }
-            List<Answer> answers = attempt.send(open, patienceNanos);
-            List<Call<R>> again = new ArrayList<>();
-            long pauseNanos = 0;
-            for (int i = 0; i < open.size(); i++) {
-                Call<R> call = open.get(i);
-                if (call.ended(answers.get(i))) {
-                    again.add(call);
-                    double random = ThreadLocalRandom.current().nextDouble();
-                    pauseNanos = Math.max(
-                            pauseNanos, call.attempts.pauseNanos(nodes.urls().size(), random));
-                }
-            }
-            open = again;
-            if (!open.isEmpty() && open.get(0).attempts.patienceNanos(System.nanoTime() + pauseNanos) == 0) {
-                return;
-            }
-            pause(pauseNanos);
+    private CompletableFuture<List<Retries.Part>> retry(
+            Call call, int parts, Supplier<Attempts> attempts, Retries.Sender sender) {
+        if (call.isBlocking()) {
+            return new Retries(call, nodes, parts, attempts, sender).run();
         }
+        CompletableFuture<Boolean> hasSlot = asyncSlots.acquire(timeoutNanos);
+        return (hasSlot.isDone() ? hasSlot : call.await(hasSlot, () -> false))
+                .thenCompose(isAdmitted -> {
+                    Retries retries = new Retries(call, nodes, parts, attempts, sender);
+                    return isAdmitted || call.isAborted()
+                            ? retries.run()
+                            : retries.refuse("not sent, because " + MAX_ASYNC_IN_FLIGHT
+                                    + " earlier calls were in flight until the timeout. Start fewer calls at a time");
+                })
+                .whenComplete((ended, failure) -> {
+                    hasSlot.complete(false);
+                    if (hasSlot.join()) {
+                        asyncSlots.release();
+                    }
+                });
     }
 
-    static void pause(long nanos) {
-        try {
-            TimeUnit.NANOSECONDS.sleep(nanos);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private <R> String node(List<Call<R>> open) {
-        return open.get(0).attempts.node(nodes.order(turn.getAndIncrement()));
-    }
-
-    private List<Answer> ask(String node, List<Operation> operations, long patienceNanos) {
+    private CompletableFuture<List<Answer>> ask(
+            String node, List<Operation> operations, Map<String, String> headers, long patienceNanos) {
         String query = timeout(patienceNanos) + quorum;
         Operation first = operations.get(0);
-        if (operations.size() == 1 && !first.isWrite()) {
-            return List.of(ask(node, first.path() + query + "&resolve=siblings", patienceNanos, request -> request));
-        }
-        ArrayNode batch = Answer.JSON.createArrayNode();
-        operations.forEach(operation -> batch.add(operation.fields()));
-        return ask(node, "/v1/batch" + query, patienceNanos, r -> with(r, "POST", batch.toString()))
-                .split(operations.size());
-    }
-
-    /** Makes one attempt at one node. */
-    Answer ask(String node, String path, long patienceNanos, UnaryOperator<HttpRequest.Builder> request) {
-        long deadlineNanos = System.nanoTime() + patienceNanos;
-        // The timeout of a request covers only the head of its response, and a node may stop in the middle of the body.
-        // That connection then stays open until the node goes on or ends.
-        HttpResponse.BodyHandler<byte[]> inTime = head -> {
-            HttpResponse.BodySubscriber<byte[]> body = HttpResponse.BodySubscribers.ofByteArray();
-            var unused = body.getBody()
-                    .toCompletableFuture()
-                    .orTimeout(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
-            return body;
-        };
-        try {
-            return Answer.of(node, nodes.ask(node, path, Duration.ofNanos(patienceNanos), request, inTime));
-        } catch (IOException e) {
-            return Answer.none(node, Nodes.mayHaveArrived(e), e.toString());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Answer.none(node, true, "interrupted");
-        } catch (RuntimeException e) {
-            // The supplier of tokens has failed, or Java can't parse the response. Earlier attempts must still count.
-            return Answer.none(node, e instanceof IllegalArgumentException, e.toString());
-        }
-    }
-
-    private static HttpRequest.Builder with(HttpRequest.Builder request, String method, String json) {
-        return json.isEmpty()
-                ? request.method(method, HttpRequest.BodyPublishers.noBody())
-                : request.header("Content-Type", "application/json")
-                        .method(method, HttpRequest.BodyPublishers.ofString(json));
+        return operations.size() == 1 && first.prefersOwnRequest()
+                ? nodes.send(node, first.asRequest(query), headers, patienceNanos, List::of)
+                : nodes.send(
+                        node,
+                        Request.batch(query, operations),
+                        headers,
+                        patienceNanos,
+                        answer -> answer.split(operations.size()));
     }
 }

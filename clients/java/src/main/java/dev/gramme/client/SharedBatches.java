@@ -6,15 +6,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * Lets concurrent calls share batches, without a thread of its own. The first caller opens a batch and sends it as soon
- * as fewer than {@link #MAX_IN_FLIGHT} are in flight. Other callers join it while it waits, so a lone call never waits.
+ * Lets concurrent calls share batches. The first call opens a batch, which is sent as soon as fewer than {@link
+ * #MAX_IN_FLIGHT} are in flight. Other calls join it while it waits, so a lone call never waits.
  */
 final class SharedBatches {
     static final int MAX_OPERATIONS = 100;
@@ -31,18 +27,20 @@ final class SharedBatches {
         boolean isOpen;
     }
 
-    private final Semaphore slots = new Semaphore(MAX_IN_FLIGHT);
+    private final Slots slots = new Slots(MAX_IN_FLIGHT);
     private Batch latest = new Batch();
 
     /** Makes one attempt. {@code sender} runs only if this call opens the batch. */
-    Answer send(Operation operation, long patienceNanos, Function<List<Operation>, List<Answer>> sender) {
+    CompletableFuture<Answer> send(
+            Operation operation, Function<List<Operation>, CompletableFuture<List<Answer>>> sender) {
         Batch batch;
         boolean isSender;
         int index;
+        int size = operation.size();
         synchronized (this) {
             // A node runs a batch's operations on one key in turn, but concurrent requests share a round of writes.
             boolean isRepeated = operation.isWrite() && latest.indexByPath.containsKey(operation.path());
-            boolean isFull = latest.operations.size() == MAX_OPERATIONS || latest.bytes + operation.size() > MAX_BYTES;
+            boolean isFull = latest.operations.size() == MAX_OPERATIONS || latest.bytes + size > MAX_BYTES;
             isSender = !latest.isOpen || isRepeated || isFull;
             batch = isSender ? new Batch() : latest;
             latest = batch;
@@ -51,39 +49,22 @@ final class SharedBatches {
             index = batch.indexByPath.computeIfAbsent(operation.path(), path -> batch.operations.size());
             if (index == batch.operations.size()) {
                 batch.operations.add(operation);
-                batch.bytes += operation.size();
+                batch.bytes += size;
             }
         }
-        try {
-            if (isSender) {
-                send(batch, sender);
-            }
-            // A little longer than the sender, who knows which node was silent.
-            return batch.answers
-                    .get(patienceNanos + 10 * MAX_WAIT_NANOS, TimeUnit.NANOSECONDS)
-                    .get(index);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Answer.none("", true, "interrupted");
-        } catch (ExecutionException | TimeoutException e) {
-            return Answer.none("", true, "no response in time");
+        if (isSender) {
+            CompletableFuture<Boolean> hasSlot = slots.acquire(MAX_WAIT_NANOS);
+            hasSlot.thenCompose(any -> sender.apply(close(batch)))
+                    .exceptionally(
+                            failure -> Collections.nCopies(batch.operations.size(), Answer.of("", true, failure)))
+                    .thenAccept(answers -> {
+                        if (hasSlot.join()) {
+                            slots.release();
+                        }
+                        batch.answers.complete(answers);
+                    });
         }
-    }
-
-    private void send(Batch batch, Function<List<Operation>, List<Answer>> sender) throws InterruptedException {
-        boolean hasSlot = false;
-        try {
-            hasSlot = slots.tryAcquire(MAX_WAIT_NANOS, TimeUnit.NANOSECONDS);
-            batch.answers.complete(sender.apply(close(batch)));
-        } finally {
-            if (!batch.answers.isDone()) {
-                // This thread was interrupted or has failed. The others try again by themselves.
-                batch.answers.complete(Collections.nCopies(close(batch).size(), Answer.none("", true, "not answered")));
-            }
-            if (hasSlot) {
-                slots.release();
-            }
-        }
+        return batch.answers.thenApply(answers -> answers.get(index));
     }
 
     private synchronized List<Operation> close(Batch batch) {

@@ -2,11 +2,14 @@ package dev.gramme.client;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /**
- * Operations on up to 100 different keys of strong buckets, of which all happen or none. Not thread-safe.
+ * Operations on up to 100 different keys of strong buckets, of which all happen or none. Only {@link #commit} blocks. Not thread-safe.
  *
  * <pre>{@code
  * gramme.transaction()
@@ -15,23 +18,25 @@ import java.util.Optional;
  *         .commit();
  * }</pre>
  */
-public final class Transaction {
+public class Transaction {
+    private final Calls calls;
     private final Requests requests;
     private final ArrayNode operations = Answer.JSON.createArrayNode();
-    private List<Answer> answers = List.of();
+    private volatile List<Answer> answers = List.of();
 
-    Transaction(Requests requests) {
+    Transaction(Calls calls, Requests requests) {
+        this.calls = calls;
         this.requests = requests;
     }
 
     /** A key as a transaction has read it. It is known once that transaction has committed. */
     public final class Read<T> {
-        private final Bucket<T> bucket;
+        private final BucketView<T> view;
         private final String key;
         private final int index = operations.size();
 
         private Read(Bucket<T> bucket, String key) {
-            this.bucket = bucket;
+            this.view = bucket.view();
             this.key = key;
         }
 
@@ -47,7 +52,17 @@ public final class Transaction {
         }
 
         public Optional<T> value() {
-            return bucket.value(key, answer());
+            return view.codec().value(key, Siblings.of(answer()));
+        }
+
+        private Operation replacement(T value) {
+            Edit<T> edit;
+            try {
+                edit = new Edit<>(view, key, Siblings.of(answer()));
+            } catch (UncheckedIOException unreadable) {
+                return view.put(key, value); // The new value can't have been made from the old one.
+            }
+            return edit.put(value);
         }
 
         private Operation ifUnchanged(Operation operation) {
@@ -59,40 +74,40 @@ public final class Transaction {
 
     public <T> Read<T> get(Bucket<T> bucket, String key) {
         Read<T> read = new Read<>(bucket, key);
-        add(bucket.operation("get", key));
+        add(bucket.view().operation("get", key));
         return read;
     }
 
     public <T> Transaction put(Bucket<T> bucket, String key, T value) {
-        return add(bucket.write(key, value));
+        return add(bucket.view().put(key, value));
     }
 
     /** Requires that the key has no value, and writes one. */
     public <T> Transaction create(Bucket<T> bucket, String key, T value) {
-        return add(bucket.write(key, value).with("ifNoneMatch", "*"));
+        return add(bucket.view().put(key, value).with("ifNoneMatch", "*"));
     }
 
-    /** Requires that a key is still as an earlier transaction has read it, and writes it. */
+    /** Requires that a key is still as an earlier transaction has read it, and writes it. Like {@link Bucket#update}, this changes only what differs from the value that was read. */
     public <T> Transaction replace(Read<T> read, T value) {
-        return add(read.ifUnchanged(read.bucket.write(read.key, value)));
+        return add(read.ifUnchanged(read.replacement(value)));
     }
 
     public Transaction patch(Bucket<?> bucket, String key, Change change) {
-        return add(bucket.change("patch", key, change));
+        return add(bucket.view().change("patch", key, change));
     }
 
     public Transaction delete(Bucket<?> bucket, String key) {
-        return add(bucket.operation("delete", key));
+        return add(bucket.view().operation("delete", key));
     }
 
     /** Requires that a document meets conditions, such as {@code Change.none().ifExists("/name")}. */
     public Transaction check(Bucket<?> bucket, String key, Change conditions) {
-        return add(bucket.change("check", key, conditions));
+        return add(bucket.view().change("check", key, conditions));
     }
 
     /** Requires that a key is still as an earlier transaction has read it. */
     public Transaction check(Read<?> read) {
-        return add(read.ifUnchanged(read.bucket.operation("check", read.key)));
+        return add(read.ifUnchanged(read.view.operation("check", read.key)));
     }
 
     private Transaction add(Operation operation) {
@@ -113,11 +128,29 @@ public final class Transaction {
      * @throws ConditionFailedException if a condition does not hold, or a value does not allow its change
      */
     public void commit() {
+        calls.block(new Task<>("commit", "", this::send));
+    }
+
+    /** The asynchronous form of {@link #commit}. */
+    public CompletionStage<Void> commitAsync() {
+        return calls.start(new Task<>("commit", "", this::send));
+    }
+
+    private CompletableFuture<Void> send(Call call) {
         checkOpen();
-        List<Answer> all = requests.commit(operations.toString()).split(operations.size());
-        if (all.get(0).status() == Attempts.LOST) {
-            throw new OutcomeUnknownException(all.get(0).describe(), "");
-        }
-        answers = all;
+        int count = operations.size();
+        CompletableFuture<Answer> committed = Call.recover(requests.commit(call, operations), e -> {
+            throw Edit.hasExpired(e)
+                    ? new ConditionFailedException(
+                            "a value to be replaced has expired since it was read", e.type(), List.of())
+                    : e;
+        });
+        return committed.thenAccept(answer -> {
+            List<Answer> all = answer.split(count);
+            if (all.get(0).status() == Attempts.LOST) {
+                throw new OutcomeUnknownException(all.get(0).describe(), "", null);
+            }
+            answers = all;
+        });
     }
 }

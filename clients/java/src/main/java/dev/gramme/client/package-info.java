@@ -9,6 +9,10 @@
  *
  * <p>Siblings are merged by the application (section 4.4), and {@link Bucket#update} carries the causal context from
  * the read to the write. Concurrent calls share batches, much as writes share an fsync in a group commit.
+ *
+ * <p>Each method is written once, as a {@code Task} of non-blocking steps, or as a {@code Cursor} over pages. The
+ * asynchronous API runs these steps on an executor, and the blocking API on the caller's thread. {@code Codec} writes
+ * values and operands, and {@code Rewrite} keeps what an update has not touched.
  */
 @NullMarked
 package dev.gramme.client;

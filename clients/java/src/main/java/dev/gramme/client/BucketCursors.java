@@ -1,0 +1,83 @@
+package dev.gramme.client;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** The listings, queries and followers behind {@link Bucket} and {@link AsyncBucket}. */
+final class BucketCursors<T> {
+    private final Requests requests;
+    private final BucketProperties properties;
+    private final BucketView<T> view;
+
+    BucketCursors(Requests requests, BucketProperties properties, BucketView<T> view) {
+        this.requests = requests;
+        this.properties = properties;
+        this.view = view;
+    }
+
+    BucketCursors<T> ofWholeBucket(String method) {
+        if (view.parent() != null) {
+            throw new IllegalStateException(
+                    method + "() covers the whole bucket: call it on the bucket, not on a key's records");
+        }
+        return this;
+    }
+
+    Supplier<Cursor<Bucket.Entry<T>>> list(Range range) {
+        String path = path(range, Answer.JSON.missingNode());
+        return () ->
+                new Listing<>(requests, new Task<>("list", view.name(), call -> completedFuture(path)), this::entry);
+    }
+
+    Supplier<Cursor<Bucket.Entry<T>>> query(String index, Object value, Range range) {
+        Range query = range.with("index", index).with("equals", value);
+        Task<String> path = new Task<>(
+                "query",
+                view.name(),
+                call -> query.hasOnlyText()
+                        ? completedFuture(path(query, Answer.JSON.missingNode()))
+                        : properties.indexFields(call, view.name(), index).thenApply(fields -> path(query, fields)));
+        return () -> new Listing<>(requests, path, this::entry);
+    }
+
+    /** @param indexFields the pointers of the index's fields, which say how to write the operands */
+    private String path(Range range, JsonNode indexFields) {
+        String query = range.with("values", "true")
+                .query((parameter, operand) -> view.codec()
+                        .operand(
+                                indexFields
+                                        .path(parameter.equals("equals") ? 0 : 1)
+                                        .textValue(),
+                                operand));
+        return view.rangePath() + query + requests.quorum();
+    }
+
+    private Optional<Bucket.Entry<T>> entry(JsonNode entry) {
+        String key = Answer.name(entry, "key");
+        return view.codec()
+                .value(key, Siblings.of(entry.path("siblings")))
+                .map(value -> new Bucket.Entry<>(key, Answer.name(entry, "sort"), value));
+    }
+
+    Task<String> now() {
+        return new Task<>("now", view.name(), after("now")::resolve);
+    }
+
+    Follower<T> after(String position) {
+        return new Follower<>(requests, properties, view.codec(), position);
+    }
+
+    Cursor<Feed.Event<T>> copyAndFollow() {
+        Task<String> ofMajority = new Task<>(
+                "",
+                view.name(),
+                call -> properties
+                        .read(call, view.name())
+                        .thenApply(bucket -> view.rangePath() + "values=true&quorum=strict&r="
+                                + (bucket.path("n").asInt() / 2 + 1)));
+        return new CopyingFollower<>(after("now"), new Listing<>(requests, ofMajority, Optional::of), view.codec());
+    }
+}

@@ -1,0 +1,257 @@
+package dev.gramme.client;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+
+/** The reads and writes behind {@link Bucket} and {@link AsyncBucket}. */
+final class BucketTasks<T> {
+    private final Calls calls;
+    private final Requests requests;
+    private final BucketProperties properties;
+    private final BucketView<T> view;
+
+    BucketTasks(Calls calls, Requests requests, BucketProperties properties, BucketView<T> view) {
+        this.calls = calls;
+        this.requests = requests;
+        this.properties = properties;
+        this.view = view;
+    }
+
+    BucketView<T> view() {
+        return view;
+    }
+
+    BucketTasks<T> through(BucketView<T> other) {
+        return new BucketTasks<>(calls, requests, properties, other);
+    }
+
+    BucketCursors<T> cursors() {
+        return new BucketCursors<>(requests, properties, view);
+    }
+
+    Task<Optional<T>> get(String key) {
+        return task("get", call -> fetch(call, key).thenApply(read -> value(key, read)));
+    }
+
+    Task<Optional<Stored<T>>> read(String key) {
+        return task(
+                "read",
+                call -> fetch(call, key).thenApply(read -> {
+                    Siblings found = Siblings.of(read);
+                    return value(key, read)
+                            .map(value -> new Stored<>(
+                                    value, found.expires(), found.metadata(), found.latest("contentType")));
+                }));
+    }
+
+    Task<Map<String, T>> getAll(Collection<String> given) {
+        List<String> keys = List.copyOf(given);
+        return task("getAll", call -> {
+            List<Operation> gets =
+                    keys.stream().map(key -> view.operation("get", key)).toList();
+            return requests.runAll(call, gets).thenApply(all -> {
+                Iterator<Answer> answers = all.iterator();
+                Map<String, T> found = new LinkedHashMap<>();
+                keys.forEach(key -> value(key, answers.next()).ifPresent(value -> found.put(key, value)));
+                return found;
+            });
+        });
+    }
+
+    Task<Void> put(String key, T value) {
+        return write("put", () -> view.replacement(key, value));
+    }
+
+    Task<Void> putAll(Map<String, ? extends T> values) {
+        return task("putAll", call -> {
+            List<Operation> puts = new ArrayList<>();
+            values.forEach((key, value) -> puts.add(view.replacement(key, value)));
+            return requests.runAll(call, puts).thenAccept(answers -> {});
+        });
+    }
+
+    Task<Void> putBlind(String key, T value) {
+        return write("putBlind", () -> view.put(key, value));
+    }
+
+    Task<Boolean> putIfAbsent(String key, T value) {
+        return task(
+                "putIfAbsent", call -> create(call, key, view.put(key, value)).thenApply(Optional::isPresent));
+    }
+
+    Task<Optional<Lease>> lease(String key, T holder, Duration duration) {
+        long askedNanos = System.nanoTime();
+        return task(
+                "lease",
+                call -> create(call, key, view.expiringAfter(duration).put(key, holder))
+                        .thenApply(created -> created.map(etag ->
+                                new Lease(calls, requests, view.name(), view.path(key), etag, duration, askedNanos))));
+    }
+
+    /** Returns the ETag of the new value; empty if the key has one already. */
+    private CompletableFuture<Optional<String>> create(Call call, String key, Operation put) {
+        return properties.isStrong(call, view.name()).thenCompose(isStrong -> {
+            if (!isStrong) {
+                throw new IllegalStateException("the bucket " + view.name()
+                        + " is not strong, so several clients could create " + key + ". Set its consistency to strong");
+            }
+            CompletableFuture<Optional<String>> created = run(call, put.with("ifNoneMatch", "*"))
+                    .thenApply(
+                            answer -> Optional.of(answer.fields().path("etag").asText()));
+            return Call.recover(
+                    created, e -> e instanceof ConditionFailedException ? completedFuture(Optional.empty()) : created);
+        });
+    }
+
+    Task<T> update(String key, T initial, UnaryOperator<T> function) {
+        long endNanos = System.nanoTime() + requests.timeoutNanos();
+        return task("update", call -> update(call, key, found -> function.apply(found.orElse(initial)), 0, endNanos));
+    }
+
+    private CompletableFuture<T> update(
+            Call call, String key, Function<Optional<T>, T> function, int round, long endNanos) {
+        return fetch(call, key).thenCompose(read -> {
+            Edit<T> edit = new Edit<>(view, key, Siblings.of(read));
+            T changed = function.apply(edit.value());
+            JsonNode context = read.fields().get("context");
+            Operation put = context == null
+                    ? edit.put(changed).with("ifNoneMatch", "*")
+                    : edit.put(changed).with("context", context.asText());
+            return Call.recover(writeBack(call, put).thenApply(written -> changed), e -> {
+                boolean isOvertaken = e instanceof ConditionFailedException || Edit.hasExpired(e);
+                if (!isOvertaken || System.nanoTime() - endNanos > 0) {
+                    throw e;
+                }
+                return call.pause(Attempts.backoffNanos(
+                                        round, ThreadLocalRandom.current().nextDouble())
+                                / 8)
+                        .thenCompose(any -> update(call, key, function, round + 1, endNanos));
+            });
+        });
+    }
+
+    /** Only a batch can name the exact expiry. If a proxy finds that batch too large, the nearest second has to do. */
+    private CompletableFuture<Answer> writeBack(Call call, Operation put) {
+        return Call.recover(run(call, put), e -> {
+            if (e instanceof RequestFailedException failed
+                    && failed.isTooLargeForProxy()
+                    && put.fields().has("expires")) {
+                Instant expires = Instant.parse(put.fields().remove("expires").asText());
+                long seconds =
+                        Math.round(Duration.between(Instant.now(), expires).toMillis() / 1000.0);
+                return run(call, put.with("ttl", Long.toString(Math.max(1, seconds))));
+            }
+            throw e;
+        });
+    }
+
+    Task<Void> patch(String key, Change change) {
+        return write("patch", () -> view.change("patch", key, change));
+    }
+
+    Task<T> patchAndGet(String key, Change change) {
+        return task(
+                "patchAndGet",
+                call -> run(call, view.change("patch", key, change).returningValue())
+                        .thenCompose(written -> patched(call, key, written)));
+    }
+
+    /** The change is applied, so no failure from here on may claim that nothing was written. */
+    private CompletableFuture<T> patched(Call call, String key, Answer written) {
+        // A later read of a strong key could give two callers the same number.
+        CompletableFuture<Answer> shown = written.status() == 200
+                ? completedFuture(written)
+                : properties
+                        .isStrong(call, view.name())
+                        .thenCompose(isStrong -> isStrong ? completedFuture(written) : fetch(call, key));
+        return shown.thenApply(read -> Optional.of(read)
+                        .filter(answer -> answer.status() != 204)
+                        .flatMap(answer -> value(key, answer))
+                        .orElseThrow(() -> new IllegalStateException(
+                                "another write has replaced it, or the access key lacks the read permission")))
+                .exceptionally(failure -> {
+                    Throwable cause = Call.unwrap(failure);
+                    throw new OutcomeUnknownException(
+                            "the change of " + view.name() + '/' + key + " was applied, but its result is unknown: "
+                                    + cause.getMessage(),
+                            "",
+                            cause);
+                });
+    }
+
+    Task<Void> delete(String key) {
+        return write("delete", () -> view.operation("delete", key));
+    }
+
+    Task<Void> deleteAll(String prefix) {
+        return task("deleteAll", call -> {
+            String path = view.rangePath() + (prefix.isEmpty() ? "all=true" : "prefix=" + Request.encode(prefix));
+            return requests.write(call, Request.write("DELETE", path), false)
+                    .thenCompose(begun -> Call.recover(awaitDelete(call, begun.json(), 0), e -> {
+                        throw new OutcomeUnknownException(
+                                "the delete has begun, but is not known to be complete: " + e.getMessage(),
+                                e.type(),
+                                e.getCause());
+                    }))
+                    .thenAccept(done -> {});
+        });
+    }
+
+    private CompletableFuture<JsonNode> awaitDelete(Call call, JsonNode status, int round) {
+        String link = status.path("link").asText();
+        return switch (status.path("state").asText()) {
+            case "done" -> completedFuture(status);
+            case "running" ->
+                call.pause(Attempts.backoffNanos(round, 0.5))
+                        .thenCompose(any -> requests.read(call, link))
+                        .thenCompose(next -> awaitDelete(call, next.json(), round + 1));
+            default -> throw new OutcomeUnknownException(link + " was cancelled", "", null);
+        };
+    }
+
+    Task<Boolean> renew(String key) {
+        return task("renew", call -> {
+            Request renewal =
+                    Request.write("PATCH", view.path(key) + requests.quorum().replace('&', '?'));
+            if (view.ttlSeconds() > 0) {
+                renewal = renewal.with("Gramme-Ttl", Long.toString(view.ttlSeconds()));
+            }
+            return requests.write(call, renewal, false).thenApply(answer -> !answer.isAbsent());
+        });
+    }
+
+    private Optional<T> value(String key, Answer read) {
+        return view.codec().value(key, Siblings.of(read));
+    }
+
+    private CompletableFuture<Answer> fetch(Call call, String key) {
+        return run(call, view.operation("get", key));
+    }
+
+    private CompletableFuture<Answer> run(Call call, Operation operation) {
+        return requests.run(call, operation, () -> properties.isStrong(call, view.name()));
+    }
+
+    private Task<Void> write(String name, Supplier<Operation> operation) {
+        return task(name, call -> run(call, operation.get()).thenAccept(answer -> {}));
+    }
+
+    private <R> Task<R> task(String name, Function<Call, CompletableFuture<R>> work) {
+        return new Task<>(name, view.name(), work);
+    }
+}

@@ -1,0 +1,109 @@
+package dev.gramme.client;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.BinaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A bucket with the options of one {@link Bucket} object. It turns keys and values into operations.
+ *
+ * @param ttlSeconds 0 if the view sets none
+ * @param parent the key whose records these are; null for the bucket itself
+ */
+record BucketView<T>(
+        Codec<T> codec,
+        long ttlSeconds,
+        Map<String, String> metadata,
+        @Nullable String parent) {
+    BucketView<T> mergingWith(BinaryOperator<T> function) {
+        return new BucketView<>(codec.mergingWith(function), ttlSeconds, metadata, parent);
+    }
+
+    BucketView<T> expiringAfter(Duration time) {
+        if (time.isNegative() || time.isZero()) {
+            throw new IllegalArgumentException("a time to live must be positive, not " + time);
+        }
+        return new BucketView<>(codec, secondsRoundedUp(time), metadata, parent);
+    }
+
+    static long secondsRoundedUp(Duration time) {
+        return time.minusNanos(1).toSeconds() + 1;
+    }
+
+    BucketView<T> withMetadata(Map<String, String> added) {
+        Map<String, String> all = new TreeMap<>(metadata);
+        added.forEach((name, value) -> {
+            if (!name.matches("[\\w.-]+") || !value.matches("[ -~]*")) {
+                throw new IllegalArgumentException("the metadata '" + name + "' can't be sent as an HTTP header. Use"
+                        + " letters, digits and dashes in its name, and printable ASCII in its value");
+            }
+            all.put(name.toLowerCase(Locale.ROOT), value);
+        });
+        return new BucketView<>(codec, ttlSeconds, all, parent);
+    }
+
+    BucketView<T> records(String key) {
+        return new BucketView<>(codec, ttlSeconds, metadata, key);
+    }
+
+    String name() {
+        return codec.bucket();
+    }
+
+    Operation operation(String kind, String key) {
+        ObjectNode fields = Answer.JSON.createObjectNode().put("op", kind).put("bucket", name());
+        if (parent != null) {
+            fields.put("key", parent);
+        }
+        Operation operation = new Operation(path(key), fields.put(parent == null ? "key" : "sort", key));
+        // With the bucket's own setting, a node might pick one of the siblings.
+        return kind.equals("get")
+                ? operation.with("resolve", "siblings")
+                : operation.with("idempotencyKey", UUID.randomUUID().toString());
+    }
+
+    Operation put(String key, T value) {
+        return codec.write(withOptions(operation("put", key)), value);
+    }
+
+    /** The condition always holds. To check it, the node reads the key, and then replaces what it has found. */
+    Operation replacement(String key, T value) {
+        return put(key, value).with("ifNoneMatch", "\"none\"");
+    }
+
+    Operation change(String kind, String key, Change change) {
+        return withOptions(operation(kind, key))
+                .with("text", codec.json(change))
+                .with("contentType", "application/json");
+    }
+
+    private Operation withOptions(Operation write) {
+        write.withMetadata(metadata);
+        return ttlSeconds == 0 ? write : write.with("ttl", Long.toString(ttlSeconds));
+    }
+
+    /** Returns the path of a request for many keys or records, ready for its first parameter. */
+    String rangePath() {
+        return path() + (parent == null ? "?" : "/?");
+    }
+
+    String path(String key) {
+        return path() + segment(key);
+    }
+
+    private String path() {
+        return "/v1/kv/" + Request.encode(name()) + (parent == null ? "" : segment(parent));
+    }
+
+    private static String segment(String key) {
+        if (key.isEmpty()) {
+            throw new IllegalArgumentException("a key can't be empty");
+        }
+        return '/' + Request.encode(key);
+    }
+}

@@ -1,0 +1,109 @@
+package dev.gramme.client;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * A {@link Task} in flight. It waits only through {@link #await}, so all its steps run on its executor, and an abort
+ * reaches it wherever it waits. An aborted call still ends by itself, because only it knows what became of its write.
+ */
+final class Call {
+    private final Executor executor;
+    private final boolean isBlocking;
+    private final Supplier<String> authorization;
+    private final Map<String, String> headers;
+    private final Set<Runnable> waits = ConcurrentHashMap.newKeySet();
+    private volatile String abortReason = "";
+
+    /** The supplier may depend on the caller's thread, so a call that leaves that thread asks it now. */
+    Call(Executor executor, boolean isBlocking, Supplier<String> authorization, Map<String, String> headers) {
+        this.executor = executor;
+        this.isBlocking = isBlocking;
+        this.authorization = isBlocking ? authorization : captured(authorization);
+        this.headers = headers;
+    }
+
+    private static Supplier<String> captured(Supplier<String> authorization) {
+        try {
+            String header = authorization.get();
+            return () -> header;
+        } catch (RuntimeException noToken) {
+            return () -> {
+                throw noToken;
+            };
+        }
+    }
+
+    /** Returns a call with the same credentials that goes on after this one. It must run no code of the application. */
+    Call detached() {
+        return new Call(Runnable::run, false, authorization, headers);
+    }
+
+    boolean isBlocking() {
+        return isBlocking;
+    }
+
+    /** Returns the headers for an attempt. Throws if the supplier of tokens does. */
+    Map<String, String> headers() {
+        Map<String, String> all = new HashMap<>(headers);
+        String credentials = authorization.get();
+        if (!credentials.isEmpty()) {
+            all.put("Authorization", credentials);
+        }
+        return all;
+    }
+
+    void abort(String reason) {
+        abortReason = reason;
+        waits.forEach(Runnable::run);
+    }
+
+    boolean isAborted() {
+        return !abortReason.isEmpty();
+    }
+
+    String abortReason() {
+        return abortReason;
+    }
+
+    /** Waits for an event that never fails, or for an abort, and continues on this call's executor. */
+    <V> CompletableFuture<V> await(CompletableFuture<V> event, Supplier<V> ifAborted) {
+        CompletableFuture<V> resumed = new CompletableFuture<>();
+        Runnable aborted = () -> executor.execute(() -> resumed.complete(ifAborted.get()));
+        waits.add(aborted);
+        event.thenAccept(value -> {
+            executor.execute(() -> resumed.complete(value));
+            waits.remove(aborted);
+        });
+        if (isAborted()) {
+            aborted.run();
+        }
+        return resumed;
+    }
+
+    /** Completes with false if the pause was cut short by an abort. */
+    CompletableFuture<Boolean> pause(long nanos) {
+        return await(
+                new CompletableFuture<Boolean>().completeOnTimeout(true, nanos, TimeUnit.NANOSECONDS), () -> false);
+    }
+
+    /** Continues with {@code handler} if a step fails with a {@link GrammeException}. */
+    static <V> CompletableFuture<V> recover(
+            CompletableFuture<V> step, Function<GrammeException, CompletableFuture<V>> handler) {
+        return step.exceptionallyCompose(
+                failure -> unwrap(failure) instanceof GrammeException e ? handler.apply(e) : step);
+    }
+
+    static Throwable unwrap(Throwable failure) {
+        Throwable cause = failure.getCause();
+        return failure instanceof CompletionException && cause != null ? cause : failure;
+    }
+}

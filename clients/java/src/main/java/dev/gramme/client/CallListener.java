@@ -1,0 +1,29 @@
+package dev.gramme.client;
+
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Observes the calls of a client, for metrics or tracing. Implementations must be thread-safe and must not block. */
+@FunctionalInterface
+public interface CallListener {
+    /**
+     * Called on the caller's thread, once for a call and all its retries. Each page of a listing is a call. Waiting for
+     * changes is not.
+     *
+     * @param operation the name of the method, such as {@code get} or {@code commit}
+     * @param bucket empty if the call is not about one bucket
+     */
+    Observation started(String operation, String bucket);
+
+    /** One call in flight. */
+    @FunctionalInterface
+    interface Observation {
+        /** Called once, before the caller gets the result. {@code failure} is null after a success. */
+        void ended(@Nullable Throwable failure);
+
+        /** Returns headers for the call's requests, such as {@code traceparent}. Such a call shares no batch. */
+        default Map<String, String> headers() {
+            return Map.of();
+        }
+    }
+}

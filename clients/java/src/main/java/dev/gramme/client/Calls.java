@@ -1,0 +1,208 @@
+package dev.gramme.client;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the {@link Task}s of a client. A blocking caller runs the steps of its task on its own thread, so the
+ * application's functions see its thread-local state, and exceptions have its stack. Thread-safe.
+ */
+final class Calls {
+    private static final String CLOSED = "the client is closed";
+    private static final String INTERRUPTED = "interrupted";
+    private static final int MIN_THREADS = 16;
+    private static final List<String> EVENT_LOOPS = List.of(
+            "vert.x-eventloop-",
+            "reactor-http-",
+            "nioEventLoopGroup-",
+            "epollEventLoopGroup-",
+            "multiThreadIoEventLoopGroup-");
+
+    private final Executor executor;
+    private final Supplier<String> authorization;
+    private final CallListener listener;
+    private final Map<Call, CompletableFuture<?>> inFlight = new ConcurrentHashMap<>();
+    private final Set<Runnable> followers = ConcurrentHashMap.newKeySet();
+    private final Set<String> warned = ConcurrentHashMap.newKeySet();
+    private volatile boolean isClosed;
+
+    Calls(@Nullable Executor executor, Supplier<String> authorization, CallListener listener) {
+        this.executor = executor == null ? newPool() : executor;
+        this.authorization = authorization;
+        this.listener = listener;
+    }
+
+    /** Idle threads end, so the pool needs no shutdown. */
+    private static Executor newPool() {
+        int size = Math.max(MIN_THREADS, 2 * Runtime.getRuntime().availableProcessors());
+        AtomicInteger started = new AtomicInteger();
+        ClassLoader application = Thread.currentThread().getContextClassLoader();
+        ThreadPoolExecutor pool =
+                new ThreadPoolExecutor(size, size, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), work -> {
+                    Thread thread = new Thread(null, work, "gramme-client-" + started.incrementAndGet(), 0, false);
+                    thread.setDaemon(true);
+                    thread.setContextClassLoader(application);
+                    return thread;
+                });
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+
+    /** Runs a step on the executor. If that refuses, the step runs here, because its call would otherwise never end. */
+    void execute(Runnable step) {
+        try {
+            executor.execute(step);
+        } catch (RejectedExecutionException refused) {
+            step.run();
+        }
+    }
+
+    /** Starts a task. Cancelling the result aborts it. */
+    <R> CompletableFuture<R> start(Task<R> task) {
+        CallListener.Observation observation = observe(task);
+        Call call = new Call(this::execute, false, authorization, observation.headers());
+        CompletableFuture<R> result = run(task, call, observation);
+        result.whenComplete((value, failure) -> call.abort("cancelled"));
+        return result;
+    }
+
+    /** Runs a task on this thread. An interrupt aborts it, and the thread stays interrupted. */
+    <R> R block(Task<R> task) {
+        return block(task, call -> call.abort(INTERRUPTED));
+    }
+
+    /** Runs a task that cleans up, even if the thread is interrupted. */
+    <R> R blockUninterruptibly(Task<R> task) {
+        return block(task, call -> {});
+    }
+
+    private <R> R block(Task<R> task, Consumer<Call> ifInterrupted) {
+        warnOnEventLoop(task);
+        BlockingQueue<Runnable> steps = new LinkedBlockingQueue<>();
+        CallListener.Observation observation = observe(task);
+        Call call = new Call(steps::add, true, authorization, observation.headers());
+        if (Thread.currentThread().isInterrupted()) {
+            ifInterrupted.accept(call);
+        }
+        CompletableFuture<R> result = run(task, call, observation);
+        boolean wasInterrupted = false;
+        while (!result.isDone()) {
+            try {
+                steps.take().run();
+            } catch (InterruptedException e) {
+                wasInterrupted = true;
+                ifInterrupted.accept(call);
+            }
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+        try {
+            return result.join();
+        } catch (CompletionException e) {
+            throw Calls.<RuntimeException>asItIs(Call.unwrap(e));
+        }
+    }
+
+    /** The application's function may throw anything, in Kotlin also a checked exception. */
+    @SuppressWarnings("unchecked")
+    private static <E extends Throwable> E asItIs(Throwable failure) throws E {
+        throw (E) failure;
+    }
+
+    private CallListener.Observation observe(Task<?> task) {
+        return task.name().isEmpty() ? failure -> {} : listener.started(task.name(), task.bucket());
+    }
+
+    private <R> CompletableFuture<R> run(Task<R> task, Call call, CallListener.Observation observation) {
+        CompletableFuture<R> result = new CompletableFuture<>();
+        inFlight.put(call, result);
+        if (isClosed) {
+            call.abort(CLOSED);
+        }
+        completedFuture(call).thenCompose(task.work()).whenComplete((value, failure) -> {
+            inFlight.remove(call);
+            Throwable cause = failure == null ? null : Call.unwrap(failure);
+            try {
+                observation.ended(cause);
+            } catch (RuntimeException e) {
+                warn("The CallListener failed after " + task.name() + ": " + e);
+            } finally {
+                if (cause == null) {
+                    result.complete(value);
+                } else {
+                    result.completeExceptionally(cause);
+                }
+            }
+        });
+        return result;
+    }
+
+    private void warnOnEventLoop(Task<?> task) {
+        String thread = Thread.currentThread().getName();
+        if (EVENT_LOOPS.stream().anyMatch(thread::startsWith) && warned.add(task.name())) {
+            String instead = switch (task.name()) {
+                case "", "now" -> "async().changes()";
+                case "commit" -> "commitAsync()";
+                case "renewLease" -> "renewAsync()";
+                case "releaseLease" -> "closeAsync()";
+                default -> "async()." + task.name() + "()";
+            };
+            warn("A blocking call of the Gramme client runs on the event loop " + thread
+                    + ", which serves nothing else meanwhile. Use " + instead + " instead");
+        }
+    }
+
+    static void warn(String message) {
+        System.getLogger(Gramme.class.getName()).log(System.Logger.Level.WARNING, message);
+    }
+
+    boolean isClosed() {
+        return isClosed;
+    }
+
+    /** Runs {@code stop} when the client is closed, unless it is removed before. It may run twice. */
+    void addFollower(Runnable stop) {
+        followers.add(stop);
+        if (isClosed) {
+            stop.run();
+        }
+    }
+
+    void removeFollower(Runnable stop) {
+        followers.remove(stop);
+    }
+
+    /** Refuses new calls, stops followers, and gives the other calls this much time to end. */
+    void close(long graceNanos) {
+        isClosed = true;
+        followers.forEach(Runnable::run);
+        try {
+            CompletableFuture.allOf(inFlight.values().toArray(CompletableFuture<?>[]::new))
+                    .get(graceNanos, TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            // Each call reports its failure to its own caller.
+        }
+        inFlight.keySet().forEach(call -> call.abort(CLOSED));
+    }
+}

@@ -1,0 +1,58 @@
+package dev.gramme.client;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Takes the position {@code now}, lists the bucket, and then follows its changes from that position. */
+final class CopyingFollower<T> implements Cursor<Feed.Event<T>> {
+    private final Follower<T> follower;
+    private final Listing<JsonNode> listing;
+    private final Codec<T> codec;
+    /** The last entry so far. It gets the position if no other one follows. */
+    private @Nullable JsonNode heldBack;
+
+    CopyingFollower(Follower<T> follower, Listing<JsonNode> listing, Codec<T> codec) {
+        this.follower = follower;
+        this.listing = listing;
+        this.codec = codec;
+    }
+
+    @Override
+    public boolean hasMore() {
+        return true;
+    }
+
+    @Override
+    public boolean isEndless() {
+        return true;
+    }
+
+    @Override
+    public Task<Iterator<Feed.Event<T>>> next() {
+        boolean isCopying = listing.hasMore() && !follower.position().isEmpty();
+        return isCopying ? follower.task(call -> listing.read(call).thenApply(this::events)) : follower.next();
+    }
+
+    private Iterator<Feed.Event<T>> events(Iterator<JsonNode> entries) {
+        List<Feed.Event<T>> events = new ArrayList<>();
+        while (entries.hasNext()) {
+            if (heldBack != null) {
+                events.add(new Feed.Event<>(heldBack, codec, ""));
+            }
+            heldBack = entries.next();
+        }
+        if (heldBack != null && !listing.hasMore()) {
+            events.add(new Feed.Event<>(heldBack, codec, follower.position()));
+            heldBack = null;
+        }
+        return events.iterator();
+    }
+
+    @Override
+    public void close() {
+        follower.close();
+    }
+}

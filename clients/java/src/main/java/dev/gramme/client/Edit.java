@@ -1,0 +1,106 @@
+package dev.gramme.client;
+
+import java.io.UncheckedIOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** A value that is read in order to be changed. Writing it back keeps everything that the application left alone. */
+final class Edit<T> {
+    private final BucketView<T> view;
+    private final Codec<T> codec;
+    private final String key;
+    private final Siblings siblings;
+    private final List<T> values = new ArrayList<>();
+    private final List<Rewrite> rewrites = new ArrayList<>();
+    private final Map<Class<?>, Map<String, String>> propertyNames = new HashMap<>();
+
+    /** Notes how the class writes the value now, because the application may change it in place. */
+    Edit(BucketView<T> view, String key, Siblings siblings) {
+        this.view = view;
+        this.codec = view.codec();
+        this.key = key;
+        this.siblings = siblings;
+        List<byte[]> stored = codec.distinct(key, siblings);
+        for (byte[] bytes : stored) {
+            codec.decode(key, bytes).ifPresent(value -> {
+                values.add(value);
+                if (codec.isJson()) {
+                    rewrites.add(rewrite(bytes, value, stored.size() == 1));
+                } else if (codec.isText() && !Arrays.equals(bytes, utf8(value.toString()))) {
+                    throw new UncheckedIOException(
+                            view.name() + '/' + key + " is not UTF-8 text, so writing it back would"
+                                    + " damage it. Update it as byte[]",
+                            new CharacterCodingException());
+                }
+            });
+        }
+    }
+
+    private Rewrite rewrite(byte[] stored, T value, boolean keepsStoredOrder) {
+        return new Rewrite(
+                codec.parse(stored),
+                codec.trace(value),
+                bean -> propertyNames.computeIfAbsent(bean, codec::propertyNames),
+                keepsStoredOrder);
+    }
+
+    Optional<T> value() {
+        return codec.merged(values);
+    }
+
+    /** Returns the put for the changed value, without a condition. */
+    Operation put(T changed) {
+        Operation put = view.put(key, changed);
+        if (!rewrites.isEmpty()) {
+            put.with("text", json(codec.trace(changed)));
+        }
+        if (siblings.isEmpty()) {
+            return put;
+        }
+        for (String field : List.of("contentType", "contentEncoding")) {
+            String stored = siblings.latest(field);
+            if (!stored.isEmpty()) {
+                put.with(
+                        field,
+                        put.fields().has("text")
+                                ? stored.replaceFirst("(?i)charset=(?!\"?utf-8)[^;]*", "charset=utf-8")
+                                : stored);
+            }
+        }
+        if (view.ttlSeconds() == 0) {
+            siblings.expires()
+                    .ifPresentOrElse(at -> put.with("expires", at.toString()), () -> put.with("ttl", "never"));
+        }
+        return put.withMetadata(siblings.metadata()).withMetadata(view.metadata());
+    }
+
+    private String json(JsonText after) {
+        String json = rewrites.stream()
+                .map(rewrite -> rewrite.to(after))
+                .reduce((earlier, later) -> Rewrite.union(codec.parse(utf8(earlier)), codec.parse(utf8(later)), after))
+                .orElseThrow();
+        if (json.equals(after.text())) {
+            return json;
+        }
+        // Default values were left out. If one would now be read differently, as a generated id is, it must be stored.
+        return codec.decode(key, utf8(json))
+                .map(reread -> rewrite(utf8(json), reread, true).to(after))
+                .orElse(json);
+    }
+
+    private static byte[] utf8(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Whether a node has refused the put because the value expired after it was read. */
+    static boolean hasExpired(GrammeException e) {
+        return e instanceof RequestFailedException
+                && String.valueOf(e.getMessage()).contains("expires must be in the next");
+    }
+}

@@ -1,0 +1,195 @@
+package dev.gramme.client;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.StringJoiner;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A JSON value that remembers its exact text. Numbers are never converted, so they are equal only if they have the same
+ * digits. The order of an object's fields does not matter for equality.
+ */
+final class JsonText {
+    private final String document;
+    private final JsonToken token;
+    private final @Nullable Object source;
+    private final String scalar;
+    private final Map<String, JsonText> fields;
+    private final List<JsonText> elements;
+    private final int start;
+    private final int end;
+    private final int hash;
+
+    /** Reads the value at the parser's current token. */
+    private JsonText(String document, JsonParser parser, Map<JsonPointer, Object> sources) throws IOException {
+        this.document = document;
+        token = parser.currentToken();
+        start = (int) parser.currentTokenLocation().getCharOffset();
+        scalar = parser.getText();
+        source = isScalar() || sources.isEmpty()
+                ? null
+                : sources.get(parser.getParsingContext().getParent().pathAsPointer());
+        fields = isObject() ? new LinkedHashMap<>() : Map.of();
+        elements = isArray() ? new ArrayList<>() : List.of();
+        while (!isScalar() && !parser.nextToken().isStructEnd()) {
+            if (isObject()) {
+                String name = parser.currentName();
+                parser.nextToken();
+                fields.put(name, new JsonText(document, parser, sources));
+            } else {
+                elements.add(new JsonText(document, parser, sources));
+            }
+        }
+        end = isScalar() && !isString()
+                ? start + scalar.length()
+                : (int) parser.currentLocation().getCharOffset();
+        hash = Objects.hash(scalar, fields, elements);
+    }
+
+    static JsonText parse(ObjectMapper mapper, byte[] json) throws IOException {
+        try {
+            return parse(new String(json, StandardCharsets.UTF_8), Map.of());
+        } catch (IOException notStandard) {
+            // The mapper also takes byte order marks and UTF-16, and perhaps comments.
+            JsonNode tree = mapper.reader(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+                    .readTree(json);
+            return parse(tree.toString(), Map.of());
+        }
+    }
+
+    /** Writes a value, and notes the {@link #source} of each object and array. */
+    static JsonText of(ObjectWriter writer, Object value) throws IOException {
+        StringWriter text = new StringWriter();
+        try (SourceRecorder recorder = new SourceRecorder(writer.createGenerator(text))) {
+            writer.writeValue(recorder, value);
+            recorder.flush();
+            return parse(text.toString(), recorder.sources);
+        }
+    }
+
+    private static JsonText parse(String json, Map<JsonPointer, Object> sources) throws IOException {
+        // The space keeps the parser from reaching the end inside a value, where its offsets are unreliable.
+        try (JsonParser parser = Answer.JSON.createParser((json + ' ').toCharArray())) {
+            if (parser.nextToken() == null) {
+                throw new IOException("the value is empty");
+            }
+            return new JsonText(json, parser, sources);
+        }
+    }
+
+    static String object(Map<String, String> fields) {
+        StringJoiner json = new StringJoiner(",", "{", "}");
+        fields.forEach((name, value) ->
+                json.add('"' + new String(JsonStringEncoder.getInstance().quoteAsString(name)) + "\":" + value));
+        return json.toString();
+    }
+
+    static String array(List<String> elements) {
+        return '[' + String.join(",", elements) + ']';
+    }
+
+    boolean isObject() {
+        return token == JsonToken.START_OBJECT;
+    }
+
+    boolean isArray() {
+        return token == JsonToken.START_ARRAY;
+    }
+
+    boolean isScalar() {
+        return token.isScalarValue();
+    }
+
+    boolean isString() {
+        return token == JsonToken.VALUE_STRING;
+    }
+
+    boolean isNumber() {
+        return token.isNumeric();
+    }
+
+    /** Returns a string without its quotes and escapes, or the text of another scalar. */
+    String scalar() {
+        return scalar;
+    }
+
+    Map<String, JsonText> fields() {
+        return fields;
+    }
+
+    List<JsonText> elements() {
+        return elements;
+    }
+
+    /** Returns the Java object that this was written from, if it is known. */
+    @Nullable
+    Object source() {
+        return source;
+    }
+
+    String text() {
+        return document.substring(start, end);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof JsonText json
+                && hash == json.hash
+                && token == json.token
+                && scalar.equals(json.scalar)
+                && fields.equals(json.fields)
+                && elements.equals(json.elements);
+    }
+
+    @Override
+    public int hashCode() {
+        return hash;
+    }
+
+    private static final class SourceRecorder extends JsonGeneratorDelegate {
+        final Map<JsonPointer, Object> sources = new HashMap<>();
+
+        SourceRecorder(JsonGenerator out) {
+            super(out, false);
+        }
+
+        @Override
+        public void writeStartObject(Object source) throws IOException {
+            super.writeStartObject(source);
+            note(source);
+        }
+
+        @Override
+        public void writeStartArray(Object source) throws IOException {
+            super.writeStartArray(source);
+            note(source);
+        }
+
+        @Override
+        public void writeStartArray(Object source, int size) throws IOException {
+            super.writeStartArray(source, size);
+            note(source);
+        }
+
+        private void note(Object source) {
+            sources.put(getOutputContext().getParent().pathAsPointer(), source);
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package dev.gramme.client;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A fair semaphore for callers that must not block. Thread-safe. */
+final class Slots {
+    private final Queue<CompletableFuture<Boolean>> waiting = new ArrayDeque<>();
+    private int free;
+
+    Slots(int count) {
+        free = count;
+    }
+
+    /** Completes with whether the caller got a slot in time. The caller gives up by completing it with false. */
+    synchronized CompletableFuture<Boolean> acquire(long maxWaitNanos) {
+        if (free > 0) {
+            free--;
+            return completedFuture(true);
+        }
+        while (!waiting.isEmpty() && waiting.element().isDone()) {
+            waiting.remove();
+        }
+        CompletableFuture<Boolean> turn = new CompletableFuture<>();
+        waiting.add(turn);
+        return turn.completeOnTimeout(false, maxWaitNanos, TimeUnit.NANOSECONDS);
+    }
+
+    void release() {
+        CompletableFuture<Boolean> next;
+        do {
+            next = nextOrFree();
+        } while (next != null && !next.complete(true));
+    }
+
+    private synchronized @Nullable CompletableFuture<Boolean> nextOrFree() {
+        if (waiting.isEmpty()) {
+            free++;
+        }
+        return waiting.poll();
+    }
+}
