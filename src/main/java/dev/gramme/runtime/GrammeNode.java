@@ -17,6 +17,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.concurrent.locks.LockSupport;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.jboss.logging.Logger;
@@ -29,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class GrammeNode implements LocalNode {
     private static final Logger LOG = Logger.getLogger("gramme");
+    private static final long READY_POLL_NANOS = 5_000_000;
 
     private final NodeConfig config;
     private final Vertx vertx;
@@ -64,6 +66,24 @@ public class GrammeNode implements LocalNode {
         LOG.infof(
                 "node %s is up: %s (%d ms)",
                 started.id(), started.describe(), (System.nanoTime() - beganNanos) / 1_000_000);
+        started.loneWarning().ifPresent(LOG::warn);
+    }
+
+    /** Waits until the started node takes requests. Returns false if it stops before that. */
+    boolean awaitReady() {
+        while (!draining && stopReason.isEmpty()) {
+            boolean hasRing =
+                    running().control.cluster().ring().topology().settled().version() > 0;
+            if (hasRing && state().recovered()) {
+                return true;
+            }
+            LockSupport.parkNanos(READY_POLL_NANOS);
+        }
+        return false;
+    }
+
+    String url() {
+        return (certificates.forClients().isEmpty() ? "http://" : "https://") + httpAddress();
     }
 
     /**

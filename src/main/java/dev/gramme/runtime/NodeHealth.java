@@ -1,5 +1,6 @@
 package dev.gramme.runtime;
 
+import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.protocol.node.transition.PersistedTopology;
 import dev.gramme.runtime.beans.LocalNode;
@@ -7,6 +8,7 @@ import dev.gramme.runtime.loops.SerialLoop;
 import dev.gramme.runtime.settings.InitialMembership;
 import dev.gramme.storage.StorageStatus;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +59,20 @@ record NodeHealth(
         return disk.damage().isEmpty()
                 ? ""
                 : "damage found on the disk: " + disk.damage().getLast();
+    }
+
+    /** Returns a warning if the ring has only one member, which is no majority of its replicas. */
+    static Optional<String> ofLoneNode(InitialMembership initialMembership, @Nullable PersistedTopology persisted) {
+        Ring ring = persisted != null && persisted.table().settled().version() > 0
+                ? persisted.table().settled()
+                : initialMembership.firstRing();
+        if (ring == null || ring.members().size() != 1 || ring.replicas() == 1) {
+            return Optional.empty();
+        }
+        return Optional.of("reads and writes will fail until more nodes join: this node is the only member of a cluster"
+                + " with N=" + ring.replicas() + ", and by default a request needs a majority of these replicas. Start"
+                + " more nodes with --seeds. For a single node, use 'gramme server --dev', or --replicas 1 with a new"
+                + " data directory");
     }
 
     /** Describes a node that has just started, in one line for the log. */

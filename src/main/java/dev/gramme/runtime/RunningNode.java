@@ -50,6 +50,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
@@ -353,6 +354,10 @@ final class RunningNode {
                     .forEach(seed -> problems.add("the seed " + seed.address() + ": " + seed.lastError()));
         }
         return problems;
+    }
+
+    Optional<String> loneWarning() {
+        return NodeHealth.ofLoneNode(settings.initialMembership(), persistedTopology);
     }
 
     /** Describes the started node in one line for the log. */

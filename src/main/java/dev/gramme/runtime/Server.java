@@ -3,6 +3,9 @@ package dev.gramme.runtime;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;
 import jakarta.inject.Inject;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.List;
 import org.jboss.logging.Logger;
 
 /**
@@ -12,6 +15,12 @@ import org.jboss.logging.Logger;
 public final class Server implements QuarkusApplication {
     /** The exit status of a node that refused to start or had to stop. The reason is on standard error. */
     public static final int REFUSED = 3;
+
+    /** The argument that makes the node print its URL as soon as it takes requests. */
+    public static final String PRINT_URL = "print-url";
+
+    /** The argument that makes the node stop when its standard input ends. */
+    public static final String STOP_ON_EOF = "stop-on-eof";
 
     private static final Logger LOG = Logger.getLogger("gramme");
 
@@ -31,7 +40,23 @@ public final class Server implements QuarkusApplication {
             System.err.println("gramme: " + e.getMessage());
             return REFUSED;
         }
+        if (List.of(args).contains(STOP_ON_EOF)) {
+            Thread.ofPlatform().daemon().name("standard-input").start(Server::stopOnEof);
+        }
+        if (List.of(args).contains(PRINT_URL) && node.awaitReady()) {
+            // Dev Services and users' scripts look for this line.
+            System.out.println("Gramme is ready at " + node.url());
+        }
         Quarkus.waitForExit();
         return node.stopReason().isEmpty() ? 0 : REFUSED;
+    }
+
+    private static void stopOnEof() {
+        try {
+            System.in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException e) {
+            LOG.debug("standard input can't be read", e);
+        }
+        Quarkus.asyncExit();
     }
 }

@@ -28,6 +28,7 @@ class RefusalsIT {
             node.start().awaitReady();
             assertThat(node.put("/v1/kv/b/k?w=1", "kept").statusCode()).isEqualTo(204);
             node.stop();
+            assertThat(node.log()).contains("writes will fail until more nodes join", "N=3", "--dev");
         }
         assertThat(refusal("n1", flags, "--cluster", "other")).contains("cluster");
         assertThat(refusal("n1", flags, "--partitions", "64")).contains("64");

@@ -17,11 +17,11 @@ import java.net.BindException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Security;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
@@ -32,6 +32,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /**
@@ -40,7 +41,7 @@ import picocli.CommandLine.Spec;
  */
 @Command(
         name = "server",
-        customSynopsis = "gramme server --node-id=NAME [OPTIONS]",
+        customSynopsis = "gramme server (--node-id=NAME | --dev) [OPTIONS]",
         mixinStandardHelpOptions = true,
         description = "Run one node of a cluster.",
         sortOptions = false,
@@ -78,6 +79,18 @@ public final class ServerCommand implements Callable<Integer> {
             description = "Print each setting with its value and where it comes from, and exit.")
     private boolean printConfig;
 
+    @Option(
+            names = "--dev",
+            description = "Run a single node for development and tests: one replica, DynamoDB's API, loopback only, and"
+                    + " data that is deleted when it stops, unless you give --data. It prints its URL when it is ready;"
+                    + " --http 127.0.0.1:0 picks a free port. Only flags and the file of --config change its settings.")
+    private boolean isDevelopment;
+
+    @Option(
+            names = "--stop-on-eof",
+            description = "Stop when standard input is closed, so that the node ends with the program that started it.")
+    private boolean stopsOnEof;
+
     @Spec
     void setSpec(CommandSpec own) {
         spec = own;
@@ -95,19 +108,17 @@ public final class ServerCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        DevelopmentNode development = isDevelopment ? new DevelopmentNode() : null;
         try {
-            refuseUnknownProperties();
-            unknownVariables(System.getenv())
-                    .forEach(name -> System.err.println("gramme: warning: there is no setting for the variable " + name
-                            + ", so it has no effect. 'gramme help server' lists all settings"));
             SettingsFile settingsFile = settingsFile();
-            NodeConfig config = new NodeConfig(setting -> find(setting, settingsFile));
+            NodeConfig config = development == null ? config(settingsFile) : config(settingsFile, development);
             if (printConfig) {
                 System.out.print(table(config));
                 return ExitStatus.OK;
             }
             if (config.get(Settings.NODE_ID).isEmpty()) {
-                throw new IllegalArgumentException("The node has no id. Set it with --node-id NAME or GRAMME_NODE_ID");
+                throw new IllegalArgumentException("The node has no id. Set it with --node-id NAME or GRAMME_NODE_ID,"
+                        + " or use --dev for a throwaway node");
             }
             // The node reads them again, but Quarkus would bury a message about bad ones in a stack trace.
             new NodeCertificates(config);
@@ -126,7 +137,26 @@ public final class ServerCommand implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(Objects.requireNonNull(spec).commandLine(), String.valueOf(e.getMessage()), e);
         }
-        return serve();
+        return development == null ? serve() : development.run(this::serve);
+    }
+
+    private NodeConfig config(SettingsFile settingsFile) {
+        refuseUnknownProperties();
+        unknownVariables(System.getenv())
+                .forEach(name -> System.err.println("gramme: warning: there is no setting for the variable " + name
+                        + ", so it has no effect. 'gramme help server' lists all settings"));
+        return new NodeConfig(setting -> flag(setting)
+                .or(() -> Given.of(System.getProperty(setting.property()), "-D" + setting.property()))
+                .or(() -> Given.of(System.getenv(setting.variable()), setting.variable()))
+                .or(() -> settingsFile.find(setting)));
+    }
+
+    /** Ignores the environment, which may name the data directory and the cluster of a real node on this machine. */
+    private NodeConfig config(SettingsFile settingsFile, DevelopmentNode development) {
+        NodeConfig config = new NodeConfig(
+                setting -> flag(setting).or(() -> settingsFile.find(setting)).or(() -> development.defaultOf(setting)));
+        DevelopmentNode.check(config);
+        return config;
     }
 
     /** A misspelt property would leave the default without a word. */
@@ -159,6 +189,9 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     private SettingsFile settingsFile() {
+        if (isDevelopment && !parsed().hasMatchedOption("--config")) {
+            return SettingsFile.none();
+        }
         if (file != null && !file.toString().isBlank()) {
             return SettingsFile.read(file);
         }
@@ -167,20 +200,15 @@ public final class ServerCommand implements Callable<Integer> {
                 .filter(Files::exists)
                 .findFirst()
                 .map(SettingsFile::read)
-                .orElse(new SettingsFile(Path.of(""), new TreeMap<>()));
+                .orElse(SettingsFile.none());
     }
 
-    private Optional<Given> find(Setting<?> setting, SettingsFile settingsFile) {
-        String flag =
-                Objects.requireNonNull(spec).commandLine().getParseResult().matchedOptionValue(setting.flag(), null);
-        return Stream.of(
-                        Given.of(flag, "command line"),
-                        Given.of(System.getProperty(setting.property()), "-D" + setting.property()),
-                        Given.of(System.getenv(setting.variable()), setting.variable()),
-                        Given.of(
-                                settingsFile.value(setting), settingsFile.path().toString()))
-                .flatMap(Optional::stream)
-                .findFirst();
+    private Optional<Given> flag(Setting<?> setting) {
+        return Given.of(parsed().matchedOptionValue(setting.flag(), null), "command line");
+    }
+
+    private ParseResult parsed() {
+        return Objects.requireNonNull(spec).commandLine().getParseResult();
     }
 
     /** Returns all settings for {@code --print-config}. */
@@ -194,15 +222,25 @@ public final class ServerCommand implements Callable<Integer> {
     }
 
     /** Runs the node that the system properties describe until it is stopped, and returns the exit status. */
-    private static int serve() {
+    private int serve() {
         shortenNameCache();
+        List<String> arguments = new ArrayList<>();
+        if (isDevelopment) {
+            arguments.add(Server.PRINT_URL);
+        }
+        if (stopsOnEof) {
+            arguments.add(Server.STOP_ON_EOF);
+        }
         AtomicInteger status = new AtomicInteger();
-        Quarkus.run(Server.class, (code, failure) -> {
-            if (failure != null) {
-                System.err.println("gramme: the node could not start: " + reason(failure));
-            }
-            status.set(failure == null ? code : Server.REFUSED);
-        });
+        Quarkus.run(
+                Server.class,
+                (code, failure) -> {
+                    if (failure != null) {
+                        System.err.println("gramme: the node could not start: " + reason(failure));
+                    }
+                    status.set(failure == null ? code : Server.REFUSED);
+                },
+                arguments.toArray(String[]::new));
         return status.get();
     }
 

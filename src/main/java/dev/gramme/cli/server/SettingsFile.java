@@ -1,5 +1,6 @@
 package dev.gramme.cli.server;
 
+import dev.gramme.runtime.settings.NodeConfig.Given;
 import dev.gramme.runtime.settings.Setting;
 import dev.gramme.runtime.settings.Settings;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A file with one {@code name=value} on each line. It has settings of the node, named as {@code node-id} or
@@ -52,8 +52,11 @@ record SettingsFile(Path path, SortedMap<String, String> properties) {
         return new SettingsFile(path, properties);
     }
 
-    @Nullable
-    String value(Setting<?> setting) {
-        return properties.get(setting.property());
+    static SettingsFile none() {
+        return new SettingsFile(Path.of(""), new TreeMap<>());
+    }
+
+    Optional<Given> find(Setting<?> setting) {
+        return Given.of(properties.get(setting.property()), path.toString());
     }
 }

@@ -59,6 +59,28 @@ class ServerCommandTest {
     }
 
     @Test
+    void a_development_node_takes_flags_but_not_the_settings_of_the_machines_real_node() {
+        System.setProperty("gramme.data", "/var/lib/gramme");
+        try {
+            assertThat(print("--dev", "--partitions", "16").out())
+                    .containsPattern("data +\\S+gramme-dev-\\S+ +--dev")
+                    .containsPattern("replicas +1 +--dev")
+                    .containsPattern("partitions +16 +command line");
+        } finally {
+            System.clearProperty("gramme.data");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--http=0.0.0.0:0", "--bridge=[::]:0", "--seeds=127.0.0.1:1", "--members=dev=127.0.0.1:1"})
+    void a_development_node_stays_alone_and_on_loopback(String flag) {
+        Terminal.Run run = print("--dev", flag);
+
+        assertThat(run.status()).isEqualTo(ExitStatus.USAGE);
+        assertThat(run.err()).contains("With --dev", flag.substring(0, flag.indexOf('=')));
+    }
+
+    @Test
     void an_unknown_system_property_is_named() {
         System.setProperty("gramme.replica", "3");
         try {

@@ -1,0 +1,88 @@
+package dev.gramme.cli.server;
+
+import dev.gramme.runtime.settings.NodeConfig;
+import dev.gramme.runtime.settings.NodeConfig.Given;
+import dev.gramme.runtime.settings.Setting;
+import dev.gramme.runtime.settings.Settings;
+import dev.gramme.transport.HostAndPort;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.stream.Stream;
+
+/** The defaults, restrictions and temporary data directory of {@code gramme server --dev}. */
+final class DevelopmentNode {
+    private static final long CLEANUP_SECONDS = 30;
+
+    private final Path temporary = Path.of(System.getProperty("java.io.tmpdir"), "gramme-dev-" + UUID.randomUUID());
+    private final Map<Setting<?>, String> defaults = Map.of(
+            Settings.NODE_ID, "dev",
+            // As a given value, it takes precedence over QUARKUS_HTTP_HOST.
+            Settings.HTTP, Settings.HTTP.preset(),
+            Settings.BRIDGE, "127.0.0.1:0",
+            Settings.DATA, temporary.toString(),
+            Settings.PARTITIONS, "8",
+            Settings.REPLICAS, "1",
+            Settings.DYNAMODB, "true",
+            Settings.DRAIN_TIMEOUT, "100ms");
+
+    Optional<Given> defaultOf(Setting<?> setting) {
+        return Given.of(defaults.get(setting), "--dev");
+    }
+
+    /** @throws IllegalArgumentException if other machines could reach the node, or if it would not be alone */
+    static void check(NodeConfig config) {
+        for (Setting<HostAndPort> address : List.of(Settings.HTTP, Settings.BRIDGE)) {
+            if (!config.get(address).isLoopback()) {
+                throw new IllegalArgumentException("With --dev the node listens only on loopback, but "
+                        + address.flag() + " is " + config.get(address) + ". For a single node that other machines"
+                        + " can reach, use --node-id NAME --replicas 1 instead of --dev");
+            }
+        }
+        for (Setting<?> others : List.of(Settings.MEMBERS, Settings.SEEDS)) {
+            if (config.isGiven(others)) {
+                throw new IllegalArgumentException("With --dev the node runs alone, so it takes no " + others.flag()
+                        + ". 'gramme demo' starts a cluster on this machine");
+            }
+        }
+    }
+
+    /** Runs the server, deletes the temporary directory, and returns the exit status. A given --data is kept. */
+    int run(IntSupplier server) {
+        CompletableFuture<Boolean> cleaned = new CompletableFuture<>();
+        // After a signal, the process ends as soon as its hooks have.
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> cleaned.completeOnTimeout(false, CLEANUP_SECONDS, TimeUnit.SECONDS)
+                                .join(),
+                        "cleanup"));
+        try {
+            return server.getAsInt();
+        } finally {
+            deleteTemporary();
+            cleaned.complete(true);
+        }
+    }
+
+    private void deleteTemporary() {
+        if (!Files.exists(temporary)) {
+            return;
+        }
+        try (Stream<Path> files = Files.walk(temporary)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        } catch (IOException | UncheckedIOException e) {
+            System.err.println("gramme: warning: " + temporary + " could not be deleted: " + e);
+        }
+    }
+}
