@@ -53,8 +53,8 @@ class LauncherTest {
         write("pom.xml", "<project/>");
         Files.copy(Path.of("gramme"), checkout.resolve("gramme"));
         jdk = fakeJdk("jdk 25", "25.0.1");
-        tools = temporary.resolve("tools");
-        script(tools.resolve("mvn"), """
+        tools = Files.createDirectory(temporary.resolve("tools"));
+        script(checkout.resolve("mvnw"), """
             echo "$JAVA_HOME: mvn $*" >> "%s/maven-calls"
             [ ! -e broken ] || exit 1
             mkdir -p target/quarkus-app && touch target/quarkus-app/quarkus-run.jar
@@ -387,7 +387,6 @@ class LauncherTest {
         assertEquals(0, gramme("test", "--simulator").status);
 
         assertThat(mavenArguments())
-                .map(call -> call.replace(" -Daether.connector.resumeDownloads=false", ""))
                 .containsExactlyInAnyOrder(
                         "-q spotless:check -Dtest=One",
                         "verify -Pshort,!packages -Dspotless.check.skip -Dtest=One",
@@ -397,12 +396,12 @@ class LauncherTest {
 
     @Test
     void test_fails_if_only_the_format_is_wrong() throws Exception {
-        script(tools.resolve("mvn"), "case \"$*\" in *spotless:check*) exit 1 ;; esac");
+        script(checkout.resolve("mvnw"), "case \"$*\" in *spotless:check*) exit 1 ;; esac");
 
         Run run = gramme("test");
 
         assertEquals(1, run.status);
-        assertTrue(run.errors.contains("mvn spotless:apply"), run.errors);
+        assertTrue(run.errors.contains("./mvnw spotless:apply"), run.errors);
     }
 
     @Test
@@ -415,7 +414,7 @@ class LauncherTest {
 
     @Test
     void test_ends_with_a_summary_and_with_the_status_of_maven() throws Exception {
-        script(tools.resolve("mvn"), """
+        script(checkout.resolve("mvnw"), """
             mkdir -p target/surefire-reports && cd target/surefire-reports
             echo '<testsuite name="a.Good" tests="3" errors="0" skipped="1" failures="0">' > TEST-a.Good.xml
             echo '<testsuite name="a.Bad" tests="4" errors="1" skipped="0" failures="1">' > TEST-a.Bad.xml
