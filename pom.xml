@@ -24,13 +24,11 @@
     <compiler-plugin.version>3.14.1</compiler-plugin.version>
     <surefire-plugin.version>3.5.4</surefire-plugin.version>
     <enforcer-plugin.version>3.6.2</enforcer-plugin.version>
-    <antrun-plugin.version>3.1.0</antrun-plugin.version>
+    <exec-plugin.version>3.6.2</exec-plugin.version>
+    <properties-plugin.version>1.3.1</properties-plugin.version>
     <build-helper-plugin.version>3.6.1</build-helper-plugin.version>
     <clean-plugin.version>3.5.0</clean-plugin.version>
     <assembly-plugin.version>3.8.0</assembly-plugin.version>
-    <install-plugin.version>3.1.4</install-plugin.version>
-    <client.version>${project.version}</client.version>
-    <client.jar>${project.build.directory}/client/gramme-client</client.jar>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <jdeb.version>1.14</jdeb.version>
     <spotless-plugin.version>3.11.0</spotless-plugin.version>
@@ -130,6 +128,8 @@
         <artifactId>quarkus-maven-plugin</artifactId>
         <version>${quarkus.platform.version}</version>
         <extensions>true</extensions>
+        <!-- For quarkus:dev, as the server command sets it. -->
+        <configuration><jvmArgs>-Dvertx.disableURIValidation=true</jvmArgs></configuration>
         <executions>
           <execution><goals><goal>build</goal><goal>generate-code</goal><goal>generate-code-tests</goal></goals></execution>
         </executions>
@@ -164,7 +164,7 @@
               <rules>
                 <requireJavaVersion>
                   <version>[21,)</version>
-                  <message>Gramme is built with JDK 21 or later, and Maven runs on ${java.version} (${java.home}). Set JAVA_HOME to a newer JDK, or use ./gramme test, which looks for one.</message>
+                  <message>Gramme is built with JDK 21 or later, and Maven runs on ${java.version} (${java.home}). Set JAVA_HOME to a newer JDK, or use ./mvnw, which looks for one.</message>
                 </requireJavaVersion>
               </rules>
             </configuration>
@@ -201,36 +201,6 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
-      <!-- gramme-client: the package dev.gramme.client for Java 17, with a POM of its own. Only mvn install makes it. -->
-      <plugin>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <version>${antrun-plugin.version}</version>
-        <executions>
-          <execution>
-            <id>client</id>
-            <phase>install</phase>
-            <goals><goal>run</goal></goals>
-            <configuration><target><ant antfile="src/main/packages/client.xml" inheritRefs="true"/></target></configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-install-plugin</artifactId>
-        <version>${install-plugin.version}</version>
-        <executions>
-          <execution>
-            <id>client</id>
-            <phase>install</phase>
-            <goals><goal>install-file</goal></goals>
-            <configuration>
-              <file>${client.jar}.jar</file>
-              <pomFile>${client.jar}.pom</pomFile>
-              <sources>${client.jar}-sources.jar</sources>
-              <javadoc>${client.jar}-javadoc.jar</javadoc>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
@@ -247,7 +217,7 @@
             <version>${spotless-plugin.version}</version>
             <configuration>
               <java>
-                <includes><include>src/*/java/**/*.java</include><include>clients/**/src/*/java/**/*.java</include></includes>
+                <includes><include>src/*/java/**/*.java</include><include>src/test/applications/*/java/**/*.java</include><include>clients/**/src/*/java/**/*.java</include></includes>
                 <palantirJavaFormat><version>${palantir-java-format.version}</version></palantirJavaFormat>
                 <removeUnusedImports/>
               </java>
@@ -414,7 +384,7 @@
       </build>
     </profile>
 
-    <!-- Which lines the tests reach, in target/site/jacoco: mvn -Dcoverage verify. The simulator takes longer with it. -->
+    <!-- Which lines the tests reach, in target/site/jacoco: ./mvnw -Dcoverage verify. The simulator takes longer with it. -->
     <profile>
       <id>coverage</id>
       <activation><property><name>coverage</name></property></activation>
@@ -445,14 +415,18 @@
       <build>
         <plugins>
           <plugin>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <version>${antrun-plugin.version}</version>
+            <artifactId>maven-resources-plugin</artifactId>
             <executions>
               <execution>
                 <id>mark-unchecked</id>
                 <phase>generate-sources</phase>
-                <goals><goal>run</goal></goals>
-                <configuration><target><mkdir dir="${project.build.directory}"/><touch file="${project.build.directory}/compiled-without-checks"/></target></configuration>
+                <goals><goal>copy-resources</goal></goals>
+                <configuration>
+                  <outputDirectory>${project.build.directory}</outputDirectory>
+                  <resources>
+                    <resource><directory>.config</directory><includes><include>compiled-without-checks</include></includes></resource>
+                  </resources>
+                </configuration>
               </execution>
             </executions>
           </plugin>
@@ -522,23 +496,31 @@
             </executions>
           </plugin>
           <plugin>
-            <artifactId>maven-antrun-plugin</artifactId>
-            <version>${antrun-plugin.version}</version>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <version>${exec-plugin.version}</version>
             <executions>
               <execution>
                 <id>package-contents</id>
                 <phase>package</phase>
-                <goals><goal>run</goal></goals>
+                <goals><goal>exec</goal></goals>
                 <configuration>
-                  <target>
-                    <exec executable="src/main/packages/contents.sh" failonerror="true">
-                      <arg value="${java.home}"/><arg value="${project.build.directory}"/>
-                    </exec>
-                    <loadfile property="package.architecture" srcFile="${project.build.directory}/package-architecture"><filterchain><striplinebreaks/></filterchain></loadfile>
-                    <loadfile property="package.seconds" srcFile="${project.build.directory}/package-seconds"><filterchain><striplinebreaks/></filterchain></loadfile>
-                  </target>
-                  <exportAntProperties>true</exportAntProperties>
+                  <executable>${project.basedir}/src/main/packages/contents.sh</executable>
+                  <arguments><argument>${java.home}</argument><argument>${project.build.directory}</argument></arguments>
                 </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>properties-maven-plugin</artifactId>
+            <version>${properties-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>package-properties</id>
+                <phase>package</phase>
+                <goals><goal>read-project-properties</goal></goals>
+                <configuration><files><file>${project.build.directory}/package.properties</file></files></configuration>
               </execution>
             </executions>
           </plugin>
@@ -635,7 +617,7 @@
       </build>
     </profile>
 
-    <!-- A native executable: mvn package -Pnative (GraalVM or Mandrel), or with -Dquarkus.native.sources-only=true only what is given to native-image. -->
+    <!-- A native executable: ./mvnw package -Pnative (GraalVM or Mandrel), or with -Dquarkus.native.sources-only=true only what is given to native-image. -->
     <profile>
       <id>native</id>
       <properties>
@@ -658,7 +640,7 @@
       </properties>
     </profile>
 
-    <!-- Mutation testing of the packages that decide: mvn -Pmutation test-compile org.pitest:pitest-maven:mutationCoverage -->
+    <!-- Mutation testing of the packages that decide: ./mvnw -Pmutation test-compile org.pitest:pitest-maven:mutationCoverage -->
     <profile>
       <id>mutation</id>
       <build>

@@ -7,7 +7,7 @@ java_home=$1 target=$2 contents=$2/packages
 rm -rf "$contents"
 mkdir -p "$contents"
 touch "$target/package-time"
-date -r "$target/package-time" +%s > "$target/package-seconds"
+date -r "$target/package-time" +package.seconds=%s > "$target/package.properties"
 # An executable of an earlier build may be older than the sources.
 if [ -x "$target/gramme-runner" ] && [ -z "$(find src/main clients/java/src/main pom.xml -newer "$target/gramme-runner" | head -n 1)" ]; then
   cp "$target/gramme-runner" "$contents/"
@@ -25,7 +25,8 @@ fi
 
 # As Debian calls it.
 case $(uname -m) in
-  x86_64) echo amd64 ;;
-  aarch64) echo arm64 ;;
-  *) uname -m ;;
-esac > "$target/package-architecture"
+  x86_64) architecture=amd64 ;;
+  aarch64) architecture=arm64 ;;
+  *) architecture=$(uname -m) ;;
+esac
+echo "package.architecture=$architecture" >> "$target/package.properties"

@@ -3,12 +3,12 @@ package shop;
 import dev.gramme.client.Bucket;
 import dev.gramme.client.Change;
 import dev.gramme.client.ConditionFailedException;
-import dev.gramme.client.Gramme;
 import dev.gramme.client.GrammeException;
 import dev.gramme.client.OutcomeUnknownException;
 import dev.gramme.client.Range;
-import io.quarkus.runtime.Startup;
-import io.quarkus.runtime.annotations.RegisterForReflection;
+import dev.gramme.quarkus.GrammeBucket;
+import dev.gramme.quarkus.ReactiveBucket;
+import io.smallrye.mutiny.Uni;
 import jakarta.ws.rs.BadRequestException;
 import jakarta.ws.rs.ClientErrorException;
 import jakarta.ws.rs.DELETE;
@@ -28,7 +28,6 @@ import org.jboss.resteasy.reactive.RestQuery;
 import org.jboss.resteasy.reactive.server.ServerExceptionMapper;
 
 @Path("/")
-@Startup
 public class Shop {
     /** A product's name needs no escaping in a JSON Pointer. */
     private static final String PRODUCT = "{product:[a-z0-9-]+}";
@@ -36,48 +35,41 @@ public class Shop {
     private static final DateTimeFormatter TIME =
             new DateTimeFormatterBuilder().appendInstant(3).toFormatter();
 
-    @RegisterForReflection
     public record Cart(Map<String, Integer> items) {
         public Cart {
             items = items == null ? Map.of() : items; // The field goes with its last item.
         }
     }
 
-    @RegisterForReflection
     public record Stock(long left) {}
 
-    @RegisterForReflection
     public record Order(UUID id, String product, Instant placed) {}
 
-    private final Bucket<Cart> carts;
-    private final Bucket<Stock> stock;
-    private final Bucket<Order> orders;
+    @GrammeBucket("shop-carts")
+    ReactiveBucket<Cart> carts;
 
-    Shop(Gramme gramme) {
-        gramme.configure("shop-carts", Map.of("conflictPolicy", "merge"));
-        gramme.configure("shop-stock", Map.of("consistency", "strong"));
-        gramme.configure("shop-orders", Map.of("records", true));
-        carts = gramme.bucket("shop-carts", Cart.class);
-        stock = gramme.bucket("shop-stock", Stock.class);
-        orders = gramme.bucket("shop-orders", Order.class);
-    }
+    @GrammeBucket("shop-stock")
+    Bucket<Stock> stock;
+
+    @GrammeBucket("shop-orders")
+    Bucket<Order> orders;
 
     @GET
     @Path("carts/{customer}")
-    public Cart cart(String customer) {
-        return carts.get(customer).orElse(new Cart(Map.of()));
+    public Uni<Cart> cart(String customer) {
+        return carts.get(customer).map(cart -> cart.orElse(new Cart(Map.of())));
     }
 
     @POST
     @Path("carts/{customer}/" + PRODUCT)
-    public void addToCart(String customer, String product) {
-        carts.patch(customer, Change.increment("/items/" + product, 1));
+    public Uni<Void> addToCart(String customer, String product) {
+        return carts.patch(customer, Change.increment("/items/" + product, 1));
     }
 
     @DELETE
     @Path("carts/{customer}/" + PRODUCT)
-    public void removeFromCart(String customer, String product) {
-        carts.patch(customer, Change.remove("/items/" + product));
+    public Uni<Void> removeFromCart(String customer, String product) {
+        return carts.patch(customer, Change.remove("/items/" + product));
     }
 
     @GET

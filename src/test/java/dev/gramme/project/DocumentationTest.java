@@ -1,5 +1,6 @@
 package dev.gramme.project;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
@@ -14,8 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The manual names only classes, members and pages that exist. */
 class DocumentationTest {
@@ -76,6 +80,25 @@ class DocumentationTest {
         return sources.values().stream()
                 .anyMatch(source ->
                         source.contains(name) && declaration.matcher(source).find());
+    }
+
+    /** {@code ClientsIT} builds and runs these applications. */
+    @ParameterizedTest
+    @CsvSource({"docs/quarkus.md, examples/shop/src", "docs/spring-boot.md, src/test/applications/spring-boot/java"})
+    void the_examples_for_frameworks_are_quoted_from_tested_applications(Path page, Path application)
+            throws IOException {
+        String code;
+        try (Stream<Path> files = Files.walk(application)) {
+            code = files.filter(Files::isRegularFile)
+                    .map(file -> read(file).replaceAll("\\s", ""))
+                    .collect(Collectors.joining());
+        }
+        Stream<String> paragraphs = Pattern.compile("(?s)```java\n(.*?)```")
+                .matcher(read(page))
+                .results()
+                .flatMap(block -> Stream.of(block.group(1).split("\n\n")));
+
+        assertThat(paragraphs).isNotEmpty().allMatch(paragraph -> code.contains(paragraph.replaceAll("\\s", "")));
     }
 
     @Test

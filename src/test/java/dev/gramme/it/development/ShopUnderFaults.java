@@ -1,11 +1,10 @@
-package dev.gramme.it;
+package dev.gramme.it.development;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.it.harness.Members;
 import dev.gramme.it.harness.Place;
 import dev.gramme.it.harness.Program;
-import dev.gramme.it.harness.Shell;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import io.vertx.core.json.JsonArray;
@@ -27,28 +26,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.zip.ZipFile;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Installs {@code gramme-client}, builds the example shop from it outside the source tree, and runs the shop against
- * three nodes with TLS and an access key, while nodes are killed and paused.
- */
-@Tag("native-in-ci")
-class ShopIT {
+/** Runs the example shop against three nodes with TLS and an access key, while nodes are killed and paused. */
+final class ShopUnderFaults implements AutoCloseable {
     private static final int CUSTOMERS = 8;
     private static final Duration SOON = Duration.ofMinutes(2);
-    private static final Path REPOSITORY =
-            Path.of(System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository"));
 
-    /** A version of its own, so that the test neither uses nor replaces an installed client. */
-    private final String version = "0.0.0-test-" + ProcessHandle.current().pid();
-
-    private final Path installed = REPOSITORY.resolve("dev/gramme/gramme-client/" + version);
+    private final Path directory;
     private final int port = TestCluster.freePorts(1).getFirst();
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -57,19 +42,18 @@ class ShopIT {
     private final List<Future<List<String>>> customers = new ArrayList<>();
     private volatile boolean isClosing;
 
-    @TempDir
-    private Path directory;
-
-    @AfterEach
-    void cleanUp() throws Exception {
-        threads.shutdownNow();
-        http.shutdownNow();
-        Shell.run("rm", "-rf", installed.toString());
+    ShopUnderFaults(Path directory) {
+        this.directory = directory;
     }
 
-    @Test
-    void no_call_fails_and_each_change_counts_once_while_nodes_are_killed_and_paused() throws Exception {
-        Path jar = buildShop();
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        http.shutdownNow();
+    }
+
+    /** Checks that no call fails, and that each change counts once. */
+    void run(Path jar) throws Exception {
         Path certificates = directory.resolve("certificates");
         assertThat(Program.run(directory, "tls", "init", certificates.toString(), "--hosts", "localhost")
                         .status())
@@ -99,6 +83,10 @@ class ShopIT {
                 injectFaults(cluster);
                 isClosing = true;
                 assertEachChangeCountsOnce();
+                for (TestNode node : cluster.nodes()) {
+                    node.kill9();
+                }
+                assertThat(send("GET", "/q/health/ready").body()).contains("DOWN", "second", "no node is ready");
             } catch (Exception | AssertionError e) {
                 throw new AssertionError("the shop's log:\n" + Files.readString(directory.resolve("shop.log")), e);
             } finally {
@@ -107,44 +95,15 @@ class ShopIT {
         }
     }
 
-    private Path buildShop() throws Exception {
-        maven(Path.of("."), "antrun:run@client", "install:install-file@client", "-Dclient.version=" + version);
-        Map<String, String> samples =
-                Map.of("-sources", "dev/gramme/client/Gramme.java", "-javadoc", "dev/gramme/client/Gramme.html");
-        for (String kind : samples.keySet()) {
-            try (ZipFile jar = new ZipFile(installed
-                    .resolve("gramme-client-" + version + kind + ".jar")
-                    .toFile())) {
-                assertThat(jar.getEntry(samples.get(kind))).isNotNull();
-            }
-        }
-        Path shop = Files.createDirectory(directory.resolve("shop"));
-        Shell.run("cp", "-r", "examples/shop/pom.xml", "examples/shop/src", shop.toString());
-        maven(shop, "package", "-Dgramme.version=" + version);
-        return shop.resolve("target/quarkus-app/quarkus-run.jar");
-    }
-
-    private void maven(Path project, String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of("mvn", "-B", "-q", "-Dmaven.repo.local=" + REPOSITORY));
-        command.addAll(List.of(arguments));
-        Path log = directory.resolve("maven.log");
-        ProcessBuilder maven = new ProcessBuilder(command)
-                .directory(project.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile());
-        maven.environment().put("JAVA_HOME", System.getProperty("java.home"));
-        maven.environment()
-                .put("MAVEN_OPTS", System.getenv().getOrDefault("MAVEN_OPTS", "") + " -XX:TieredStopAtLevel=1");
-        assertThat(maven.start().waitFor()).as(Files.readString(log)).isZero();
-    }
-
+    /** The default client has the variables of release 0.4. A second one, which only starts, uses the TLS registry. */
     private Process startShop(Path jar, TestCluster cluster, Path ca, Path key) throws IOException {
-        ProcessBuilder shop = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "-jar",
-                        jar.toString())
+        ProcessBuilder shop = Workspace.java(
+                        jar,
+                        "-Dquarkus.tls.cluster.trust-store.pem.certs=" + ca,
+                        "-Dquarkus.gramme.clients.second.tls-configuration-name=cluster",
+                        "-Dquarkus.gramme.clients.second.urls=${gramme.client.urls}",
+                        "-Dquarkus.gramme.clients.second.key=" + TestNode.SECRET,
+                        "-Dquarkus.gramme.clients.second.buckets.second={\"records\":true}")
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("shop.log").toFile());
         shop.environment()

@@ -1,0 +1,36 @@
+package dev.gramme.quarkus.deployment;
+
+import io.quarkus.deployment.builditem.Startable;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.containers.wait.strategy.Wait;
+import org.testcontainers.utility.DockerImageName;
+
+/** A node in a container. It can't use {@code --dev}, because the container's loopback is unreachable from outside. */
+final class NodeContainer extends GenericContainer<NodeContainer> implements Startable {
+    private static final int HTTP_PORT = 8080;
+
+    NodeContainer(String image, int port, List<String> arguments) {
+        super(DockerImageName.parse(image));
+        withEnv(Map.of(
+                "GRAMME_NODE_ID", "dev", "GRAMME_REPLICAS", "1", "GRAMME_PARTITIONS", "8", "GRAMME_DYNAMODB", "true"));
+        withCommand(Stream.concat(Stream.of("server"), arguments.stream()).toArray(String[]::new));
+        withExposedPorts(HTTP_PORT);
+        if (port != 0) {
+            addFixedExposedPort(port, HTTP_PORT);
+        }
+        waitingFor(Wait.forHttp("/q/health/ready").forPort(HTTP_PORT));
+    }
+
+    @Override
+    public String getConnectionInfo() {
+        return "http://" + getHost() + ":" + getMappedPort(HTTP_PORT);
+    }
+
+    @Override
+    public void close() {
+        stop();
+    }
+}

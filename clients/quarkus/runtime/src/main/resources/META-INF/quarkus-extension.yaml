@@ -1,0 +1,6 @@
+name: Gramme
+metadata:
+  keywords: [gramme, key-value, nosql, cache]
+  categories: [data, reactive]
+  status: preview
+  config: [quarkus.gramme.]

@@ -1,0 +1,67 @@
+package dev.gramme.quarkus.runtime.cache;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import io.quarkus.cache.CompositeCacheKey;
+import io.quarkus.cache.DefaultCacheKey;
+import java.nio.charset.StandardCharsets;
+import java.time.LocalDate;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class CacheKeysTest {
+    private final CacheKeys keys = new CacheKeys("c");
+
+    record User(@JsonIgnore int id) {}
+
+    record Group(int id) {}
+
+    static final class Opaque {
+        private final Object inner;
+
+        Opaque(Object inner) {
+            this.inner = inner;
+        }
+    }
+
+    @Test
+    void different_arguments_have_different_keys_of_bounded_length() {
+        Stream<Object> arguments = Stream.of(
+                1,
+                "1",
+                "",
+                "\uD800",
+                "\uD801",
+                new DefaultCacheKey("c"),
+                new User(1),
+                new User(2),
+                new Group(1),
+                new Opaque(new User(1)),
+                new Opaque(new Group(1)),
+                new CompositeCacheKey("a, b", "c"),
+                new CompositeCacheKey("a", "b, c"),
+                new CompositeCacheKey("a", null),
+                new CompositeCacheKey("a", "null"),
+                LocalDate.of(2026, 1, 1),
+                Optional.of(2),
+                "é".repeat(2000) + 1,
+                "é".repeat(2000) + 2);
+
+        assertThat(arguments.map(keys::encode).map(StandardCharsets.UTF_8::encode))
+                .doesNotHaveDuplicates()
+                .allMatch(key -> key.remaining() <= 1024);
+    }
+
+    @Test
+    void equal_collections_have_one_key_in_any_order() {
+        TreeMap<String, Integer> map = new TreeMap<>(Map.of("a", 1, "b", 2));
+
+        assertThat(keys.encode(map)).isEqualTo(keys.encode(new LinkedHashMap<>(map.descendingMap())));
+        assertThat(keys.encode(new Opaque(map.keySet()))).isEqualTo(keys.encode(new Opaque(map.descendingKeySet())));
+    }
+}
