@@ -42,6 +42,12 @@ public final class ChangeStreams {
     /** Each holds a page and its values. Further readers wait for their turn. */
     static final int MAX_READS = 32;
 
+    /** Of the pages of histories that are being published, and again of the heads that are being read. */
+    static final int MAX_PAGE_BYTES_IN_FLIGHT = 24 << 20;
+
+    /** Of the heads that are kept for further readers. */
+    static final int MAX_CACHED_BYTES = 8 << 20;
+
     private static final int END_CHECK_MILLIS = 10_000;
 
     /** How long a request waits for earlier writes to be published; between sites, some round trips more. */
@@ -95,6 +101,9 @@ public final class ChangeStreams {
     private final Set<Shard> closing = new LinkedHashSet<>();
     private final Set<Shard> closed = new LinkedHashSet<>();
     private final Queue<Runnable> nextReads = new ArrayDeque<>();
+    private final PageMemory pagesInProgress = new PageMemory(MAX_PAGE_BYTES_IN_FLIGHT);
+    private final PageMemory headReads = new PageMemory(MAX_PAGE_BYTES_IN_FLIGHT);
+    private final PageMemory cachedHeads = new PageMemory(MAX_CACHED_BYTES);
     private int reads;
     private boolean isBeginningReads;
     private int notices;
@@ -166,7 +175,8 @@ public final class ChangeStreams {
         ChangeStream stream = streamOf(shard);
         return stream == null
                 ? null
-                : publishers.computeIfAbsent(shard, first -> new Publisher(shard, stream.isHistory(), requests));
+                : publishers.computeIfAbsent(
+                        shard, first -> new Publisher(shard, stream.isHistory(), requests, pagesInProgress.newShare()));
     }
 
     private boolean hasEnded(Shard shard) {
@@ -341,7 +351,13 @@ public final class ChangeStreams {
         } else {
             HeadWatch head = heads.computeIfAbsent(
                     shard,
-                    first -> new HeadWatch(shard, requests, () -> closeIfEnded(shard), () -> heads.remove(shard)));
+                    first -> new HeadWatch(
+                            shard,
+                            requests,
+                            headReads.newShare(),
+                            cachedHeads.newShare(),
+                            () -> closeIfEnded(shard),
+                            () -> heads.remove(shard)));
             if (head.readers() < MAX_WAITING_READERS) {
                 head.await(from, waitMillis, otherwise, () -> then.accept(head));
             } else {

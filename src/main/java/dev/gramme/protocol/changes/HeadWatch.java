@@ -30,6 +30,8 @@ final class HeadWatch {
 
     private final Shard shard;
     private final Requests requests;
+    private final PageMemory.Share readMemory;
+    private final PageMemory.Share cacheMemory;
     private final Runnable onOpen;
     private final Runnable onIdle;
 
@@ -38,6 +40,10 @@ final class HeadWatch {
 
     private List<Reader> readers = new ArrayList<>();
     private Page head = Page.NONE;
+
+    /** False if there was no memory to keep the entries of the head. */
+    private boolean hasEntries = true;
+
     private long begunReads;
     private long endedReads;
     private long readNanos;
@@ -48,9 +54,17 @@ final class HeadWatch {
      * @param onOpen runs after each read that finds the shard without its last page
      * @param onIdle runs when nobody has read for a while; no reader may wait here afterwards
      */
-    HeadWatch(Shard shard, Requests requests, Runnable onOpen, Runnable onIdle) {
+    HeadWatch(
+            Shard shard,
+            Requests requests,
+            PageMemory.Share readMemory,
+            PageMemory.Share cacheMemory,
+            Runnable onOpen,
+            Runnable onIdle) {
         this.shard = shard;
         this.requests = requests;
+        this.readMemory = readMemory;
+        this.cacheMemory = cacheMemory;
         this.onOpen = onOpen;
         this.onIdle = onIdle;
         this.readNanos = requests.nowNanos();
@@ -62,6 +76,7 @@ final class HeadWatch {
         return readers.size();
     }
 
+    /** Returns the head, possibly without its entries. */
     Page last() {
         return head;
     }
@@ -77,11 +92,25 @@ final class HeadWatch {
 
     /** Finds a page up to the last one; {@link Page#NONE} if it has expired. */
     void page(long number, Reservation memory, Consumer<ChangesOutcome> otherwise, Consumer<Page> then) {
-        if (number == head.number()) {
+        if (number != head.number()) {
+            readCopy(number, memory, otherwise, then);
+        } else if (hasEntries) {
             then.accept(head);
         } else {
-            requests.get(shard.page(number), memory, otherwise, read -> then.accept(Page.in(read)));
+            // A page is certain to have its copy only once the head has moved on.
+            requests.get(shard.head(), memory, otherwise, read -> {
+                Page present = Page.in(read);
+                if (present.number() == number) {
+                    then.accept(present);
+                } else {
+                    readCopy(number, memory, otherwise, then);
+                }
+            });
         }
+    }
+
+    private void readCopy(long number, Reservation memory, Consumer<ChangesOutcome> otherwise, Consumer<Page> then) {
+        requests.get(shard.page(number), memory, otherwise, read -> then.accept(Page.in(read)));
     }
 
     /**
@@ -109,12 +138,16 @@ final class HeadWatch {
         if (begunReads == endedReads && (!readers.isEmpty() || requests.nowNanos() - servedNanos < READ_AHEAD_NANOS)) {
             isOutdated = false;
             begunReads++;
-            requests.get(shard.head(), this::fail, read -> found(Page.in(read)));
+            readMemory.reserve(() -> requests.get(shard.head(), this::readFailed, read -> found(Page.in(read))));
         }
     }
 
     private void found(Page present) {
+        long sizeBytes = Page.sizeBytes(present.entries());
+        readMemory.resize(sizeBytes);
+        readMemory.release();
         head = present;
+        hasEntries = true;
         endedReads = begunReads;
         readNanos = requests.nowNanos();
         if (shard.publisher(requests.node.view()) instanceof NodeId publisher) {
@@ -127,6 +160,15 @@ final class HeadWatch {
             readAgain();
         }
         release();
+        if (!cacheMemory.tryHold(sizeBytes)) {
+            head = present.withoutEntries();
+            hasEntries = false;
+        }
+    }
+
+    private void readFailed(ChangesOutcome why) {
+        readMemory.release();
+        fail(why);
     }
 
     /** Ends all waits. */
@@ -160,6 +202,7 @@ final class HeadWatch {
         release();
         if (begunReads == endedReads && requests.nowNanos() - readNanos >= POLL_NANOS) {
             if (readers.isEmpty()) {
+                cacheMemory.release();
                 onIdle.run();
                 return;
             }

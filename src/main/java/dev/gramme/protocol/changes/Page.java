@@ -90,6 +90,14 @@ public record Page(long number, long wallMillis, List<Entry> entries, Link link)
         }
     }
 
+    static long sizeBytes(List<Entry> entries) {
+        return entries.stream().mapToLong(Entry::sizeBytes).sum();
+    }
+
+    Page withoutEntries() {
+        return new Page(number, wallMillis, List.of(), link);
+    }
+
     /** Returns the position of an entry of this page, or that behind the page if it has no such entry. */
     Position at(Shard shard, int index) {
         return index < entries.size() ? new Position(shard, number, index, link.stamp) : behind(shard);

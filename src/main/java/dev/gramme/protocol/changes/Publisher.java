@@ -54,6 +54,7 @@ final class Publisher {
     private final Shard shard;
     private final boolean isHistory;
     private final Requests requests;
+    private final PageMemory.Share memory;
     private final Backpressure backpressure;
     private final WaitingKeys waiting = new WaitingKeys();
     private final SortedSet<NodeId> watchers = new TreeSet<>();
@@ -89,10 +90,11 @@ final class Publisher {
     /** Whether the page in progress is the last one. */
     private boolean isClosing;
 
-    Publisher(Shard shard, boolean isHistory, Requests requests) {
+    Publisher(Shard shard, boolean isHistory, Requests requests, PageMemory.Share memory) {
         this.shard = shard;
         this.isHistory = isHistory;
         this.requests = requests;
+        this.memory = memory;
         this.backpressure = new Backpressure(shard, requests.node);
         this.reportedNanos = requests.nowNanos();
     }
@@ -144,12 +146,21 @@ final class Publisher {
         beganNanos = requests.nowNanos();
         taken = waiting.take(requests.node.view(), beganNanos);
         if (!taken.isEmpty()) {
-            begin();
+            beginWithMemory();
         } else if (waiting.size() > 0) {
             requests.after(HELD_MILLIS, this::next);
         } else if (isRunning) {
             isClosing = true;
             head = null;
+            beginWithMemory();
+        }
+    }
+
+    /** A page of keys holds no more than its notices, which have their own bound. */
+    private void beginWithMemory() {
+        if (isHistory) {
+            memory.reserve(this::begin);
+        } else {
             begin();
         }
     }
@@ -242,6 +253,10 @@ final class Publisher {
     }
 
     private void filled(Settled before, PageFill.Result page) {
+        // A page without entries may be one whose reads have failed.
+        if (!page.entries().isEmpty()) {
+            memory.resize(Page.sizeBytes(page.entries()));
+        }
         taken = page.finished();
         page.unfinished().forEach(waiting::putBack);
         page.unread().reversed().forEach(waiting::putBackFirst);
@@ -324,6 +339,7 @@ final class Publisher {
     }
 
     private void end(boolean isPublished) {
+        memory.release();
         answer(isPublished);
         if (isClosing || !isPublished) {
             isClosing = false;

@@ -26,6 +26,7 @@ import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.LocalClient;
+import dev.gramme.protocol.core.ValueChange;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.Shard;
@@ -57,6 +58,7 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
     private final Queue<BiConsumer<GetOutcome, Now>> gets = new ArrayDeque<>();
     private final List<Message> sent = new ArrayList<>();
     private final List<ChangesOutcome> answers = new ArrayList<>();
+    private Key lastRead;
     private boolean isHistory;
     private boolean reachesMajority;
     private Now now = NOW;
@@ -211,6 +213,63 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
         assertThat(answers).singleElement().extracting("next").isEqualTo(new Position(SHARD, 10, 0, 7));
     }
 
+    @Test
+    void the_publishers_of_many_shards_of_a_history_take_turns() {
+        isHistory = true;
+        allShards().forEach(shard -> streams.received(SELF, new ShardMessage.Changed(1, shard, keys(0, 1))));
+
+        failReadsInTurn();
+
+        assertThat(sent).hasSize(ChangeStream.MAX_SHARDS);
+    }
+
+    @Test
+    void heads_of_unknown_size_are_read_in_turns() {
+        allShards().forEach(this::read);
+
+        failReadsInTurn();
+
+        assertThat(answers).hasSize(ChangeStream.MAX_SHARDS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_head_that_there_was_no_memory_to_keep_is_read_again_for_the_next_reader(boolean hasMovedOn) {
+        Version large = new Version(new Dot(1, 1), 1, Content.value(Bytes.of(new byte[Page.MAX_BYTES]), ""));
+        Page.Entry change = new Page.Entry(Key.of("b", "k"), new ValueChange(new Dot(1, 2), 0, false, large, large));
+        GetOutcome first = found(new Page(1, 0, List.of(change), Page.Link.NONE).encode());
+        List<Shard> shards = allShards().subList(0, ChangeStreams.MAX_CACHED_BYTES / change.sizeBytes() + 1);
+        for (Shard shard : shards) {
+            read(shard);
+            gets.remove().accept(first, NOW);
+        }
+        read(shards.getFirst());
+        assertThat(gets).isEmpty();
+        answers.clear();
+
+        read(shards.getLast());
+        assertThat(lastRead).isEqualTo(shards.getLast().head());
+        if (hasMovedOn) {
+            endReadOfPage(2);
+            assertThat(lastRead).isEqualTo(shards.getLast().page(1));
+        }
+        gets.remove().accept(first, NOW);
+
+        assertThat(((ChangesOutcome.Found) answers.getFirst()).events()).hasSize(1);
+    }
+
+    private List<Shard> allShards() {
+        return Shard.allOf("b", buckets().get("b").stream());
+    }
+
+    private void failReadsInTurn() {
+        int atOnce = ChangeStreams.MAX_PAGE_BYTES_IN_FLIGHT / PageMemory.LARGE_PAGE_BYTES;
+        for (int left = ChangeStream.MAX_SHARDS; left > 0; left--) {
+            assertThat(gets).hasSize(Math.min(left, atOnce));
+            gets.remove().accept(new GetOutcome.Failed(Failure.UNAVAILABLE, "no majority"), NOW);
+        }
+    }
+
     private void endReadOfPage(int number) {
         endReadOfPage(number, 0, 0);
     }
@@ -255,8 +314,8 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
 
     @Override
     public Catalogue buckets() {
-        return Catalogue.EMPTY.with(
-                BucketProperties.defaults("b", 1).withStream(new ChangeStream(isHistory, 2, SHARD.stream())));
+        return Catalogue.EMPTY.with(BucketProperties.defaults("b", 1)
+                .withStream(new ChangeStream(isHistory, ChangeStream.MAX_SHARDS, SHARD.stream())));
     }
 
     @Override
@@ -277,6 +336,7 @@ class ChangeStreamsTest implements ChangeStreams.Node, LocalClient {
     @Override
     public void get(GetCommand command, BiConsumer<GetOutcome, Now> then) {
         gets.add(then);
+        lastRead = command.key();
     }
 
     @Override
