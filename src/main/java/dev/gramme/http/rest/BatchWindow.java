@@ -7,8 +7,7 @@ import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.request.Reservation;
-import dev.gramme.model.request.WriteMode;
-import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.codec.CommandCodec;
 import io.smallrye.mutiny.Uni;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -41,7 +40,7 @@ final class BatchWindow {
 
     /** The write of a document carries the state that was read, so it keeps that read's place in the window. */
     Uni<PutOutcome> put(PutCommand command, Function<Reservation, Uni<PutOutcome>> put) {
-        long carriedBytes = command.mode() instanceof WriteMode.AfterRead read ? StateCodec.sizeHint(read.state()) : 0;
+        long carriedBytes = CommandCodec.stateBytes(command);
         if (carriedBytes <= UNCOUNTED_BYTES) {
             return run(put, ofWrites, PutOutcome.NO_MEMORY);
         }

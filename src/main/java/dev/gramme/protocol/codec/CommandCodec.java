@@ -133,6 +133,14 @@ public final class CommandCodec {
         }
     }
 
+    /** Estimates the size of the state that a command carries: that of its read, or of a backup. */
+    public static int stateBytes(PutCommand command) {
+        if (command.action() instanceof Action.Restore restore) {
+            return StateCodec.sizeHint(restore.state());
+        }
+        return command.mode() instanceof WriteMode.AfterRead read ? StateCodec.sizeHint(read.state()) : 0;
+    }
+
     static PutCommand readPut(ByteReader in, int format) {
         Key key = FieldCodec.readKey(in);
         CausalContext seen = ContextCodec.readContext(in);

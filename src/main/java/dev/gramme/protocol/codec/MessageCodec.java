@@ -4,7 +4,9 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.message.IndexRequest;
@@ -254,7 +256,11 @@ public final class MessageCodec {
         return switch (message) {
             case Message.CoordinatePut m ->
                 SMALL_MESSAGE_BYTES
-                        + CommandCodec.contentOf(m.command().action()).value().size();
+                        + StateCodec.sizeHint(CommandCodec.contentOf(m.command().action()))
+                        + CommandCodec.stateBytes(m.command());
+            case Message.CoordinatePutReply m
+            when m.outcome() instanceof PutOutcome.Written written && written.shown() instanceof Content shown ->
+                SMALL_MESSAGE_BYTES + StateCodec.sizeHint(shown);
             case Message.ReplicaPut m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
             case Message.ReplicaGetReply m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
             case VoteRequest.Accept m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());

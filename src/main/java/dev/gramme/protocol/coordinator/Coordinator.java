@@ -49,6 +49,7 @@ public final class Coordinator {
                 new IncompleteReplicas(),
                 operations,
                 new SharedVersions(),
+                new BundleSizes(),
                 proposer);
         this.forwardedPuts = new ForwardedPutFilter(limits.self());
     }
@@ -96,7 +97,12 @@ public final class Coordinator {
      * for none.
      */
     public void together(Runnable start) {
-        operations.together(() -> context.latency().together(start));
+        operations.together(() -> inBundles(start));
+    }
+
+    /** Runs a step in which the puts of a batch may begin here, or go on to another node. */
+    private void inBundles(Runnable step) {
+        context.latency().together(() -> context.bundleSizes().together(step));
     }
 
     public static void put(PutRequest request, EventContext event, CoordinatorContext context) {
@@ -118,7 +124,7 @@ public final class Coordinator {
         } else {
             refusal = ForwardedPut.UNREACHABLE;
         }
-        if (refusal != null && refusal.failure().isSameEverywhere()) {
+        if (refusal != null && ForwardedPut.isFinal(refusal)) {
             request.answer(refusal, event);
         } else if (refusal != null) {
             ForwardedPut.start(request, candidates, isBestHere, refusal, event, context);
@@ -221,7 +227,7 @@ public final class Coordinator {
     /** Takes over a new view of the cluster, which may come with a new topology: see {@link #isCaughtUp}. */
     public void viewChanged(EventContext event) {
         operations.topologyChanged(event.cluster().view().topology().epoch());
-        context.latency().together(() -> {
+        inBundles(() -> {
             for (Operation operation : operations.all()) {
                 operation.viewChanged(event);
                 operations.stepped(operation);
@@ -231,7 +237,7 @@ public final class Coordinator {
 
     public void tick(EventContext event) {
         // The puts of a batch are due at the same time, and go on to the same node.
-        context.latency().together(() -> operations.wakeDue(event));
+        inBundles(() -> operations.wakeDue(event));
     }
 
     /** How many requests are in progress, with the answered ones that still wait for a replica. */

@@ -13,6 +13,7 @@ public record CoordinatorContext(
         IncompleteReplicas incompleteReplicas,
         OperationTable operations,
         SharedVersions sharedVersions,
+        BundleSizes bundleSizes,
         Proposer proposer) {
     public NodeId self() {
         return limits.self();

@@ -3,6 +3,9 @@ package dev.gramme.protocol.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.request.WriteMode;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -59,6 +62,19 @@ class RecordBundlesTest {
     void keys_without_a_sort_key_stay_apart() {
         List<Effect> effects = List.of(write(1, Key.of("b", "a")), write(2, Key.of("b", "c")));
         assertEquals(effects, bundles.bundle(effects, false));
+    }
+
+    @Test
+    void the_documents_that_forwarded_puts_have_read_count_towards_the_frame() {
+        VersionSet read =
+                put(record("a", "1"), RecordBundles.MAX_MESSAGE_BYTES * 2 / 3).state();
+        List<Effect> sends = Stream.of("1", "2")
+                .map(sort -> new PutCommand(
+                                record("a", sort), CausalContext.EMPTY, 0, Content.delete(), RequestOptions.DEFAULT)
+                        .withMode(new WriteMode.AfterRead(read, 0)))
+                .<Effect>map(command -> new Effect.Send(PEER, new Message.CoordinatePut(1, command, 0, 0)))
+                .toList();
+        assertEquals(2, bundles.bundle(sends, false).size());
     }
 
     @Test

@@ -12,6 +12,7 @@ enum CostCase {
     SIBLINGS(12, RequestCases::siblings),
     DOCUMENTS(5, RequestCases::documents),
     RECORDS(10, RequestCases::records),
+    RECORDS_WITH_SIBLINGS(10, RequestCases::recordsWithSiblings),
     LISTINGS(8, RequestCases::listings),
     LARGE_TRANSACTION(8, run -> TransactionCases.largeWrites(run, 9)),
     LARGEST_TRANSACTION(8, run -> TransactionCases.largeWrites(run, 20)),

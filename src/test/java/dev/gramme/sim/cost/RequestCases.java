@@ -10,13 +10,16 @@ import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.coordinator.BundleSizes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Plain requests at their limits. */
 final class RequestCases {
@@ -68,6 +71,23 @@ final class RequestCases {
             puts.put(client.put(run.cluster.record(bucket.bucket(), "k", "r" + i), client.value(8_000)), outcomes::add);
         }
         puts.keySet().forEach(put -> run.addVolume(HeavyClient.sizeOf(put)));
+        client.process().putTogether(puts);
+        run.await("the batch", () -> outcomes.size() == puts.size());
+    }
+
+    /** A batch of small puts to records with large siblings. Those of the accepted puts count as volume. */
+    static void recordsWithSiblings(CostSimulation run) {
+        BucketProperties bucket = HeavyClient.bucket(ConflictPolicy.SIBLINGS).withRecords();
+        HeavyClient client = new HeavyClient(run, bucket);
+        List<Key> records = IntStream.range(0, 72)
+                .mapToObj(i -> run.cluster.record(bucket.bucket(), "k", "r" + i))
+                .toList();
+        client.write(records.size(), 4, i -> client.put(records.get(i), client.value(MEGABYTE)));
+        run.measureFromHere();
+        run.addVolume(BundleSizes.MAX_BYTES);
+        SequencedMap<PutCommand, Consumer<PutOutcome>> puts = new LinkedHashMap<>();
+        List<PutOutcome> outcomes = new ArrayList<>();
+        records.forEach(record -> puts.put(client.put(record, client.value(20)), outcomes::add));
         client.process().putTogether(puts);
         run.await("the batch", () -> outcomes.size() == puts.size());
     }

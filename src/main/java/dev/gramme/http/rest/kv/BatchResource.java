@@ -312,7 +312,7 @@ public class BatchResource {
             if (group.size() == 1) {
                 return run(group.getFirst(), batchWrites);
             }
-            GatheredPuts gathered = new GatheredPuts(forWrites, group.size());
+            GatheredPuts gathered = new GatheredPuts(forWrites, group.size(), memory);
             KvWrites together = writes.through(gathered);
             return Uni.combine()
                     .all()

@@ -1,5 +1,6 @@
 package dev.gramme.http.rest.kv;
 
+import dev.gramme.http.BodyMemory;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.ListCommand;
@@ -7,7 +8,10 @@ import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Renewal;
+import dev.gramme.model.request.Reservation;
 import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.codec.CommandCodec;
+import dev.gramme.protocol.coordinator.BundleSizes;
 import dev.gramme.protocol.node.admin.Explanation;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
@@ -22,20 +26,41 @@ import java.util.stream.IntStream;
  * puts does not part it from the others.
  */
 final class GatheredPuts implements RequestCoordinator {
+    /** A batch has reserved more than this for each of its operations. */
+    private static final int UNCOUNTED_BYTES = 1 << 10;
+
     private record Held(PutCommand command, UniEmitter<? super PutOutcome> answer) {}
 
     private final RequestCoordinator coordinator;
+    private final Reservation carriedStates;
     private List<Held> held = new ArrayList<>();
     private int unfinished;
 
-    /** @param records each has one operation in flight at a time, and calls {@link #recordDone} after its last */
-    GatheredPuts(RequestCoordinator coordinator, int records) {
+    /**
+     * @param records each has one operation in flight at a time, and calls {@link #recordDone} after its last
+     * @param memory is charged for the documents that the puts have read, and carry along
+     */
+    GatheredPuts(RequestCoordinator coordinator, int records, Reservation memory) {
+        this.carriedStates = memory.part(2 * BundleSizes.MAX_BYTES);
         this.coordinator = coordinator;
         this.unfinished = records;
     }
 
     @Override
     public Uni<PutOutcome> put(PutCommand command) {
+        int carriedBytes = CommandCodec.stateBytes(command);
+        if (carriedBytes <= UNCOUNTED_BYTES) {
+            return gather(command);
+        }
+        // The state that was read, and the new one.
+        return BodyMemory.during(
+                carriedStates,
+                part -> part.take(2L * carriedBytes)
+                        ? gather(command)
+                        : Uni.createFrom().item(BundleSizes.FULL));
+    }
+
+    private Uni<PutOutcome> gather(PutCommand command) {
         // One node must coordinate all of them, whichever their contexts prefer.
         PutCommand anywhere = command.withOptions(command.options().withoutPreferred());
         return Uni.createFrom().emitter(answer -> send(hold(new Held(anywhere, answer))));

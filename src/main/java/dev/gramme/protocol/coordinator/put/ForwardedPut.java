@@ -10,6 +10,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.CommandCodec;
+import dev.gramme.protocol.coordinator.BundleSizes;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.CoordinatorLimits;
 import dev.gramme.protocol.coordinator.Operation;
@@ -236,7 +237,14 @@ public final class ForwardedPut extends Operation {
 
     private void refused(PutOutcome.Failed failed) {
         refusal = failed;
-        isRefusedEverywhere |= failed.failure().isSameEverywhere() || UnsentChanges.isBackpressure(failed);
+        isRefusedEverywhere |= isFinal(failed);
+    }
+
+    /** Whether no other candidate may be tried after this refusal. */
+    public static boolean isFinal(PutOutcome.Failed refusal) {
+        return refusal.failure().isSameEverywhere()
+                || UnsentChanges.isBackpressure(refusal)
+                || refusal.equals(BundleSizes.FULL);
     }
 
     /** {@code node} will not write the put any more: tries the next candidate, if there is time. */

@@ -6,6 +6,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.coordinator.Admission;
+import dev.gramme.protocol.coordinator.BundleSizes;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.PutRequest;
@@ -79,6 +80,10 @@ final class PutOperation extends Operation implements WriteWaiter {
         if (refusal != null) {
             return refusal;
         }
+        if (!context.bundleSizes().hasRoomFor(request.key())) {
+            event.out().count(MetricEvent.REQUEST_REFUSED_OVERLOADED);
+            return BundleSizes.FULL;
+        }
         List<NodeId> hints = new ArrayList<>(0);
         for (WriteAttempt attempt : plan.attempts()) {
             if (attempt.isHint && attempt.node.equals(self)) {
@@ -103,6 +108,7 @@ final class PutOperation extends Operation implements WriteWaiter {
         }
         event.out().await(version.token(), this);
         context.sharedVersions().written(request);
+        context.bundleSizes().written(request.write(), version.state());
         context.operations().add(this);
         for (WriteAttempt attempt : attempts) {
             if (attempt.node.equals(self)) {

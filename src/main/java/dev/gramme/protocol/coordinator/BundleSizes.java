@@ -1,0 +1,55 @@
+package dev.gramme.protocol.coordinator;
+
+import dev.gramme.model.request.ClientWrite;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.CommandCodec;
+import dev.gramme.protocol.codec.StateCodec;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Bounds the states that one event writes for the records of one key. They are all in memory at once, and even a small
+ * put may have a large state, because that includes its siblings or its whole document.
+ */
+public final class BundleSizes {
+    /** Besides the values that the client has sent, which have their own limit. */
+    public static final long MAX_BYTES = 8 << 20;
+
+    /** No other coordinator is tried, because it would store the record apart from those that were accepted. */
+    public static final PutOutcome.Failed FULL = new PutOutcome.Failed(
+            Failure.OVERLOADED,
+            "there is no memory to store this record together with the others of its key: send it again in a smaller"
+                    + " batch");
+
+    /** Used only for lookups. */
+    private final Map<Key, Long> bytesByKey = new HashMap<>();
+
+    private boolean isCounting;
+
+    /** Counts the puts that {@code start} begins. */
+    void together(Runnable start) {
+        isCounting = true;
+        start.run();
+        isCounting = false;
+        bytesByKey.clear();
+    }
+
+    public boolean hasRoomFor(Key key) {
+        return bytesByKey.isEmpty() || !key.isRecord() || bytesByKey.getOrDefault(above(key), 0L) < MAX_BYTES;
+    }
+
+    public void written(ClientWrite write, VersionSet state) {
+        if (isCounting && write instanceof PutCommand put && put.key().isRecord()) {
+            long sentBytes = StateCodec.sizeHint(CommandCodec.contentOf(put.action()));
+            bytesByKey.merge(above(put.key()), StateCodec.sizeHint(state) - sentBytes, Long::sum);
+        }
+    }
+
+    private static Key above(Key record) {
+        return new Key(record.bucket(), record.name());
+    }
+}
