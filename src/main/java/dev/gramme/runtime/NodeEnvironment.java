@@ -16,6 +16,7 @@ import dev.gramme.protocol.node.admin.SiteStatus;
 import dev.gramme.protocol.tombstone.TombstonePurge;
 import dev.gramme.runtime.loops.ControlLoop;
 import dev.gramme.runtime.loops.DataLoops;
+import dev.gramme.runtime.loops.DiskReaders;
 import dev.gramme.runtime.loops.TransactionLoop;
 import dev.gramme.runtime.metrics.NodeMetrics;
 import dev.gramme.runtime.metrics.SiteMetrics;
@@ -43,6 +44,7 @@ public final class NodeEnvironment implements AutoCloseable {
     private final BiConsumer<String, @Nullable Throwable> onStop;
     private final TopologyWriter topologyWriter;
     private final OperatorReports reports;
+    private final DiskReaders readers;
     private final SiteStatus.Tracker siteTracker = new SiteStatus.Tracker();
     private final SiteMetrics siteMetrics;
     private volatile boolean isClosed;
@@ -83,6 +85,7 @@ public final class NodeEnvironment implements AutoCloseable {
         this.view = view;
         this.accessKeys = accessKeys;
         this.topologyWriter = new TopologyWriter(storage, this::notifyControl);
+        this.readers = new DiskReaders(Runtime.getRuntime().maxMemory(), stopOnFailureOf("a read from the disk"));
         this.reports = new OperatorReports(settings.partitions(), settings.loops());
     }
 
@@ -106,6 +109,10 @@ public final class NodeEnvironment implements AutoCloseable {
 
     public TransactionLoop transactions() {
         return connections().transactions();
+    }
+
+    public DiskReaders readers() {
+        return readers;
     }
 
     public PeerBridge bridge() {
@@ -254,10 +261,11 @@ public final class NodeEnvironment implements AutoCloseable {
         return reports;
     }
 
-    /** Waits until the last topology is on the disk. */
+    /** Waits until the reads in flight have ended, and the last topology is on the disk. */
     @Override
     public void close() {
         isClosed = true;
+        readers.close();
         topologyWriter.close();
     }
 }

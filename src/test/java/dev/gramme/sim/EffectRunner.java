@@ -88,6 +88,8 @@ final class EffectRunner {
     private void runData(int loop, Effect.OfData effect) {
         switch (effect) {
             case Effect.Persist persist -> persist(loop, persist);
+            case Effect.Read read -> process.read(loop, read.read());
+            case Effect.Resume resume -> process.post(loop, new Event.Resumed(resume.id()));
             case Effect.PutDone done -> requests.answer(done);
             case Effect.GetDone done -> requests.answer(done);
             case Effect.ListDone done -> requests.answer(done);

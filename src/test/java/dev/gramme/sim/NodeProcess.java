@@ -39,6 +39,7 @@ import dev.gramme.protocol.node.admin.RestoreOutcome;
 import dev.gramme.protocol.node.background.BackgroundAdmission;
 import dev.gramme.protocol.node.background.BackgroundController;
 import dev.gramme.protocol.node.background.BackgroundPace;
+import dev.gramme.protocol.node.reads.DiskRead;
 import dev.gramme.protocol.transaction.Transactions;
 import dev.gramme.sim.changes.StreamsOfProcess;
 import dev.gramme.sim.clients.BulkDeleter;
@@ -66,6 +67,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NodeProcess {
     private static final Effect HINT_RETIRED = new Effect.Observed(MetricEvent.HINT_RETIRED, 1);
+    private static final Effect PARKED = new Effect.Observed(MetricEvent.REQUEST_WAITED_FOR_DISK, 1);
 
     /** How long an event waits in the queue of a loop. */
     static final long QUEUEING_NANOS = 5 * Timeline.MICRO;
@@ -88,6 +90,7 @@ public final class NodeProcess {
     private final boolean hasSeeds;
     private final EffectRunner effectRunner;
     private final ChangeStreams streams;
+    private final @Nullable SlowReads slowReads;
     private final @Nullable BackgroundDeletes bulkDeletes;
     private final Transactions transactions;
     /** The last topology that each data plane received. */
@@ -120,6 +123,7 @@ public final class NodeProcess {
         BackgroundAdmission withClients = runId % 2 == 0 ? new BusySpells(controller, runId) : controller;
         BackgroundAdmission background =
                 tampering.background(node.id(), cluster.admittedWork().watch(node.id(), withClients));
+        this.slowReads = cluster.scenario().hasSlowReads() ? new SlowReads(node, this, runId) : null;
         this.losses = new RecordingIncompletePartitions(node);
         IncompletePartitions incompletePartitions = tampering.incompletePartitions(node.id(), losses);
         this.effectRunner = new EffectRunner(this, node, requests, incompletePartitions, view);
@@ -128,8 +132,8 @@ public final class NodeProcess {
                     cluster.settings(node.id()),
                     loop,
                     view,
-                    tampering.store(node.id(), new SimStore(node)),
-                    tampering.trees(node.id(), new SimStore(node), cluster.partitions()),
+                    tampering.store(node.id(), new SimStore(node, slowReads)),
+                    tampering.trees(node.id(), new SimStore(node, slowReads), cluster.partitions()),
                     tampering.hints(node.id(), new SimHints(node.disk())),
                     tampering.outboxStore(new SimOutboxStore(node.disk())),
                     new RecordingDotSource(cluster, node.id(), tampering.dots(node.id(), node.dots())),
@@ -410,8 +414,13 @@ public final class NodeProcess {
         cluster.timeline().after(QUEUEING_NANOS, () -> node.run(this, () -> handle(loop, event)));
     }
 
-    private void handle(int loop, Event event) {
-        Event handled = cluster.tampering().event(node.id(), event);
+    void read(int loop, DiskRead read) {
+        Objects.requireNonNull(slowReads).start(loop, read);
+    }
+
+    private void handle(int loop, Event arrived) {
+        Event handled = cluster.tampering().event(node.id(), arrived);
+        Event event = loop == CONTROL ? arrived : planes.get(loop).unwrap(arrived);
         List<Effect> effects;
         if (loop == CONTROL) {
             effects = control.handle(handled, node.now());
@@ -419,12 +428,18 @@ public final class NodeProcess {
             if (event instanceof Event.ViewChanged changed) {
                 topologies[loop] = changed.view().topology();
             }
-            requests.recordHandling(event, topologies[loop].epoch());
+
             long actor = node.dots().actor();
             DataPlane plane = planes.get(loop);
             boolean mayWait = cluster.tampering().hidesHints() || plane.mayWaitForDisk(handled);
             effects = node.disk().quickEvents().handle(mayWait, () -> plane.handle(handled, node.now()));
+            if (!effects.contains(PARKED)) {
+                requests.recordHandling(event, topologies[loop].epoch());
+            }
             requests.recordEffects(event, effects);
+            if (slowReads != null) {
+                slowReads.eventEnded();
+            }
             if (effects.isEmpty()
                     && event instanceof Event.Received(NodeId from, Message.CoordinatePut put)
                     && Bucket.isStrong(put.key())

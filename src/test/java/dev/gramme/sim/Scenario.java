@@ -35,6 +35,7 @@ public record Scenario(
 
     record Range(int low, int high) {}
 
+    private static final String SLOW_READS = "slow reads: ";
     private static final String WITH_MORE = ", with background deletes and documents";
 
     private static final String WITH_STRONG = ", with background deletes, documents and strong keys";
@@ -183,7 +184,31 @@ public record Scenario(
             scenario = MemberScenarios.FEWER_COPIES.get(
                     (int) Long.remainderUnsigned(seed / 40, MemberScenarios.FEWER_COPIES.size()));
         }
+        if (new Randomness(seed).fork("slow reads").chance(0.5)) {
+            scenario = scenario.withSlowReads();
+        }
         return new Randomness(seed).fork("clients").chance(0.5) ? scenario.withMoreClients(WITH_INDEXES) : scenario;
+    }
+
+    private Scenario withSlowReads() {
+        return new Scenario(
+                SLOW_READS + name,
+                nodes,
+                replicas,
+                faults,
+                swarm,
+                intervalMillis,
+                faultSeconds,
+                tightLimits,
+                workloads);
+    }
+
+    /**
+     * Returns whether most keys are not in memory, so that events wait for {@link SlowReads}. Half of all seeds have
+     * them.
+     */
+    boolean hasSlowReads() {
+        return name.startsWith(SLOW_READS);
     }
 
     /**
@@ -267,6 +292,9 @@ public record Scenario(
     }
 
     public static Scenario named(String name) {
+        if (name.startsWith(SLOW_READS)) {
+            return named(name.substring(SLOW_READS.length())).withSlowReads();
+        }
         for (String which : List.of(WITH_MORE, WITH_STRONG, WITH_ALL, WITH_INDEXES)) {
             if (name.endsWith(which)) {
                 return named(name.substring(0, name.length() - which.length())).withMoreClients(which);

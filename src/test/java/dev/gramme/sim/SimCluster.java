@@ -22,6 +22,7 @@ import dev.gramme.protocol.tombstone.PurgeLimits;
 import dev.gramme.sim.checks.AcknowledgementsAreDurable;
 import dev.gramme.sim.checks.AvailabilityRule;
 import dev.gramme.sim.checks.BackgroundWorkIsAdmitted;
+import dev.gramme.sim.checks.CachedStatesAreCurrent;
 import dev.gramme.sim.checks.CatalogueKeepsChanges;
 import dev.gramme.sim.checks.IdempotencyKeysNameOneWrite;
 import dev.gramme.sim.checks.ItemUpdatesCountOnce;
@@ -89,6 +90,7 @@ public final class SimCluster {
     private final RingChangesFollowRules ringChangeRules = new RingChangesFollowRules(this);
     private final BackgroundWorkIsAdmitted admittedWork = new BackgroundWorkIsAdmitted(timeline);
     private final IdempotencyKeysNameOneWrite idempotencyKeys = new IdempotencyKeysNameOneWrite(timeline);
+    private final CachedStatesAreCurrent cachedStates = new CachedStatesAreCurrent(timeline);
     private final VotesAreDurable votes = new VotesAreDurable(this);
     private final MajoritiesAreServed strongMajorities = new MajoritiesAreServed(this);
     private final ItemUpdatesCountOnce itemUpdates = new ItemUpdatesCountOnce();
@@ -386,6 +388,10 @@ public final class SimCluster {
         return idempotencyKeys;
     }
 
+    CachedStatesAreCurrent cachedStates() {
+        return cachedStates;
+    }
+
     VotesAreDurable votes() {
         return votes;
     }
@@ -412,6 +418,7 @@ public final class SimCluster {
                 readability,
                 ringChangeRules,
                 admittedWork,
+                cachedStates,
                 rings,
                 idempotencyKeys,
                 votes,

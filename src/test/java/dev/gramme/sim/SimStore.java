@@ -15,23 +15,49 @@ import dev.gramme.testing.generators.ReferenceTrees;
 import dev.gramme.testing.generators.StatePages;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The states on a node's simulated disk, as the production node reads them. */
-public record SimStore(SimNode node) implements ReplicaStore {
+/**
+ * The states on a node's simulated disk, as the production node reads them.
+ *
+ * @param slowReads null if the loops read for themselves, which takes no time
+ */
+public record SimStore(SimNode node, @Nullable SlowReads slowReads) implements ReplicaStore {
+    public SimStore(SimNode node) {
+        this(node, null);
+    }
+
     private DiskContents visible() {
         return node.disk().visible();
     }
 
     @Override
     public boolean isInMemory(int partition, Key key) {
-        return QuickEvents.isInMemory(key);
+        return slowReads == null ? QuickEvents.isInMemory(key) : slowReads.isCached(key);
+    }
+
+    @Override
+    public boolean hasFile(int partition) {
+        return slowReads != null;
+    }
+
+    @Override
+    public int generation(int partition) {
+        return node.disk().generation(partition);
+    }
+
+    @Override
+    public @Nullable Fetched fetch(int partition, int generation, Key key, int maxBytes) {
+        return Objects.requireNonNull(slowReads).fetched(partition, generation, key, read(partition, key), maxBytes);
     }
 
     @Override
     public VersionSet read(int partition, Key key) {
-        node.disk().quickEvents().read(key);
+        if (!isInMemory(partition, key)) {
+            node.disk().quickEvents().read(key);
+        }
         return checked(partition, key, visible().state(key));
     }
 

@@ -122,6 +122,10 @@ public interface Tampering {
         return false;
     }
 
+    default boolean cachesOvertakenReads() {
+        return false;
+    }
+
     default boolean ignoresChecksums() {
         return false;
     }

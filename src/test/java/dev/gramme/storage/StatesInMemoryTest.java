@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.storage.directory.FaultyDisk;
 import java.nio.file.Path;
 import java.util.List;
@@ -89,6 +90,34 @@ class StatesInMemoryTest {
             persistNow(storage, set(other, state(2, VALUE)));
             assertThat(read(storage, other)).isEqualTo(state(2, VALUE));
             assertThat(fileReads).hasValue(0);
+        }
+    }
+
+    @Test
+    void a_fetched_state_is_cached_unless_its_partition_was_dropped_meanwhile() {
+        int present = KEYS.getFirst();
+        int absent = KEYS.getLast();
+        int partition = partition(present);
+        try (NodeStorage storage = NodeStorage.open(settings(directory))) {
+            persistNow(storage, set(present, state(1, VALUE)));
+        }
+        try (NodeStorage storage = NodeStorage.open(settings(directory))) {
+            ReplicaStore store = storage.store();
+            int generation = store.generation(partition);
+            ReplicaStore.Fetched fetched = store.fetch(partition, generation, key(present), Integer.MAX_VALUE);
+            assertThat(store.isInMemory(partition, key(present))).isFalse();
+
+            store.fetch(partition, generation, key(absent), Integer.MAX_VALUE)
+                    .keep()
+                    .run();
+            fetched.keep().run();
+            assertThat(store.isInMemory(partition, key(present))).isTrue();
+            assertThat(store.isInMemory(partition, key(absent))).isTrue();
+            assertThat(read(storage, absent)).isEqualTo(VersionSet.EMPTY);
+
+            persistNow(storage, new Mutation.DropPartition(partition));
+            fetched.keep().run();
+            assertThat(read(storage, present)).isEqualTo(VersionSet.EMPTY);
         }
     }
 }

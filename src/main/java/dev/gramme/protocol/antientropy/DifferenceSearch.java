@@ -7,8 +7,10 @@ import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.TreeReply;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,14 +90,7 @@ final class DifferenceSearch {
     }
 
     /** Handles the peer's answer. Returns false if it does not help, so that the question must be repeated. */
-    boolean replied(TreeReply reply) {
-        return switch (reply) {
-            case TreeReply.TreeHashes hashes -> compareTrees(hashes);
-            case TreeReply.LeafDigests digests -> compareLeaves(digests);
-        };
-    }
-
-    private boolean compareTrees(TreeReply.TreeHashes reply) {
+    boolean compareTrees(TreeReply.TreeHashes reply) {
         if (treeDiff.isOver()) {
             return false;
         }
@@ -118,16 +113,31 @@ final class DifferenceSearch {
                 page, event.cluster().view().topology().settled().partitions());
     }
 
-    private boolean compareLeaves(TreeReply.LeafDigests reply) {
+    /** Returns a read, for any thread, of this node's side of the first leaves that the peer has sent. */
+    Supplier<List<Message.Leaf>> ownLeaves(TreeReply.LeafDigests reply) {
+        List<Integer> wanted = leaves.stream().limit(reply.leaves().size()).toList();
+        Key afterInFirst = after;
+        return () -> {
+            List<Message.Leaf> own = new ArrayList<>();
+            int keys = 0;
+            for (int i = 0; i < wanted.size() && keys < 2 * KEYS_PER_MESSAGE; i++) {
+                own.add(merkleTrees.keys(partition, wanted.get(i), i == 0 ? afterInFirst : null, KEYS_PER_MESSAGE));
+                keys += own.getLast().entries().size();
+            }
+            return own;
+        };
+    }
+
+    /** Like {@link #compareTrees}, with the result of {@link #ownLeaves}. */
+    boolean compareLeaves(TreeReply.LeafDigests reply, List<Message.Leaf> own) {
         boolean isUseful = false;
-        for (Message.Leaf theirs : reply.leaves()) {
-            Integer leaf = leaves.peek();
+        for (int i = 0; i < own.size(); i++) {
+            Message.Leaf theirs = reply.leaves().get(i);
             boolean isNothing = theirs.entries().isEmpty() && !theirs.complete();
-            if (leaf == null || isNothing || toFetch.size() >= KEYS_PER_MESSAGE) {
+            if (isNothing || toFetch.size() >= KEYS_PER_MESSAGE) {
                 return isUseful;
             }
-            Message.Leaf ours = merkleTrees.keys(partition, leaf, after, KEYS_PER_MESSAGE);
-            LeafComparison comparison = LeafComparison.of(ours, theirs);
+            LeafComparison comparison = LeafComparison.of(own.get(i), theirs);
             compared += comparison.compared();
             comparison.differing().stream().filter(d -> isIncluded(d.key())).forEach(d -> toFetch.put(d.key(), d));
             comparison.missingThere().stream().filter(this::isIncluded).forEach(key -> repairWrites.add(key, 0));

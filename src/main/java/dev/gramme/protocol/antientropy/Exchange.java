@@ -17,6 +17,7 @@ import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.core.pending.Requester;
+import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +54,7 @@ public final class Exchange {
     private enum Step {
         READY,
         WAITING_FOR_PEER,
+        READING,
         WAITING_FOR_DISK,
         OVER
     }
@@ -181,6 +184,9 @@ public final class Exchange {
 
     private void next(EventContext event) {
         if (toFetch.isEmpty() && !repairWrites.isEmpty()) {
+            if (!repairWrites.areNextInMemory(event)) {
+                return;
+            }
             sendWrites(event);
         }
         if (step == Step.READY) {
@@ -269,8 +275,30 @@ public final class Exchange {
             end(ExchangeStatus.BUSY);
             return;
         }
+        switch (reply) {
+            case TreeReply.TreeHashes hashes -> compare(() -> search.compareTrees(hashes), event);
+            case TreeReply.LeafDigests digests -> {
+                step = Step.READING;
+                event.out()
+                        .reads()
+                        .readPage(
+                                partitionPeer.partition(),
+                                ReadLane.BACKGROUND,
+                                search.ownLeaves(digests),
+                                event,
+                                (own, at) -> compare(() -> search.compareLeaves(digests, own.get()), at),
+                                at -> compare(() -> false, at));
+            }
+        }
+    }
+
+    /** @param comparison returns false if the question must be repeated */
+    private void compare(BooleanSupplier comparison, EventContext event) {
+        if (isOver()) {
+            return;
+        }
         try {
-            stepFinished(search.replied(reply), event);
+            stepFinished(comparison.getAsBoolean(), event);
         } catch (UnreadableException e) {
             end(ExchangeStatus.BROKEN);
         }

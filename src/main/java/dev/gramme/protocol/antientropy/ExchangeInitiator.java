@@ -108,7 +108,7 @@ public final class ExchangeInitiator {
 
     public void tick(EventContext event) {
         adoptView(event.cluster().view(), event.nanos());
-        treeBuildQueue.tick(event.nanos());
+        treeBuildQueue.tick(event);
         for (Exchange exchange : active) {
             exchange.proceedIfDurable();
             proceed(exchange, event);

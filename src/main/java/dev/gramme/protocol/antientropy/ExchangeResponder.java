@@ -5,19 +5,23 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.core.BackgroundBudget;
-import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.OwnedStates;
 import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.UnreadableException;
 import dev.gramme.protocol.core.pending.DeferredRequests;
+import dev.gramme.protocol.core.reads.DiskReads;
+import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.message.TreeReply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers the exchanges that other owners begin: their questions about trees, keys and states. Remembers nothing
@@ -37,6 +41,7 @@ public final class ExchangeResponder {
     private final TreeBuildQueue treeBuildQueue;
     private final BackgroundBudget backgroundBudget;
     private final DeferredRequests<RepairRequest> deferred = new DeferredRequests<>();
+    private int readsInFlight;
 
     public ExchangeResponder(
             NodeId self,
@@ -55,7 +60,7 @@ public final class ExchangeResponder {
 
     /** Answers a request at once if background work may run now, else in one of the next {@link #tick}s. */
     public void handle(NodeId from, RepairRequest request, EventContext event) {
-        if (deferred.isEmpty() && backgroundBudget.isOpen(event.nanos())) {
+        if (deferred.isEmpty() && mayRead(event)) {
             answer(from, request, event);
         } else if (deferred.add(from, request, event.nanos())) {
             event.out().count(MetricEvent.EXCHANGE_HELD_BACK);
@@ -65,7 +70,7 @@ public final class ExchangeResponder {
     }
 
     public void tick(EventContext event) {
-        while (!deferred.isEmpty() && backgroundBudget.isOpen(event.nanos())) {
+        while (!deferred.isEmpty() && mayRead(event)) {
             DeferredRequests.Deferred<RepairRequest> next = deferred.removeFirst();
             // An abandoned request stays until its turn, so that a retry can take over its place.
             if (!next.isAbandoned(Exchange.TIMEOUT_MILLIS, event)) {
@@ -74,23 +79,68 @@ public final class ExchangeResponder {
         }
     }
 
+    private boolean mayRead(EventContext event) {
+        return readsInFlight < DiskReads.MAX_PAGES_OF_TASK && backgroundBudget.isOpen(event.nanos());
+    }
+
     private void answer(NodeId from, RepairRequest request, EventContext event) {
         ReplicaStatus status = statusFor(from, request, event.cluster().view().topology());
         if (request instanceof RepairRequest.TreeNodes nodes) {
             event.cluster().purgeFences().observe(nodes.partition(), 0, nodes.purgedFence());
         }
-        Message answer = refused(request, status);
-        if (status == ReplicaStatus.OK) {
-            try {
-                answer = read(from, request, event.cluster());
-            } catch (UnreadableException e) {
-                answer = refused(request, ReplicaStatus.STORAGE_BROKEN);
-            }
+        if (status != ReplicaStatus.OK) {
+            send(from, refused(request, status), event);
+            return;
         }
+        int partition = request.partition();
+        int partitions = event.cluster().view().topology().settled().partitions();
+        int maxBytes = backgroundBudget.sliceBytes(MAX_PAGE_BYTES);
+        PurgeFences fences = event.cluster().purgeFences();
+        long fence = fences.fence(partition);
+        Function<OwnedStates.Page, Message> withFences = page -> page.answering(request, fence, fences);
+        switch (request) {
+            case RepairRequest.TreeNodes m ->
+                send(from, answerOrRefusal(m, () -> hashes(from, m, fences.purgedFence(partition))), event);
+            case RepairRequest.LeafKeys m -> read(from, m, () -> digests(m), Function.identity(), event);
+            case RepairRequest.RepairStates m -> read(from, m, () -> states(m, maxBytes), withFences, event);
+            case RepairRequest.LeafStates m ->
+                read(from, m, () -> states(m, partitions, Math.min(maxBytes, MAX_LEAF_PAGE_BYTES)), withFences, event);
+        }
+    }
+
+    private <P> void read(
+            NodeId from, RepairRequest request, Supplier<P> read, Function<P, Message> toAnswer, EventContext event) {
+        readsInFlight++;
+        event.out()
+                .reads()
+                .readPage(
+                        request.partition(),
+                        ReadLane.BACKGROUND,
+                        read,
+                        event,
+                        (page, at) -> {
+                            readsInFlight--;
+                            send(from, answerOrRefusal(request, () -> toAnswer.apply(page.get())), at);
+                        },
+                        at -> {
+                            readsInFlight--;
+                            answer(from, request, at);
+                        });
+    }
+
+    private static Message answerOrRefusal(RepairRequest request, Supplier<Message> answer) {
+        try {
+            return answer.get();
+        } catch (UnreadableException e) {
+            return refused(request, ReplicaStatus.STORAGE_BROKEN);
+        }
+    }
+
+    private void send(NodeId to, Message answer, EventContext event) {
         int keys = answer instanceof Message.StatesPage page ? page.entries().size() : 0;
         backgroundBudget.used(
                 MessageCodec.sizeHint(answer) + (long) keys * BackgroundBudget.KEY_COST_BYTES, event.nanos());
-        event.out().send(from, answer);
+        event.out().send(to, answer);
     }
 
     private ReplicaStatus statusFor(NodeId from, RepairRequest request, Topology topology) {
@@ -111,17 +161,6 @@ public final class ExchangeResponder {
             case RepairRequest.LeafKeys m -> new TreeReply.LeafDigests(m.id(), status, List.of());
             case RepairRequest.RepairStates m -> new Message.StatesPage(m.id(), status, List.of(), false);
             case RepairRequest.LeafStates m -> new Message.StatesPage(m.id(), status, List.of(), false);
-        };
-    }
-
-    private Message read(NodeId from, RepairRequest request, ClusterState clusterState) {
-        PurgeFences purgeFences = clusterState.purgeFences();
-        return switch (request) {
-            case RepairRequest.TreeNodes m -> hashes(from, m, purgeFences.purgedFence(m.partition()));
-            case RepairRequest.LeafKeys m -> digests(m);
-            case RepairRequest.RepairStates m -> states(m, purgeFences);
-            case RepairRequest.LeafStates m ->
-                states(m, clusterState.view().topology().settled().partitions(), purgeFences);
         };
     }
 
@@ -159,26 +198,27 @@ public final class ExchangeResponder {
         return new TreeReply.LeafDigests(m.id(), ReplicaStatus.OK, leaves);
     }
 
-    private Message states(RepairRequest.RepairStates m, PurgeFences purgeFences) {
+    private OwnedStates.Page states(RepairRequest.RepairStates m, int maxBytes) {
         List<Key> keys = m.keys().subList(0, Math.min(m.keys().size(), Exchange.STATES_PER_MESSAGE));
-        OwnedStates.Page page = ownedStates.pageOf(m.partition(), keys, backgroundBudget.sliceBytes(MAX_PAGE_BYTES));
-        if (page == null) {
-            return refused(m, ReplicaStatus.STORAGE_BROKEN);
-        }
-        boolean complete = page.complete() && keys.size() == m.keys().size();
-        return new OwnedStates.Page(page.entries(), complete).answering(m, purgeFences);
+        OwnedStates.Page page = readable(m, ownedStates.pageOf(m.partition(), keys, maxBytes));
+        return new OwnedStates.Page(
+                page.entries(), page.complete() && keys.size() == m.keys().size());
     }
 
-    private Message states(RepairRequest.LeafStates m, int partitions, PurgeFences purgeFences) {
-        int maxBytes = backgroundBudget.sliceBytes(MAX_LEAF_PAGE_BYTES);
-        OwnedStates.Page page =
-                LeafScan.page(m.partition(), partitions, m.leaves(), m.after(), maxBytes, (after, until, most) -> {
-                    OwnedStates.Page read = ownedStates.page(m.partition(), after, until, most);
-                    if (read == null) {
-                        throw new UnreadableException("partition " + m.partition() + " can't be read");
-                    }
-                    return read;
-                });
-        return page.answering(m, purgeFences);
+    private OwnedStates.Page states(RepairRequest.LeafStates m, int partitions, int maxBytes) {
+        return LeafScan.page(
+                m.partition(),
+                partitions,
+                m.leaves(),
+                m.after(),
+                maxBytes,
+                (after, until, most) -> readable(m, ownedStates.page(m.partition(), after, until, most)));
+    }
+
+    private static OwnedStates.Page readable(RepairRequest request, OwnedStates.@Nullable Page page) {
+        if (page == null) {
+            throw new UnreadableException("partition " + request.partition() + " can't be read");
+        }
+        return page;
     }
 }

@@ -27,6 +27,15 @@ public interface MerkleTrees {
     void build(int partition);
 
     /**
+     * Reads what {@link #build} needs from the disk, so that it will hardly have to wait. Any thread may call this.
+     *
+     * @return whether there was anything to read
+     */
+    default boolean prefetch(int partition) {
+        return false;
+    }
+
+    /**
      * Returns the hash of the whole tree; 0 if it is empty.
      *
      * @throws IllegalStateException if the tree is not ready
@@ -58,7 +67,7 @@ public interface MerkleTrees {
     }
 
     /**
-     * Returns the keys of one leaf with the digests of their states. This needs no tree.
+     * Returns the keys of one leaf with the digests of their states. This needs no tree, and any thread may call it.
      *
      * @param leaf 0 to {@link MerkleTree#LEAVES} - 1
      * @param after the last key of the page before; null for the first page

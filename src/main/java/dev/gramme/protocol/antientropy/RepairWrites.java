@@ -10,6 +10,7 @@ import dev.gramme.protocol.core.OwnedStates;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.pending.PendingRequests;
 import dev.gramme.protocol.core.pending.Requester;
+import dev.gramme.protocol.core.reads.PolledLoad;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayDeque;
@@ -34,6 +35,7 @@ final class RepairWrites {
     private final Map<Long, Write> sent = new LinkedHashMap<>();
     private final PendingRequests.Group requests;
     private final Requester requester;
+    private final PolledLoad load = new PolledLoad();
 
     /** Whether the peer has answered any write of the last batch. */
     private boolean isAnswering;
@@ -91,6 +93,11 @@ final class RepairWrites {
         long taken = bytes;
         bytes = 0;
         return taken;
+    }
+
+    /** Loads the states for the next {@link #send}. Ask again until this returns true. */
+    boolean areNextInMemory(EventContext event) {
+        return load.poll(waiting.stream().limit(MAX_UNANSWERED).map(Write::key).toList(), event);
     }
 
     /**

@@ -1,7 +1,9 @@
 package dev.gramme.protocol.antientropy;
 
 import dev.gramme.protocol.core.BackgroundBudget;
+import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.reads.PolledPage;
 import java.util.BitSet;
 
 /**
@@ -16,6 +18,7 @@ public final class TreeBuildQueue {
     private final MerkleTrees merkleTrees;
     private final BackgroundBudget backgroundBudget;
     private final BitSet partitions = new BitSet();
+    private final PolledPage<Boolean> prefetch = new PolledPage<>();
     /** Their trees could not be built, because the data can't be read. */
     private final BitSet failed = new BitSet();
 
@@ -39,27 +42,30 @@ public final class TreeBuildQueue {
         return !partitions.isEmpty();
     }
 
-    void tick(long nowNanos) {
+    void tick(EventContext event) {
         for (int built = 0; built < EMPTY_TREES_PER_TICK; built++) {
             int partition = partitions.nextSetBit(0);
-            if (partition < 0 || !backgroundBudget.isOpen(nowNanos) || !buildSlice(partition, nowNanos)) {
+            if (partition < 0 || !backgroundBudget.isOpen(event.nanos()) || !buildSlice(partition, event)) {
                 return;
             }
         }
     }
 
     /** Builds a part of a tree. Returns whether the tree is ready and empty, so that it cost nothing. */
-    private boolean buildSlice(int partition, long nowNanos) {
+    private boolean buildSlice(int partition, EventContext event) {
         failed.clear(partition);
         try {
             if (!merkleTrees.isReady(partition)) {
+                if (prefetch.poll(partition, () -> merkleTrees.prefetch(partition), event) == null) {
+                    return false;
+                }
                 merkleTrees.build(partition);
             }
             partitions.set(partition, !merkleTrees.isReady(partition));
             if (merkleTrees.isReady(partition) && merkleTrees.root(partition) == 0) {
                 return true;
             }
-            backgroundBudget.used(SLICE_COST_BYTES, nowNanos);
+            backgroundBudget.used(SLICE_COST_BYTES, event.nanos());
             return false;
         } catch (UnreadableException e) {
             // The store has reported the damage. The exchange that needs this tree ends and says so.

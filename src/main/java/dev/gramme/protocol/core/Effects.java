@@ -6,6 +6,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
+import dev.gramme.protocol.core.reads.DiskReads;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.List;
@@ -31,6 +32,8 @@ public interface Effects {
 
     /** Has {@code waiter} told when the write with this token has ended. Several may wait for one write. */
     void await(long token, WriteWaiter waiter);
+
+    DiskReads reads();
 
     /** Counts an event. */
     void count(MetricEvent metricEvent);

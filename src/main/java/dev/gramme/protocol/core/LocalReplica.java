@@ -8,6 +8,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Port: the keys that this node holds itself, as an owner and as hints for others. */
@@ -22,8 +23,8 @@ public interface LocalReplica {
     /** The digest of a state, which is quick if {@link #read} has just returned it. */
     long digestOf(int partition, VersionSet state);
 
-    /** A page of a listing, as another node would get it. */
-    ListReply list(ListRequest request, EventContext event);
+    /** Passes a page of a listing to {@code then}, as another node would get it: at once, or in a later event. */
+    void list(ListRequest request, EventContext event, BiConsumer<ListReply, EventContext> then);
 
     /**
      * Fixes the time of a client's put, and with it the expiry. The node that the client asked does this once, so that

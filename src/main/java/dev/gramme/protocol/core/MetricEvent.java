@@ -52,6 +52,7 @@ public enum MetricEvent {
     HINT_DELIVERED,
     REQUEST_TIMED_OUT,
     REQUEST_REFUSED_OVERLOADED,
+    REQUEST_WAITED_FOR_DISK,
     REPLICA_WRITE,
     REPLICA_WRITE_CHANGED_NOTHING,
     /** Found two different versions under one dot: a fault that no checksum detects has altered one of them. */

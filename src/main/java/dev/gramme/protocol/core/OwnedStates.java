@@ -12,13 +12,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Port: the states that this node holds as an owner. A null result means that the partition's store can't be read now.
+ * Any thread may read pages.
  */
 public interface OwnedStates {
     /** @param complete whether no wanted key follows the last one */
     record Page(List<Message.KeyState> entries, boolean complete) {
-        /** Returns this page as the answer to a request, with this node's fences. */
-        public Message.StatesPage answering(Message.PartitionRequest request, PurgeFences fences) {
-            long fence = fences.fence(request.partition());
+        /**
+         * Returns this page as the answer to a request.
+         *
+         * @param fence of this node when it began to read the page
+         */
+        public Message.StatesPage answering(Message.PartitionRequest request, long fence, PurgeFences fences) {
             long purgedFence = fences.purgedFence(request.partition());
             return new Message.StatesPage(request.id(), ReplicaStatus.OK, entries, complete, fence, purgedFence);
         }
@@ -38,12 +42,17 @@ public interface OwnedStates {
     @Nullable
     VersionSet ownState(int partition, Key key);
 
+    /** Like {@link #ownState}, on any thread. */
+    default @Nullable VersionSet uncachedState(int partition, Key key) {
+        return ownState(partition, key);
+    }
+
     /** Returns the states of these keys, except unknown ones: up to {@code maxBytes}, but at least one state. */
     default @Nullable Page pageOf(int partition, List<Key> keys, int maxBytes) {
         List<Message.KeyState> entries = new ArrayList<>();
         long bytes = 0;
         for (Key key : keys) {
-            VersionSet state = ownState(partition, key);
+            VersionSet state = uncachedState(partition, key);
             if (state == null) {
                 return null;
             }

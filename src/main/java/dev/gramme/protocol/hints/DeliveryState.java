@@ -2,6 +2,7 @@ package dev.gramme.protocol.hints;
 
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.pending.PendingRequests;
+import dev.gramme.protocol.core.reads.PolledLoad;
 
 /** The state of hint delivery to one owner. */
 final class DeliveryState {
@@ -10,6 +11,7 @@ final class DeliveryState {
 
     final Backoff backoff = new Backoff(HintDelivery.FIRST_BACKOFF_MILLIS, HintDelivery.MAX_BACKOFF_MILLIS);
 
+    final PolledLoad load = new PolledLoad();
     boolean failed;
     /**
      * The partition with which the next batch begins. After a failure, that is the one behind the failed batch, so that

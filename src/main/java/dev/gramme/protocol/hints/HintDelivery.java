@@ -136,6 +136,7 @@ public final class HintDelivery {
                 owner.backoff.reset();
             } else if (!id.equals(context.self())
                     && owner.requests.isIdle()
+                    && !owner.load.isWaiting()
                     && owner.backoff.isDue(event.nanos())
                     && context.budget().isOpen(event.nanos())) {
                 deliver(id, owner, event);
@@ -160,6 +161,9 @@ public final class HintDelivery {
     private void deliver(NodeId id, DeliveryState owner, EventContext event) {
         owner.requests.cancelAll();
         List<Hints.Hint> selected = nextBatch(id, owner, event.cluster().view().topology());
+        if (!owner.load.poll(pointerKeys(selected), event)) {
+            return;
+        }
         if (selected.isEmpty()) {
             owner.backoff.pause(IDLE_MILLIS, event.nanos());
         }
@@ -209,6 +213,13 @@ public final class HintDelivery {
             owner.partition = owner.nextPartition;
             owner.backoff.pause(owner.requests.isIdle() ? IDLE_MILLIS : 0, event.nanos());
         }
+    }
+
+    private static List<Key> pointerKeys(List<Hints.Hint> hints) {
+        return hints.stream()
+                .filter(hint -> hint.state().isEmpty())
+                .map(Hints.Hint::key)
+                .toList();
     }
 
     /** Whether a hint may point to data that this node has lost and will receive again when it is rebuilt. */

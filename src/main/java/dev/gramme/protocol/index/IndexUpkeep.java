@@ -117,4 +117,13 @@ public final class IndexUpkeep implements OutboxConsumer {
     public void asked(NodeId from, IndexRequest request, EventContext event) {
         EntryResponder.answer(from, request, self, store, queue, event);
     }
+
+    /** Returns the keys that {@link #asked} reads: the entries to merge, and the values of doubted entries. */
+    public static List<Key> keysReadBy(IndexRequest request, ClusterState cluster) {
+        int partitions = cluster.view().ring().partitions();
+        return request.items().stream()
+                .filter(item -> Entries.isHidden(item.entry().bucket()))
+                .map(item -> item.state().isEmpty() ? Entries.valueOf(item.entry(), partitions) : item.entry())
+                .toList();
+    }
 }

@@ -15,6 +15,8 @@ import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.reads.PolledLoad;
+import dev.gramme.protocol.core.reads.PolledPage;
 import dev.gramme.protocol.message.IndexReply;
 import dev.gramme.protocol.outbox.DeliveryQueue;
 import dev.gramme.protocol.outbox.EntryState;
@@ -69,6 +71,15 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     /** The last name of the page in progress; null if the step ends with it. */
     private @Nullable FullName last;
 
+    private final PolledPage<KeyPage> listing = new PolledPage<>();
+    private final PolledLoad load = new PolledLoad();
+
+    /** The keys of the next page, while they are being loaded. */
+    private @Nullable List<Key> listed;
+
+    /** How many of them to load. It is low while values are so large that pages end early. */
+    private int maxLoaded = MAX_PAGE;
+
     private boolean hasPage;
     private int waiting;
     private boolean hasFailed;
@@ -95,9 +106,14 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
             endPage(event);
         }
         if (!steps.isEmpty() && backoff.isDue(event.nanos()) && budget.isOpen(event.nanos())) {
+            int maxBytes = budget.sliceBytes(MAX_PAGE_BYTES);
+            List<Key> keys = nextKeys(maxBytes, event);
+            if (keys == null) {
+                return;
+            }
             DeliveryQueue.Additions added = queue.additions();
             try {
-                long read = beginPage(budget.sliceBytes(MAX_PAGE_BYTES), added, event);
+                long read = beginPage(keys, maxBytes, added, event);
                 budget.used(read + (long) waiting * ENTRY_COST_BYTES, event.nanos());
             } finally {
                 added.persist(event.out());
@@ -120,27 +136,27 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
     }
 
     /** Returns how many bytes it has read. */
-    private long beginPage(int maxBytes, DeliveryQueue.Additions added, EventContext event) {
-        int size = Math.clamp(maxBytes / ENTRY_COST_BYTES, 1, MAX_PAGE);
+    private long beginPage(List<Key> keys, int maxBytes, DeliveryQueue.Additions added, EventContext event) {
         hasPage = true;
-        last = null;
+        maxLoaded = MAX_PAGE;
         long bytes = BackgroundBudget.KEY_COST_BYTES;
         switch (steps.element()) {
             case Values values -> {
-                for (Key key : page(values.range, Math.max(1, size / values.indexes.size()), event)) {
+                for (Key key : keys) {
                     VersionSet state = store.read(partition, key);
                     bytes += BackgroundBudget.KEY_COST_BYTES + StateCodec.sizeHint(state);
                     Entries.ofStored(key, state, values.indexes, event.cluster())
                             .forEach((entry, present) -> addUpdate(entry, present, added));
                     if (waiting >= MAX_ENTRIES || bytes >= maxBytes) {
                         last = key.fullName();
+                        maxLoaded = 2 * (keys.indexOf(key) + 1);
                         break;
                     }
                 }
             }
-            case Doubts doubts -> page(doubts.range, size, event).forEach(entry -> doubt(entry, event));
+            case Doubts doubts -> keys.forEach(entry -> doubt(entry, event));
             case Removal removal -> {
-                for (Key entry : page(removal.range, size, event)) {
+                for (Key entry : keys) {
                     if (Entries.isDropped(PassMarks.indexOf(entry), event.cluster())) {
                         addUpdate(
                                 entry,
@@ -159,12 +175,34 @@ final class Pass implements PendingUpdate.Watcher, EntryRequests.Asker {
         return bytes;
     }
 
-    private List<Key> page(KeyRange range, int size, EventContext event) {
-        KeyPage page = store.list(
-                partition,
-                done == null ? range : range.behind(done),
-                size,
-                event.now().wallMillis());
+    /** Returns the keys of the next page; null until they are listed and in memory. */
+    private @Nullable List<Key> nextKeys(int maxBytes, EventContext event) {
+        if (listed == null) {
+            int size = Math.clamp(maxBytes / ENTRY_COST_BYTES, 1, MAX_PAGE);
+            last = null;
+            listed = switch (steps.element()) {
+                case Values values -> page(values.range, Math.max(1, size / values.indexes.size()), event);
+                case Doubts doubts -> page(doubts.range, size, event);
+                case Removal removal -> page(removal.range, size, event);
+                case Mark mark -> List.of(mark.mark);
+            };
+        }
+        List<Key> keys = listed;
+        int needed = steps.element() instanceof Doubts ? 0 : maxLoaded;
+        if (keys == null || !load.poll(keys.subList(0, Math.min(needed, keys.size())), event)) {
+            return null;
+        }
+        listed = null;
+        return keys;
+    }
+
+    private @Nullable List<Key> page(KeyRange range, int size, EventContext event) {
+        KeyRange rest = done == null ? range : range.behind(done);
+        long wallMillis = event.now().wallMillis();
+        KeyPage page = listing.poll(partition, () -> store.list(partition, rest, size, wallMillis), event);
+        if (page == null) {
+            return null;
+        }
         last = page.last();
         int partitions = event.cluster().view().ring().partitions();
         return page.keys().stream()

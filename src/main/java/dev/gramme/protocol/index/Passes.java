@@ -5,6 +5,7 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.bucket.Index;
 import dev.gramme.model.bucket.Indexes;
 import dev.gramme.model.request.BucketPage;
+import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.Key;
@@ -14,6 +15,7 @@ import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.core.reads.PolledPage;
 import dev.gramme.protocol.outbox.DeliveryQueue;
 import dev.gramme.protocol.outbox.EntryState;
 import java.util.ArrayDeque;
@@ -42,6 +44,9 @@ final class Passes {
     /** A pass mostly waits for other nodes, so several take turns. */
     private static final int MAX_AT_ONCE = 4;
 
+    /** The marks and the buckets of index entries in a partition. */
+    private record Stored(KeyPage marks, List<String> hiddenBuckets) {}
+
     private final NodeId self;
     private final int loop;
     private final int loops;
@@ -50,6 +55,7 @@ final class Passes {
     private final DeliveryQueue queue;
     private final EntryRequests requests;
     private final ArrayDeque<Pass> running = new ArrayDeque<>();
+    private final PolledPage<Stored> look = new PolledPage<>();
 
     /** By partition, the buckets whose indexes an operator wants checked. */
     private final Map<Integer, Predicate<String>> repairs = new HashMap<>();
@@ -112,8 +118,7 @@ final class Passes {
             repairs.remove(next);
             next += loops;
         }
-        if (next < partitions && running.size() < MAX_AT_ONCE && budget.isOpen(event.nanos())) {
-            lookAt(next, event);
+        if (next < partitions && running.size() < MAX_AT_ONCE && budget.isOpen(event.nanos()) && lookAt(next, event)) {
             budget.used(16L * BackgroundBudget.KEY_COST_BYTES, event.nanos());
             next += loops;
         }
@@ -146,17 +151,24 @@ final class Passes {
         lookNanos = Math.min(lookNanos, event.nanosIn(LOOK_AGAIN_MILLIS));
     }
 
-    private void lookAt(int partition, EventContext event) {
+    /** Returns false while the partition is being read. */
+    private boolean lookAt(int partition, EventContext event) {
         if (!isWhole(partition, event)) {
-            return;
+            return true;
         }
         try {
+            KeyRange allMarks = marks().all(partition);
+            long wallMillis = event.now().wallMillis();
+            Stored stored = look.poll(partition, () -> stored(partition, allMarks, wallMillis), event);
+            if (stored == null) {
+                return false;
+            }
             List<Pass.Step> steps = new ArrayList<>();
             event.cluster()
                     .buckets()
                     .list(Catalogue.Kind.INDEXED)
                     .forEach(bucket -> addDue(bucket, partition, steps, event));
-            addRemovals(partition, steps, event);
+            addRemovals(stored, allMarks, steps, event);
             repairs.remove(partition);
             if (!steps.isEmpty()) {
                 running.add(new Pass(partition, steps, store, queue, requests));
@@ -164,6 +176,7 @@ final class Passes {
         } catch (UnreadableException e) {
             lookAgainSoon(event);
         }
+        return true;
     }
 
     private void addDue(BucketProperties bucket, int partition, List<Pass.Step> steps, EventContext event) {
@@ -192,25 +205,35 @@ final class Passes {
         }
     }
 
-    private void addRemovals(int partition, List<Pass.Step> steps, EventContext event) {
-        KeyRange all = marks().all(partition);
-        if (store.list(partition, all, Indexes.MAX_OF_CLUSTER, event.now().wallMillis()).keys().stream()
+    private static void addRemovals(Stored stored, KeyRange allMarks, List<Pass.Step> steps, EventContext event) {
+        if (stored.marks.keys().stream()
                 .anyMatch(mark -> Entries.isDropped(mark.name().sort().text(), event.cluster()))) {
-            steps.add(new Pass.Removal(all));
+            steps.add(new Pass.Removal(allMarks));
         }
+        for (String hidden : stored.hiddenBuckets) {
+            if (Entries.isDropped(hidden, event.cluster())) {
+                steps.add(new Pass.Removal(entriesOf(hidden)));
+            }
+        }
+    }
+
+    /** Runs on any thread. */
+    private Stored stored(int partition, KeyRange allMarks, long wallMillis) {
+        List<String> hiddenBuckets = new ArrayList<>();
         // Hidden buckets come before all others.
         for (String after = ""; after.isEmpty() || Entries.isHidden(after); ) {
             BucketPage page = store.buckets(partition, after);
             for (BucketPage.BucketSize bucket : page.buckets()) {
                 after = bucket.bucket();
-                if (Entries.isHidden(after) && Entries.isDropped(after, event.cluster())) {
-                    steps.add(new Pass.Removal(entriesOf(after)));
+                if (Entries.isHidden(after)) {
+                    hiddenBuckets.add(after);
                 }
             }
             if (page.complete()) {
-                return;
+                break;
             }
         }
+        return new Stored(store.list(partition, allMarks, Indexes.MAX_OF_CLUSTER, wallMillis), hiddenBuckets);
     }
 
     private static KeyRange entriesOf(String hidden) {

@@ -58,10 +58,11 @@ record DataMessageHandler(
             case PurgeReply reply -> purge.replied(from, reply, context);
             case Message.KeyReply reply -> replied(from, reply, context, out);
             case ListRequest request -> {
-                boolean isAdmitted = ringAccess.admits(from, context.cluster().view());
-                ListReply reply =
-                        isAdmitted ? replica.list(request, context) : request.refusal(ReplicaStatus.NOT_OWNER);
-                out.send(from, reply);
+                if (ringAccess.admits(from, context.cluster().view())) {
+                    replica.list(request, context, (reply, at) -> at.out().send(from, reply));
+                } else {
+                    out.send(from, request.refusal(ReplicaStatus.NOT_OWNER));
+                }
             }
             case RepairRequest request -> exchanges.responder().handle(from, request, context);
             case Message.TransferRequest request -> handoffs.transferSource().handle(from, request, context);

@@ -21,6 +21,7 @@ import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.WriteWaiters;
 import dev.gramme.protocol.core.pending.PendingRequests;
+import dev.gramme.protocol.core.reads.DiskReads;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.index.IndexUpkeep;
 import dev.gramme.protocol.message.Message;
@@ -30,6 +31,9 @@ import dev.gramme.protocol.node.admin.ExplainOperation;
 import dev.gramme.protocol.node.admin.RestoreOperation;
 import dev.gramme.protocol.node.background.BackgroundAdmission;
 import dev.gramme.protocol.node.background.ForegroundLatency;
+import dev.gramme.protocol.node.reads.KeyLoads;
+import dev.gramme.protocol.node.reads.ParkedEvents;
+import dev.gramme.protocol.node.reads.PlaneReads;
 import dev.gramme.protocol.outbox.Outbox;
 import dev.gramme.protocol.outbox.OutboxStore;
 import dev.gramme.protocol.replica.DotSource;
@@ -79,6 +83,9 @@ public final class DataPlane {
     private final DataMessageHandler messages;
     private final WriteWaiters writeWaiters = new WriteWaiters();
     private final DiskWaits diskWaits;
+    private final KeyLoads loads;
+    private final ParkedEvents parked;
+    private final DiskReads reads;
     private final RecordBundles bundles = new RecordBundles();
     private final PendingRequests requests = new PendingRequests();
     private final Tasks tasks;
@@ -104,6 +111,9 @@ public final class DataPlane {
         this.loop = loop;
         this.dots = dots;
         this.incompletePartitions = incompletePartitions;
+        this.loads = new KeyLoads(settings, loop, store);
+        this.parked = new ParkedEvents(loads, staleRequestGuard, settings.loops());
+        this.reads = new PlaneReads(store, incompletePartitions, parked, this::effects);
         this.expiries = new Expiries(settings.self());
         this.notices = new Notices(
                 expiries,
@@ -196,6 +206,7 @@ public final class DataPlane {
     private Tasks tasksInOrder() {
         return new Tasks()
                 .add(requests::tick, requests::isBusy)
+                .add(parked::tick, parked::isBusy)
                 .add(outbox::tick, outbox::isScanning)
                 .add(context -> sweep.tick(context, this::reportOverdue))
                 .add(notices::tick, notices::isBusy)
@@ -219,7 +230,9 @@ public final class DataPlane {
 
     private void readExpiredValues(EventContext context) {
         expiries.tick(
-                context.now().wallMillis(), (get, ended) -> coordinator.get(outcome -> ended.run(), get, context));
+                context.now().wallMillis(),
+                (get, ended) -> reads.load(
+                        List.of(get.key()), context, at -> coordinator.get(outcome -> ended.run(), get, at)));
     }
 
     private boolean isKeptForHistory(Key key, VersionSet state) {
@@ -233,7 +246,12 @@ public final class DataPlane {
 
     /** Whether {@link #handle} may wait for the disk with this event. If not, an event loop may call it. */
     public boolean mayWaitForDisk(Event event) {
-        return diskWaits.arePossible(event, clusterState);
+        return diskWaits.arePossible(unwrap(event), clusterState) && !parked.holdsBackRequest(event, clusterState);
+    }
+
+    /** Returns the parked event that {@code event} resumes; {@code event} itself if there is none. */
+    public Event unwrap(Event event) {
+        return parked.unwrap(event);
     }
 
     /** The number of the plane that handles {@code partition}. */
@@ -258,11 +276,18 @@ public final class DataPlane {
     }
 
     /** Handles one event. The caller carries out the effects in order before the next event. */
-    public List<Effect> handle(Event event, Now now) {
+    public List<Effect> handle(Event arrived, Now now) {
+        Event event = unwrap(arrived);
+        foreground.eventBegins(arrived, nextTick.dueNanos(now.nanos()), now.nanos());
         PlaneEffects out = eventBegins(event, now);
         EventContext context = new EventContext(clusterState, now, out);
         boolean isBundle = isBundle(event);
-        handle(event, context, out);
+        boolean isDue = arrived instanceof Event.Resumed resumed
+                ? parked.resume(resumed.id(), context)
+                : parked.admits(event, context, out);
+        if (isDue) {
+            handle(event, context, out);
+        }
         return eventEnds(event, isBundle, context, out);
     }
 
@@ -291,6 +316,9 @@ public final class DataPlane {
                     ReplicaStatus why = failed.full() ? ReplicaStatus.STORAGE_FULL : ReplicaStatus.STORAGE_BROKEN;
                     writeEnded(failed.token(), why, context);
                 }
+                case Event.ReadEnded ended -> ended.read().ended(context, out);
+                case Event.Loaded loaded -> loaded.then().accept(context);
+                case Event.Resumed resumed -> throw new IllegalStateException("no event is parked for " + resumed);
                 case Event.ViewChanged changed -> viewChanged(context);
                 case Event.BucketsChanged changed -> clusterChanged();
                 case Event.RepairNow repair -> {
@@ -308,12 +336,11 @@ public final class DataPlane {
         PlaneEffects out = effects;
         if (out == null) {
             RequestIds ids = new RequestIds(loop, dots.actor(), dots.hintActor(), now);
-            out = new PlaneEffects(loop, ids, writeWaiters);
+            out = new PlaneEffects(loop, ids, writeWaiters, reads);
             effects = out;
         }
         staleRequestGuard.beginEvent(now.nanos());
         replica.eventBegins();
-        foreground.eventBegins(event, nextTick.dueNanos(now.nanos()), now.nanos());
         clusterState = after(event, clusterState);
         notices.eventBegins(bringsPartition(event));
         return out;
@@ -337,6 +364,7 @@ public final class DataPlane {
         for (int i = 0; i < done.size(); i++) {
             if (done.get(i) instanceof Effect.Persist(long token, List<Mutation> record)) {
                 purge.written(record, context);
+                loads.written(record);
                 done.set(i, new Effect.Persist(token, outbox.extend(token, record, context)));
             }
         }

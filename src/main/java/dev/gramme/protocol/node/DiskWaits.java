@@ -32,6 +32,7 @@ record DiskWaits(
             case Event.Get get -> isNeededFor(get.command().key(), clusterState);
             case Event.Put put -> isNeededFor(put.command().key(), clusterState);
             case Event.Received received -> arePossible(received.message(), clusterState);
+            case Event.ReadEnded ended -> ended.read().mayWaitAtEnd();
             case Event.Persisted persisted ->
                 bundles.isJoined(persisted.token()) || writeWaiters.mayWaitForDisk(persisted.token());
             default -> true;

@@ -21,6 +21,7 @@ import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.node.admin.Explanation;
 import dev.gramme.protocol.node.admin.KeyComparison;
 import dev.gramme.protocol.node.admin.RestoreOutcome;
+import dev.gramme.protocol.node.reads.DiskRead;
 import dev.gramme.protocol.node.transition.PersistedTopology;
 import java.util.List;
 import java.util.SortedMap;
@@ -49,6 +50,12 @@ public sealed interface Effect {
      * answers.
      */
     record Persist(long token, List<Mutation> mutations) implements OfData {}
+
+    /** Run this read on another thread. {@link Event.ReadEnded} answers. */
+    record Read(DiskRead read) implements OfData {}
+
+    /** A parked event can be handled now: add an {@link Event.Resumed} to the end of this loop's queue. */
+    record Resume(long id) implements OfData {}
 
     record PutDone(long request, PutOutcome outcome) implements OfData {}
 

@@ -8,19 +8,23 @@ import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.Renewal;
+import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
+import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.admin.BackupRequest;
 import dev.gramme.protocol.node.admin.ClusterCommand;
 import dev.gramme.protocol.node.admin.RestoreOptions;
+import dev.gramme.protocol.node.reads.DiskRead;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Something that happens to a node, and that a plane must handle. */
@@ -89,6 +93,15 @@ public sealed interface Event {
      *     node is stopping
      */
     record PersistFailed(long token, boolean full) implements ForData {}
+
+    /** The read of an {@link Effect.Read} has run. */
+    record ReadEnded(DiskRead read) implements ForData {}
+
+    /** Answers {@link Effect.Resume}. */
+    record Resumed(long id) implements ForData {}
+
+    /** The keys are in memory that a part of the plane has asked for. Only the plane itself creates this event. */
+    record Loaded(Consumer<EventContext> then) implements ForData {}
 
     /** The control plane published a new view. */
     record ViewChanged(ClusterView view) implements ForData {}
@@ -186,5 +199,16 @@ public sealed interface Event {
         public Tick() {
             this(0);
         }
+    }
+
+    /** Returns how long a client waits for the answer; the longest timeout if the event names none. */
+    static int timeoutMillis(Event event) {
+        return switch (event) {
+            case Get get -> get.command().options().timeoutMillis();
+            case Put put -> put.command().options().timeoutMillis();
+            case PutTogether batch -> timeoutMillis(batch.puts().getFirst());
+            case Renew renew -> renew.renewal().options().timeoutMillis();
+            default -> RequestOptions.MAX_TIMEOUT_MILLIS;
+        };
     }
 }

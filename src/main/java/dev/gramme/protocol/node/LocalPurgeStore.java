@@ -8,8 +8,11 @@ import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.coordinator.Coordinator;
+import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.reads.DiskReads;
+import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.replica.DotSource;
@@ -21,6 +24,8 @@ import dev.gramme.protocol.tombstone.PurgeStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,10 +89,33 @@ record LocalPurgeStore(
     }
 
     @Override
-    public @Nullable Page purgeableKeys(
-            int partition, @Nullable Key after, int maxBytes, long wallMillis, long ageMillis) {
+    public void purgeableKeys(
+            int partition,
+            @Nullable Key after,
+            int maxBytes,
+            long ageMillis,
+            EventContext event,
+            Consumer<@Nullable Page> then) {
+        long wallMillis = event.now().wallMillis();
+        DiskReads reads = event.out().reads();
+        reads.readPage(
+                partition,
+                ReadLane.BACKGROUND,
+                () -> store.scan(partition, after, null, maxBytes, MIN_ENTRY_BYTES),
+                event,
+                (scanned, at) -> {
+                    Page page = purgeable(scanned, wallMillis, ageMillis);
+                    List<Key> keys = page == null
+                            ? List.of()
+                            : page.keys().stream().map(KeyDigest::key).toList();
+                    reads.load(keys, at, loaded -> then.accept(page));
+                },
+                at -> purgeableKeys(partition, after, maxBytes, ageMillis, at, then));
+    }
+
+    private @Nullable Page purgeable(Supplier<ReplicaStore.Page> scanned, long wallMillis, long ageMillis) {
         try {
-            ReplicaStore.Page page = store.scan(partition, after, null, maxBytes, MIN_ENTRY_BYTES);
+            ReplicaStore.Page page = scanned.get();
             boolean isLast = page.complete() || page.entries().isEmpty();
             Key last = isLast ? null : page.entries().getLast().key();
             return purgeable(page.entries(), last, wallMillis, ageMillis);

@@ -45,6 +45,15 @@ record LocalStores(
     }
 
     @Override
+    public @Nullable VersionSet uncachedState(int partition, Key key) {
+        try {
+            return store.readUncached(partition, key);
+        } catch (StoreBrokenException e) {
+            return null;
+        }
+    }
+
+    @Override
     public boolean holds(int partition) {
         return store.holds(partition);
     }

@@ -14,6 +14,7 @@ import dev.gramme.protocol.core.PurgeReport;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.core.WriteWaiters;
+import dev.gramme.protocol.core.reads.DiskReads;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
@@ -27,12 +28,14 @@ public final class PlaneEffects implements Effects {
             .toArray(Effect.Observed[]::new);
 
     private final WriteWaiters waiters;
+    private final DiskReads reads;
     private final int loop;
     private final RequestIds ids;
     private long lastToken;
     private List<Effect> effects = new ArrayList<>();
 
-    PlaneEffects(int loop, RequestIds ids, WriteWaiters waiters) {
+    PlaneEffects(int loop, RequestIds ids, WriteWaiters waiters, DiskReads reads) {
+        this.reads = reads;
         this.waiters = waiters;
         this.loop = loop;
         this.ids = ids;
@@ -67,6 +70,11 @@ public final class PlaneEffects implements Effects {
     @Override
     public void await(long token, WriteWaiter waiter) {
         waiters.add(token, waiter);
+    }
+
+    @Override
+    public DiskReads reads() {
+        return reads;
     }
 
     @Override

@@ -20,12 +20,12 @@ import dev.gramme.protocol.core.MetricEvent;
  * machine, whose monotonic clock stands still. The time of day would tell, but a clock that is set right must not make
  * the node refuse puts.
  */
-final class StaleRequestGuard {
+public final class StaleRequestGuard {
     /**
      * The shortest pause that counts. Longer than the time between two ticks, and shorter than a node waits for a
      * coordinator before it asks another.
      */
-    static final long PAUSE_NANOS = 1_000_000_000;
+    public static final long PAUSE_NANOS = 1_000_000_000;
     /** How long puts are refused after a pause. Longer than it takes to read what waited in the sockets. */
     static final long RECOVERY_NANOS = 500_000_000;
 
@@ -37,6 +37,13 @@ final class StaleRequestGuard {
 
     private static final long LONG_RECOVERY_NANOS = 3_000_000_000L;
 
+    public enum Refused {
+        NOTHING,
+        STRONG_WRITES,
+        ALL_WRITES
+    }
+
+    private Refused refused = Refused.NOTHING;
     private boolean started;
     private long lastNanos;
     private long recoveredNanos;
@@ -55,13 +62,30 @@ final class StaleRequestGuard {
             }
         }
         lastNanos = nowNanos;
+        if (nowNanos - recoveredNanos < 0) {
+            refused = Refused.ALL_WRITES;
+        } else {
+            refused = nowNanos - strongRecoveredNanos < 0 ? Refused.STRONG_WRITES : Refused.NOTHING;
+        }
+    }
+
+    /** The writes that the current event must refuse. */
+    public Refused refused() {
+        return refused;
+    }
+
+    /** Applies to the current event, which has been parked and is no younger for it. */
+    public void alsoRefuse(Refused more) {
+        if (more.compareTo(refused) > 0) {
+            refused = more;
+        }
     }
 
     boolean refuses(ClientWrite write) {
         boolean isStrong = write instanceof PutCommand put
                 && put.mode() instanceof Terms
                 && !(put.action() instanceof Action.Read);
-        return lastNanos - recoveredNanos < 0 || (isStrong && lastNanos - strongRecoveredNanos < 0);
+        return refused == Refused.ALL_WRITES || (isStrong && refused == Refused.STRONG_WRITES);
     }
 
     /** Returns whether to handle the event. Clients' writes get a refusal instead for a moment after a pause. */

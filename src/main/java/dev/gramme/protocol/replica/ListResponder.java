@@ -7,10 +7,15 @@ import dev.gramme.model.version.Now;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.Effects;
+import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
 import dev.gramme.protocol.message.ReplicaStatus;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Answers requests for pages of listings, and for the last dots, of other nodes and of this one. Hints for others are
@@ -30,29 +35,62 @@ final class ListResponder {
         this.incompletePartitions = incompletePartitions;
     }
 
-    ListReply answer(ListRequest request, ClusterState clusterState, Now now) {
+    void answer(ListRequest request, EventContext event, BiConsumer<ListReply, EventContext> then) {
         int partition = request.partition();
-        if (!mayAnswer(request, clusterState)) {
-            return request.refusal(ReplicaStatus.NOT_OWNER);
+        if (!mayAnswer(request, event.cluster())) {
+            then.accept(request.refusal(ReplicaStatus.NOT_OWNER), event);
+            return;
         }
+        switch (request) {
+            case ListRequest.Keys keys -> {
+                long wallMillis = event.now().wallMillis();
+                long fence = keys.range().hasRecords()
+                        ? event.cluster().purgeFences().fence(partition)
+                        : 0;
+                read(
+                        request,
+                        () -> store.list(partition, keys.range(), keys.maxKeys(), keys.withStates(), wallMillis),
+                        page -> new ListReply.Keys(keys.id(), status(partition), page, fence),
+                        event,
+                        then);
+            }
+            case ListRequest.Buckets buckets ->
+                read(
+                        request,
+                        () -> store.buckets(partition, buckets.after()),
+                        page -> new ListReply.Buckets(buckets.id(), status(partition), page),
+                        event,
+                        then);
+            case ListRequest.Dots last ->
+                then.accept(replyOrRefusal(request, () -> knownDots(last, event.now())), event);
+        }
+    }
+
+    private <P> void read(
+            ListRequest request,
+            Supplier<P> read,
+            Function<P, ListReply> toReply,
+            EventContext event,
+            BiConsumer<ListReply, EventContext> then) {
+        event.out()
+                .reads()
+                .readPage(
+                        request.partition(),
+                        ReadLane.LARGE,
+                        read,
+                        event,
+                        (page, at) -> then.accept(replyOrRefusal(request, () -> toReply.apply(page.get())), at),
+                        at -> answer(request, at, then));
+    }
+
+    private ListReply knownDots(ListRequest.Dots request, Now now) {
+        CausalContext known = formerMembers.lastDots(now.nanos()).join(lastDots());
+        return new ListReply.Dots(request.id(), ReplicaStatus.OK, known);
+    }
+
+    private static ListReply replyOrRefusal(ListRequest request, Supplier<ListReply> reply) {
         try {
-            return switch (request) {
-                case ListRequest.Keys keys -> {
-                    var page = store.list(partition, keys.range(), keys.maxKeys(), keys.withStates(), now.wallMillis());
-                    long fence = keys.range().hasRecords()
-                            ? clusterState.purgeFences().fence(partition)
-                            : 0;
-                    yield new ListReply.Keys(keys.id(), status(partition), page, fence);
-                }
-                case ListRequest.Buckets buckets -> {
-                    var page = store.buckets(partition, buckets.after());
-                    yield new ListReply.Buckets(buckets.id(), status(partition), page);
-                }
-                case ListRequest.Dots last -> {
-                    CausalContext known = formerMembers.lastDots(now.nanos()).join(lastDots());
-                    yield new ListReply.Dots(last.id(), ReplicaStatus.OK, known);
-                }
-            };
+            return reply.get();
         } catch (IndexNotReadyException notYet) {
             return request.refusal(ReplicaStatus.OVERLOADED);
         } catch (StoreBrokenException broken) {

@@ -24,6 +24,7 @@ import dev.gramme.protocol.core.WriteResult;
 import dev.gramme.protocol.message.ListReply;
 import dev.gramme.protocol.message.ListRequest;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -220,8 +221,8 @@ public final class Replica implements LocalReplica {
     }
 
     @Override
-    public ListReply list(ListRequest request, EventContext event) {
-        return listResponder.answer(request, event.cluster(), event.now());
+    public void list(ListRequest request, EventContext event, BiConsumer<ListReply, EventContext> then) {
+        listResponder.answer(request, event, then);
     }
 
     /**

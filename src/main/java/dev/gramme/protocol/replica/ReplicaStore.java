@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Port: the states that this node holds as an owner. Only the loop that owns the partition calls it. Calls may wait for
- * the disk.
+ * Port: the states that this node holds as an owner. Calls may wait for the disk. Only the loop that owns the
+ * partition calls it, but any thread may call {@link #readUncached}, {@link #fetch} and the methods that return pages.
  *
  * <p>Contract: a {@link dev.gramme.protocol.core.Mutation} in an effect is visible to reads once the effect is carried
  * out, which is before the loop's next event. It is durable when {@code Persisted} says so.
@@ -36,6 +36,43 @@ public interface ReplicaStore {
      */
     default boolean isInMemory(int partition, Key key) {
         return false;
+    }
+
+    /** Like {@link #read}, but neither uses nor fills the loop's cache. */
+    default VersionSet readUncached(int partition, Key key) {
+        return read(partition, key);
+    }
+
+    /**
+     * Whether some of the partition may be on the disk alone. If not, its loop reads it without the help of other
+     * threads.
+     */
+    default boolean hasFile(int partition) {
+        return false;
+    }
+
+    /** A number that changes when the partition is dropped or loses data, and when a drop is undone. */
+    default int generation(int partition) {
+        return 0;
+    }
+
+    /**
+     * A state that another thread has read for the loop.
+     *
+     * @param keep puts it into the cache. The loop runs this, unless it has changed the key since it asked for the
+     *     state
+     */
+    record Fetched(int sizeBytes, Runnable keep) {}
+
+    /**
+     * Reads a key's state for the cache.
+     *
+     * @param generation of the partition when the loop asked; the state is not kept in a later one
+     * @return null if the state is larger than {@code maxBytes}
+     * @throws StoreBrokenException as {@link #read}
+     */
+    default @Nullable Fetched fetch(int partition, int generation, Key key, int maxBytes) {
+        return new Fetched(0, () -> {});
     }
 
     /**

@@ -37,6 +37,13 @@ final class PurgePass {
     private long nextScanNanos;
     private boolean started;
 
+    private boolean isReading;
+
+    /** The page that has been read, until a tick hands it to its round. */
+    private @Nullable Scanned scanned;
+
+    private record Scanned(PartitionPurge purge, int maxBytes, PurgeStore.@Nullable Page page) {}
+
     PurgePass(int loop, int loops, PurgeLimits limits, PurgeStore purgeStore, BackgroundBudget backgroundBudget) {
         this.loop = loop;
         this.loops = loops;
@@ -90,6 +97,9 @@ final class PurgePass {
             return false;
         }
         Ring settled = event.cluster().view().topology().settled();
+        if (isReading) {
+            return takePage(rounds, settled, event);
+        }
         PartitionPurge next = next(rounds, settled);
         if (next == null) {
             if (partition >= settled.partitions() && rounds.areAllRead()) {
@@ -102,9 +112,16 @@ final class PurgePass {
         if (!backgroundBudget.isOpen(event.nanos())) {
             return false;
         }
-        rounds.add(read(next, event), next, event);
-        nextScanNanos = isFindingKeys() ? event.nanos() : event.nanosIn(limits.pageGapMillis());
-        return true;
+        int maxBytes = backgroundBudget.sliceBytes(PAGE_BYTES);
+        isReading = true;
+        purgeStore.purgeableKeys(
+                next.partition,
+                next.lastKey(),
+                maxBytes,
+                limits.ageMillis(),
+                event,
+                page -> scanned = new Scanned(next, maxBytes, page));
+        return takePage(rounds, settled, event);
     }
 
     /** The partition to read from: one that waits for no round, or else a new one. Null if there is none now. */
@@ -121,14 +138,23 @@ final class PurgePass {
         return next;
     }
 
-    private PurgeStore.@Nullable Page read(PartitionPurge from, EventContext event) {
-        int pageBytes = backgroundBudget.sliceBytes(PAGE_BYTES);
-        PurgeStore.Page page = purgeStore.purgeableKeys(
-                from.partition, from.lastKey(), pageBytes, event.now().wallMillis(), limits.ageMillis());
-        backgroundBudget.used(page == null || page.last() == null ? LAST_PAGE_BYTES : pageBytes, event.nanos());
+    /** Returns false while the page is being read. */
+    private boolean takePage(PurgeRounds rounds, Ring settled, EventContext event) {
+        Scanned taken = scanned;
+        if (taken == null) {
+            return false;
+        }
+        scanned = null;
+        isReading = false;
+        PurgeStore.Page page = taken.page;
+        backgroundBudget.used(page == null || page.last() == null ? LAST_PAGE_BYTES : taken.maxBytes, event.nanos());
         if (page != null) {
             pagesWithoutKeys = page.keys().isEmpty() ? Math.min(QUIET_PAGES, pagesWithoutKeys + 1) : 0;
         }
-        return page;
+        if (rounds.awaitsPage(taken.purge, settled)) {
+            rounds.add(page, taken.purge, event);
+        }
+        nextScanNanos = isFindingKeys() ? event.nanos() : event.nanosIn(limits.pageGapMillis());
+        return true;
     }
 }

@@ -126,6 +126,11 @@ final class PurgeRounds {
         return begun.stream().filter(each -> each.round() == null).findFirst().orElse(null);
     }
 
+    /** Whether the partition is still being purged, now that its page has been read. */
+    boolean awaitsPage(PartitionPurge purge, Ring settled) {
+        return begun.contains(purge) && leads(purge.partition, settled);
+    }
+
     /** Adds a page of keys, and starts a round once there are enough keys or the partition ends. */
     void add(PurgeStore.@Nullable Page page, PartitionPurge purge, EventContext event) {
         if (purge.add(page)) {

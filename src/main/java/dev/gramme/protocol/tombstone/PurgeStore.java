@@ -1,9 +1,11 @@
 package dev.gramme.protocol.tombstone;
 
 import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Port: what purges need from this node's stores, hints and requests, for the partitions of one loop. */
@@ -56,16 +58,22 @@ public interface PurgeStore {
     boolean isWritable();
 
     /**
-     * Reads a page of the partition in key order, and returns the keys that may be purged: those of which all versions
+     * Reads a page of the partition in key order, and finds the keys that may be purged: those of which all versions
      * were deleted, or have expired, long enough ago.
      *
      * @param after null for the first page
      * @param maxBytes about how many bytes of states to read
-     * @param wallMillis the caller's wall-clock time; a delete must be at least {@code ageMillis} older
-     * @return null if the partition's store can't be read now
+     * @param ageMillis how old a delete must be
+     * @param then gets the page when its keys are in memory, at once or in a later event; null if the partition's store
+     *     can't be read now
      */
-    @Nullable
-    Page purgeableKeys(int partition, @Nullable Key after, int maxBytes, long wallMillis, long ageMillis);
+    void purgeableKeys(
+            int partition,
+            @Nullable Key after,
+            int maxBytes,
+            long ageMillis,
+            EventContext event,
+            Consumer<@Nullable Page> then);
 
     /**
      * Those of {@code keys} that may be purged, as a last page.

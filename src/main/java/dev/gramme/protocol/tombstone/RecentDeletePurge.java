@@ -4,6 +4,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.reads.PolledLoad;
 import java.util.List;
 
 /** Starts rounds for the deletes that this loop has seen, without reading other data. Not thread-safe. */
@@ -19,6 +20,12 @@ final class RecentDeletePurge {
     private final BackgroundBudget budget;
     private final RecentDeletes deletes = new RecentDeletes();
     private boolean isWaiting;
+    private final PolledLoad load = new PolledLoad();
+
+    /** The keys of the next round, while they are being loaded. */
+    private List<Key> keys = List.of();
+
+    private int partitionOfKeys;
 
     RecentDeletePurge(PurgeRounds rounds, PurgeLimits limits, PurgeStore purgeStore, BackgroundBudget budget) {
         this.rounds = rounds;
@@ -45,6 +52,9 @@ final class RecentDeletePurge {
         ClusterView view = event.cluster().view();
         long before = event.now().wallMillis() - limits.ageMillis();
         isWaiting = false;
+        if (!keys.isEmpty() && !startRoundIfLoaded(event)) {
+            return;
+        }
         for (int i = 0; i < ROUNDS_PER_TICK && !isPaused; i++) {
             int next = deletes.next(before - limits.passGapMillis() / 2, which -> !rounds.isBegun(which));
             isWaiting = next >= 0 && rounds.canLead(view);
@@ -52,13 +62,29 @@ final class RecentDeletePurge {
             if (!isWaiting || rounds.size() >= PurgeRounds.MAX_ROUNDS - 1 || !budget.isOpen(event.nanos())) {
                 return;
             }
-            List<Key> keys = deletes.take(next, before, PurgeRound.KEYS_PER_ROUND);
+            partitionOfKeys = next;
+            keys = deletes.take(next, before, PurgeRound.KEYS_PER_ROUND);
             budget.used((long) keys.size() * KEY_COST_BYTES, event.nanos());
-            PartitionPurge purge = rounds.leads(next, view.topology().settled()) ? rounds.begin(next) : null;
-            if (purge != null) {
-                rounds.add(
-                        purgeStore.purgeable(next, keys, event.now().wallMillis(), limits.ageMillis()), purge, event);
+            if (!keys.isEmpty() && !startRoundIfLoaded(event)) {
+                return;
             }
         }
+    }
+
+    private boolean startRoundIfLoaded(EventContext event) {
+        if (!load.poll(keys, event)) {
+            return false;
+        }
+        ClusterView view = event.cluster().view();
+        int partition = partitionOfKeys;
+        boolean leads =
+                rounds.canLead(view) && rounds.leads(partition, view.topology().settled());
+        PartitionPurge purge = leads ? rounds.begin(partition) : null;
+        if (purge != null) {
+            rounds.add(
+                    purgeStore.purgeable(partition, keys, event.now().wallMillis(), limits.ageMillis()), purge, event);
+        }
+        keys = List.of();
+        return true;
     }
 }

@@ -9,12 +9,15 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.PurgeFences;
 import dev.gramme.protocol.core.pending.DeferredRequests;
+import dev.gramme.protocol.core.reads.DiskReads;
+import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends partitions to their new owners. A new owner must have the same proposal as this node. Then coordinators send it
@@ -49,6 +52,7 @@ public final class TransferSource {
     private final Comparisons comparisons;
     private final BackgroundBudget backgroundBudget;
     private final DeferredRequests<Message.TransferRequest> deferred = new DeferredRequests<>();
+    private int readsInFlight;
 
     public TransferSource(
             NodeId self, TransferStore transferStore, Comparisons comparisons, BackgroundBudget backgroundBudget) {
@@ -60,7 +64,7 @@ public final class TransferSource {
 
     /** Answers a request at once if background work may run now, else in one of the next {@link #tick}s. */
     public void handle(NodeId from, Message.TransferRequest request, EventContext event) {
-        if (deferred.isEmpty() && backgroundBudget.isOpen(event.nanos())) {
+        if (deferred.isEmpty() && mayRead(event)) {
             answer(from, request, event);
         } else if (deferred.add(from, request, event.nanos())) {
             event.out().count(MetricEvent.RANGE_HELD_BACK);
@@ -72,7 +76,7 @@ public final class TransferSource {
     public void tick(EventContext event) {
         deferred.removeOlderThan(MAX_WAIT_MILLIS * EventContext.NANOS_PER_MILLI, event.nanos())
                 .forEach(expired -> postpone(expired.from(), expired.request(), event));
-        while (!deferred.isEmpty() && backgroundBudget.isOpen(event.nanos())) {
+        while (!deferred.isEmpty() && mayRead(event)) {
             DeferredRequests.Deferred<Message.TransferRequest> next = deferred.removeFirst();
             answer(next.from(), next.request(), event);
         }
@@ -83,6 +87,10 @@ public final class TransferSource {
         event.out().send(from, refused(request.id(), ReplicaStatus.OVERLOADED));
     }
 
+    private boolean mayRead(EventContext event) {
+        return readsInFlight < DiskReads.MAX_PAGES_OF_TASK && backgroundBudget.isOpen(event.nanos());
+    }
+
     private void answer(NodeId from, Message.TransferRequest request, EventContext event) {
         if (request instanceof Message.PullPartition pull) {
             event.cluster().purgeFences().observe(pull.partition(), 0, pull.purgedFence());
@@ -90,22 +98,52 @@ public final class TransferSource {
                 event.out().count(MetricEvent.RANGE_OFFERED);
             }
         }
-        Message.StatesPage page = switch (request) {
-            case Message.PullPartition pull ->
-                maySend(from, pull.partition(), pull.proposal(), event)
-                        ? markIfIncomplete(pull, pageAfter(pull, event.cluster().purgeFences()), event)
-                        : refused(pull.id(), ReplicaStatus.NOT_OWNER);
-            case Message.PullKeys pull ->
-                maySend(from, pull.partition(), pull.proposal(), event)
-                        ? markIfIncomplete(pull, statesOf(pull, event.cluster().purgeFences()), event)
-                        : refused(pull.id(), ReplicaStatus.NOT_OWNER);
+        Proposal.Id proposal = switch (request) {
+            case Message.PullPartition pull -> pull.proposal();
+            case Message.PullKeys pull -> pull.proposal();
         };
+        if (maySend(from, request.partition(), proposal, event)) {
+            read(from, request, event);
+        } else {
+            send(from, refused(request.id(), ReplicaStatus.NOT_OWNER), event);
+        }
+    }
+
+    private void read(NodeId from, Message.TransferRequest request, EventContext event) {
+        int partition = request.partition();
+        long fence = event.cluster().purgeFences().fence(partition);
+        boolean wasIncomplete = isIncomplete(partition, event);
+        int maxBytes = backgroundBudget.sliceBytes(MAX_PAGE_BYTES);
+        readsInFlight++;
+        event.out()
+                .reads()
+                .readPage(
+                        partition,
+                        ReadLane.BACKGROUND,
+                        () -> pageFor(request, maxBytes),
+                        event,
+                        (page, at) -> {
+                            readsInFlight--;
+                            Message.StatesPage answer = page.get()
+                                    .map(found -> found.answering(
+                                            request, fence, at.cluster().purgeFences()))
+                                    .map(found -> wasIncomplete || isIncomplete(partition, at) ? lacking(found) : found)
+                                    .orElseGet(() -> refused(request.id(), ReplicaStatus.STORAGE_BROKEN));
+                            send(from, answer, at);
+                        },
+                        at -> {
+                            readsInFlight--;
+                            answer(from, request, at);
+                        });
+    }
+
+    private void send(NodeId to, Message.StatesPage page, EventContext event) {
         long bytes = PAGE_COST_BYTES;
         for (Message.KeyState entry : page.entries()) {
             bytes += BackgroundBudget.KEY_COST_BYTES + StateCodec.sizeHint(entry.state());
         }
         backgroundBudget.used(bytes, event.nanos());
-        event.out().send(from, page);
+        event.out().send(to, page);
     }
 
     private boolean maySend(NodeId from, int partition, Proposal.Id id, EventContext event) {
@@ -119,35 +157,36 @@ public final class TransferSource {
     }
 
     /**
-     * Marks the page as incomplete if this node may have lost some of the partition. A new owner must not rely on this
+     * Whether this node may have lost some of the partition. A new owner must then not rely on a
      * page alone: its copy would count for reads, although this node's does not.
      *
-     * <p>Check this after the page was read: a loss that affected it is known by now. Once this node has compared the
-     * partition with every owner that the change does not exclude, it has all that is left, and the page counts. The
-     * excluded owners can't be asked, and the change needs the data.
+     * <p>Check this before the page is read, and afterwards, when a loss that affected it is known. Once this node has
+     * compared the partition with every owner that the change does not exclude, it has all that is left, and the page
+     * counts. The excluded owners can't be asked, and the change needs the data.
      */
-    private Message.StatesPage markIfIncomplete(
-            Message.TransferRequest request, Message.StatesPage page, EventContext event) {
-        int partition = request.partition();
-        return page.status() == ReplicaStatus.OK
-                        && transferStore.incompletePartitions().isIncomplete(partition)
-                        && !comparisons.includeAllButExcluded(
-                                partition, event.cluster().view())
-                ? new Message.StatesPage(
-                        page.id(),
-                        ReplicaStatus.LACKING,
-                        page.entries(),
-                        page.complete(),
-                        page.fence(),
-                        page.purgedFence())
-                : page;
+    private boolean isIncomplete(int partition, EventContext event) {
+        return transferStore.incompletePartitions().isIncomplete(partition)
+                && !comparisons.includeAllButExcluded(partition, event.cluster().view());
     }
 
-    private Message.StatesPage pageAfter(Message.PullPartition pull, PurgeFences purgeFences) {
-        int maxBytes = backgroundBudget.sliceBytes(Math.clamp(pull.maxBytes(), 1, MAX_PAGE_BYTES));
+    private static Message.StatesPage lacking(Message.StatesPage page) {
+        return new Message.StatesPage(
+                page.id(), ReplicaStatus.LACKING, page.entries(), page.complete(), page.fence(), page.purgedFence());
+    }
+
+    /** Runs on any thread. The result is empty if the store can't be read. */
+    private Optional<TransferStore.Page> pageFor(Message.TransferRequest request, int maxBytes) {
+        return Optional.ofNullable(
+                switch (request) {
+                    case Message.PullPartition pull -> pageAfter(pull, Math.clamp(pull.maxBytes(), 1, maxBytes));
+                    case Message.PullKeys pull -> transferStore.pageOf(pull.partition(), pull.keys(), maxBytes);
+                });
+    }
+
+    private TransferStore.@Nullable Page pageAfter(Message.PullPartition pull, int maxBytes) {
         TransferStore.Page page = transferStore.page(pull.partition(), pull.after(), null, maxBytes);
         if (page == null) {
-            return refused(pull.id(), ReplicaStatus.STORAGE_BROKEN);
+            return null;
         }
         List<Message.KeyState> entries = new ArrayList<>(page.entries().size());
         long bytes = 0;
@@ -155,18 +194,12 @@ public final class TransferSource {
             bytes += StateCodec.sizeHint(entry.state());
             if (!pull.digestsOnly() && bytes > 2L * maxBytes && !entries.isEmpty()) {
                 // A large state gets a page of its own, because messages are limited too.
-                return new TransferStore.Page(entries, false).answering(pull, purgeFences);
+                return new TransferStore.Page(entries, false);
             }
             entries.add(
                     pull.digestsOnly() ? new Message.KeyState(entry.key(), entry.digest(), VersionSet.EMPTY) : entry);
         }
-        return new TransferStore.Page(entries, page.complete()).answering(pull, purgeFences);
-    }
-
-    private Message.StatesPage statesOf(Message.PullKeys pull, PurgeFences purgeFences) {
-        int maxBytes = backgroundBudget.sliceBytes(MAX_PAGE_BYTES);
-        TransferStore.Page page = transferStore.pageOf(pull.partition(), pull.keys(), maxBytes);
-        return page == null ? refused(pull.id(), ReplicaStatus.STORAGE_BROKEN) : page.answering(pull, purgeFences);
+        return new TransferStore.Page(entries, page.complete());
     }
 
     private static Message.StatesPage refused(long id, ReplicaStatus status) {

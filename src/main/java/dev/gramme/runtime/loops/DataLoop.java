@@ -3,15 +3,16 @@ package dev.gramme.runtime.loops;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
-import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.codec.CommandCodec;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.DataPlane;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.reads.DiskRead;
 import dev.gramme.runtime.NodeEnvironment;
 import dev.gramme.runtime.beans.NotReadyException;
 import dev.gramme.storage.NodeStorage;
@@ -155,7 +156,7 @@ public final class DataLoop implements AutoCloseable {
             Event asked = event.apply(request);
             SerialLoop.Task task = new EventTask(asked, request, client);
             if (refusal != null) {
-                long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis(asked));
+                long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Event.timeoutMillis(asked));
                 Runnable refuse = () -> client.accept(refusal.apply(Failure.OVERLOADED, WAITED_TOO_LONG));
                 task = new ExpiringTask(task, endNanos, refuse);
             }
@@ -191,16 +192,6 @@ public final class DataLoop implements AutoCloseable {
         }
     }
 
-    private static int timeoutMillis(Event asked) {
-        return switch (asked) {
-            case Event.Get get -> get.command().options().timeoutMillis();
-            case Event.Put put -> put.command().options().timeoutMillis();
-            case Event.PutTogether batch -> timeoutMillis(batch.puts().getFirst());
-            case Event.Renew renew -> renew.renewal().options().timeoutMillis();
-            default -> RequestOptions.MAX_TIMEOUT_MILLIS;
-        };
-    }
-
     /** Takes an event that may be lost without harm, such as a message from another node. */
     public void offer(Event event) {
         int bytes = valueBytes(event);
@@ -211,7 +202,7 @@ public final class DataLoop implements AutoCloseable {
             execute(event);
         } else if (environment.waitingBytes.get() < storage.maxQueuedBytes()) {
             environment.waitingBytes.addAndGet(bytes);
-            loop.execute(new LargeTask(new EventTask(event), bytes, environment.waitingBytes));
+            loop.execute(new CountedTask(new EventTask(event), () -> environment.waitingBytes.addAndGet(-bytes)));
         }
     }
 
@@ -225,8 +216,8 @@ public final class DataLoop implements AutoCloseable {
         };
     }
 
-    /** Counts a large value while it waits. */
-    private record LargeTask(EventTask task, int bytes, AtomicLong waitingBytes) implements SerialLoop.Task {
+    /** A task whose memory counts against a limit while it waits. */
+    private record CountedTask(EventTask task, Runnable release) implements SerialLoop.Task {
 
         @Override
         public boolean mayWait() {
@@ -235,7 +226,7 @@ public final class DataLoop implements AutoCloseable {
 
         @Override
         public void run() {
-            waitingBytes.addAndGet(-bytes);
+            release.run();
             task.run();
         }
     }
@@ -303,6 +294,8 @@ public final class DataLoop implements AutoCloseable {
             case Effect.Send send -> environment.bridge().send(send.to(), send.message(), send.deadlineNanos());
             case Effect.Persist persist ->
                 storage.persist(persist.mutations(), outcome -> persisted(persist.token(), outcome));
+            case Effect.Read read -> read(read.read());
+            case Effect.Resume resume -> execute(new Event.Resumed(resume.id()));
             case Effect.PutDone done -> answer(done.request(), done.outcome());
             case Effect.GetDone done -> answer(done.request(), done.outcome());
             case Effect.ListDone done -> answer(done.request(), done.outcome());
@@ -322,6 +315,15 @@ public final class DataLoop implements AutoCloseable {
             case Effect.OfControl other ->
                 throw new IllegalStateException("only a control plane has this effect: " + other);
         }
+    }
+
+    private void read(DiskRead read) {
+        DiskReaders readers = environment.readers();
+        ReadLane lane = read.lane();
+        readers.submit(lane, () -> {
+            read.run();
+            loop.execute(new CountedTask(new EventTask(new Event.ReadEnded(read)), () -> readers.release(lane)));
+        });
     }
 
     /** Mutations are durable, or never will be. The log's thread calls this. */

@@ -54,6 +54,8 @@ final class EventDescriptions {
             case HINT_DELIVERED -> "Hints that this node delivered to their owners";
             case REQUEST_TIMED_OUT -> "Requests that failed because their deadline passed";
             case REQUEST_REFUSED_OVERLOADED -> "Requests refused because this node had too many in flight";
+            case REQUEST_WAITED_FOR_DISK ->
+                "Requests of clients and other nodes that waited because their key was not in memory";
             case REPLICA_WRITE -> "Writes that this node received as a replica";
             case REPLICA_WRITE_CHANGED_NOTHING -> "Writes that this node received as a replica and already had";
             case VERSION_ALTERED -> "Versions of which two replicas held different contents; one copy was damaged";

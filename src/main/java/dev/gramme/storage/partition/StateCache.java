@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,9 @@ final class StateCache {
     /** The key that was used last. A write reads the state that it replaces several times. */
     private @Nullable Decoded last;
 
+    /** The key that {@link #contains} has found last, until anything is removed. An event asks more than once. */
+    private @Nullable Key lastContained;
+
     /** @param partitions Q */
     StateCache(long capacityBytes, int partitions) {
         this.entries = new PackedCache(capacityBytes);
@@ -52,7 +56,11 @@ final class StateCache {
     }
 
     boolean contains(int partition, Key key) {
-        return recall(key) || entries.contains(hash(partition, key), name(partition, key));
+        if (Objects.equals(key, lastContained) || recall(key)) {
+            return true;
+        }
+        lastContained = entries.contains(hash(partition, key), name(partition, key)) ? key : null;
+        return lastContained != null;
     }
 
     @Nullable
@@ -102,17 +110,29 @@ final class StateCache {
 
     /** @param entry of {@code state} */
     void put(int partition, Key key, VersionSet state, MemtableEntry entry) {
-        boolean fits = entries.put(hash(partition, key), name(partition, key), entry.bytes());
+        boolean fits = putEncoded(partition, key, entry);
         remember(key, fits ? new Decoded(key, state, entry.digest()) : null);
     }
 
+    /**
+     * Adds the state that the key has already, without decoding it. Returns false if it is too large.
+     *
+     * @param entry a removal if the key is absent
+     */
+    boolean putEncoded(int partition, Key key, MemtableEntry entry) {
+        lastContained = null;
+        return entries.put(hash(partition, key), name(partition, key), entry.bytes());
+    }
+
     void remove(int partition, Key key) {
+        lastContained = null;
         remember(key, null);
         entries.remove(hash(partition, key), name(partition, key));
     }
 
     /** Forgets all states of a partition. */
     void forget(int partition) {
+        lastContained = null;
         last = null;
         Collections.fill(decoded, null);
         generations[partition]++;

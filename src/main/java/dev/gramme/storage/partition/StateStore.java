@@ -41,6 +41,9 @@ public final class StateStore implements ReplicaStore {
      */
     private final int[] forgottenAt;
 
+    /** By partition, how often it was dropped. Each entry is used by its loop alone. */
+    private final int[] drops;
+
     private final BooleanSupplier writable;
     private final StoredMerkleTrees trees;
     private final MemtableFlusher flusher;
@@ -70,6 +73,7 @@ public final class StateStore implements ReplicaStore {
         Arrays.setAll(
                 caches, loop -> new StateCache(settings.memory().stateCacheBytes() / caches.length, memtables.length));
         this.forgottenAt = new int[settings.partitions()];
+        this.drops = new int[settings.partitions()];
         this.promisedFences = new PromisedFences(memtables.length, mark.promisedFences());
         this.restoreFences = new PromisedFences(memtables.length, mark.restoreFences());
         this.trees = new StoredMerkleTrees(this, files, memtables, caches.length);
@@ -142,10 +146,55 @@ public final class StateStore implements ReplicaStore {
         return cache(partition).digestOf(state);
     }
 
-    /** Does not look into the memtable, because a checkpoint may take the state from there at any moment. */
+    /** Copies a state from the memtable to the cache, because a checkpoint may take it from there at any moment. */
     @Override
     public boolean isInMemory(int partition, Key key) {
-        return cache(partition).contains(partition, key) || trees.showAbsent(partition, key);
+        StateCache cache = cache(partition);
+        if (cache.contains(partition, key) || trees.showAbsent(partition, key)) {
+            return true;
+        }
+        Layer top = memtables[partition].top();
+        if (top.hidesFile()) {
+            return false;
+        }
+        MemtableEntry newest = top.states().get(RecordKeys.of(key), PackedMap.WHOLE);
+        return newest != null && cache.putEncoded(partition, key, newest);
+    }
+
+    @Override
+    public boolean hasFile(int partition) {
+        return !hidesFile(partition) && files.known().has(partition);
+    }
+
+    @Override
+    public int generation(int partition) {
+        return files.known().losses(partition) + memtables[partition].undoneDrops() + drops[partition];
+    }
+
+    @Override
+    public VersionSet readUncached(int partition, Key key) {
+        return entry(partition, key).state();
+    }
+
+    @Override
+    public @Nullable Fetched fetch(int partition, int generation, Key key, int maxBytes) {
+        MemtableEntry entry = entry(partition, key);
+        return new Fetched(entry.bytes().length, () -> {
+            // In this order, the cache also forgets the state if another thread finds damage just now.
+            StateCache cache = cache(partition);
+            if (generation(partition) == generation) {
+                cache.putEncoded(partition, key, entry);
+            }
+        });
+    }
+
+    /** Returns a removal if the key is absent. */
+    private MemtableEntry entry(int partition, Key key) {
+        byte[] record = RecordKeys.of(key);
+        return read(partition, layer -> {
+            MemtableEntry newest = layer.states().get(record, PackedMap.WHOLE);
+            return file -> newest != null ? newest : MemtableEntry.of(file == null ? null : file.read(record));
+        });
     }
 
     private VersionSet readFile(int partition, Key key, byte[] record, StateCache cache) {
@@ -351,6 +400,7 @@ public final class StateStore implements ReplicaStore {
     }
 
     private Drop dropped(int partition, Drop drop) {
+        drops[partition]++;
         trees.dropped(partition);
         cache(partition).forget(partition);
         return drop;

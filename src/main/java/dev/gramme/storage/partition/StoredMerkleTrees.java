@@ -87,6 +87,12 @@ public final class StoredMerkleTrees implements MerkleTrees {
         }
     }
 
+    @Override
+    public boolean prefetch(int partition) {
+        return !states.hidesFile(partition)
+                && files.exclusively(partition, () -> files.query(partition, PartitionFile::leaves)) != null;
+    }
+
     private MerkleTree keep(MerkleTree built) {
         MerkleTree kept = spare.poll();
         while (kept == null) {

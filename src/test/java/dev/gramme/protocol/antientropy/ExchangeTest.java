@@ -304,10 +304,10 @@ class ExchangeTest {
         TreeBuildQueue queue = new TreeBuildQueue(a, a.exchangeGate);
         a.unbuildable = 1;
         queue.add(1);
-        queue.tick(0);
+        queue.tick(new TwoOwners().a.event());
         a.unbuildable = -1;
         queue.add(1);
-        queue.tick(1);
+        queue.tick(new TwoOwners().a.event());
         assertFalse(queue.takeFailed(1));
     }
 

@@ -114,7 +114,7 @@ public final class TwoOwners {
             return ownState(ring.partitionOf(Key.of("b", key)), Key.of("b", key));
         }
 
-        private EventContext event() {
+        EventContext event() {
             SortedMap<NodeId, Liveness> liveness = new TreeMap<>();
             liveness.put(id, Liveness.UP);
             liveness.put(other(this).id, peerIs);

@@ -6,6 +6,7 @@ import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Proposal;
+import dev.gramme.protocol.core.reads.DiskReads;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import java.util.List;
@@ -91,5 +92,10 @@ public interface PartialEffects extends Effects {
     @Override
     default void purgeRoundEnded(PurgeReport purgeReport) {
         throw unexpected("purge round " + purgeReport);
+    }
+
+    @Override
+    default DiskReads reads() {
+        return new ImmediateReads();
     }
 }

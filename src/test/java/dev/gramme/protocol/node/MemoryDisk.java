@@ -21,7 +21,9 @@ import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.testing.generators.ReferenceTrees;
 import dev.gramme.testing.generators.StatePages;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +40,10 @@ public final class MemoryDisk implements ReplicaStore, DotSource {
     public boolean writable = true;
     public boolean isBuildingIndex;
     public boolean broken;
+
+    /** The keys that are not in memory. While there are any, pages are read beside the loop too. */
+    final Set<Key> onDisk = new HashSet<>();
+
     /** Whether the hints can't be read for now. */
     public boolean hintsUnreadable;
     /** Whether a crash may bring back dropped hints, as before a checkpoint. */
@@ -114,6 +120,22 @@ public final class MemoryDisk implements ReplicaStore, DotSource {
             throw new StoreBrokenException("broken by the test");
         }
         return owned.getOrDefault(key, VersionSet.EMPTY);
+    }
+
+    @Override
+    public boolean isInMemory(int partition, Key key) {
+        return !onDisk.contains(key);
+    }
+
+    @Override
+    public boolean hasFile(int partition) {
+        return !onDisk.isEmpty();
+    }
+
+    @Override
+    public @Nullable Fetched fetch(int partition, int generation, Key key, int maxBytes) {
+        int sizeBytes = StateCodec.sizeHint(read(partition, key));
+        return sizeBytes > maxBytes ? null : new Fetched(sizeBytes, () -> onDisk.remove(key));
     }
 
     @Override

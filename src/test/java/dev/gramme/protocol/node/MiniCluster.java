@@ -26,6 +26,7 @@ import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.admin.BackupReply;
 import dev.gramme.protocol.node.admin.BackupRequest;
@@ -96,6 +97,9 @@ public final class MiniCluster {
     public Function<NodeId, BackgroundAdmission> control = node -> new BackgroundController(BackgroundPace.UNLIMITED);
 
     private final ArrayDeque<Delivery> queue = new ArrayDeque<>();
+
+    /** Reads that have seen the disk, and whose planes do not know yet. */
+    private final List<Delivery> heldReads = new ArrayList<>();
     /** The topology of each node; a node without an entry uses {@link #ring} as a settled ring. */
     public final SortedMap<NodeId, Topology> topologies = new TreeMap<>();
     /** The reports of the data planes to their control planes, by node. */
@@ -152,6 +156,24 @@ public final class MiniCluster {
                         disk,
                         disk.losses,
                         control.apply(id)));
+    }
+
+    List<ReadLane> readsInFlight() {
+        return heldReads.stream()
+                .map(held -> ((Event.ReadEnded) held.event()).read().lane())
+                .toList();
+    }
+
+    /** Ends the reads that are in flight now. */
+    void endReads() {
+        queue.addAll(heldReads);
+        heldReads.clear();
+        run();
+    }
+
+    void handle(NodeId at, Event event) {
+        queue.add(new Delivery(at, event));
+        run();
     }
 
     public ClusterView view() {
@@ -401,6 +423,11 @@ public final class MiniCluster {
                     due.add(new Delivery(at, new Event.Persisted(persist.token())));
                 }
             }
+            case Effect.Read read -> {
+                read.read().run();
+                heldReads.add(new Delivery(at, new Event.ReadEnded(read.read())));
+            }
+            case Effect.Resume resume -> queue.add(new Delivery(at, new Event.Resumed(resume.id())));
             case Effect.PutDone done -> requireFirst(puts.put(done.request(), done.outcome()));
             case Effect.GetDone done -> requireFirst(gets.put(done.request(), done.outcome()));
             case Effect.ListDone done -> requireFirst(lists.put(done.request(), done.outcome()));

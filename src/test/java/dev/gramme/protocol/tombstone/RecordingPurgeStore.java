@@ -2,6 +2,7 @@ package dev.gramme.protocol.tombstone;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.ExchangeReport;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.Mutation;
@@ -14,6 +15,7 @@ import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.Message;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,10 +101,15 @@ final class RecordingPurgeStore implements PurgeStore, PartialEffects {
     }
 
     @Override
-    public @Nullable Page purgeableKeys(
-            int partition, @Nullable Key after, int maxBytes, long wallMillis, long ageMillis) {
+    public void purgeableKeys(
+            int partition,
+            @Nullable Key after,
+            int maxBytes,
+            long ageMillis,
+            EventContext event,
+            Consumer<@Nullable Page> then) {
         pagesRead++;
-        return page;
+        then.accept(page);
     }
 
     @Override

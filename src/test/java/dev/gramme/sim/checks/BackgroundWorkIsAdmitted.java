@@ -10,13 +10,12 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * Checks that nodes do background work only when it is admitted: a slice must begin in the same event in which its
- * budget was open. This holds for the kinds of work that read their slices at once. The slices of other kinds arrive
- * later, from other nodes.
+ * Checks that nodes do background work only when it is admitted. A batch of hints must leave in the event in which its
+ * budget was open. A page for a new owner or a backup is charged when it has been read, and needs an admission of its
+ * own. The slices of other kinds arrive later, from other nodes.
  */
 public final class BackgroundWorkIsAdmitted extends LiveChecker {
-    private static final Set<BackgroundWork> READ_AT_ONCE =
-            EnumSet.of(BackgroundWork.RANGES_GIVEN, BackgroundWork.HINTS, BackgroundWork.BACKUP);
+    private static final Set<BackgroundWork> PAGES = EnumSet.of(BackgroundWork.RANGES_GIVEN, BackgroundWork.BACKUP);
 
     public BackgroundWorkIsAdmitted(Timeline timeline) {
         super(timeline);
@@ -42,6 +41,7 @@ public final class BackgroundWorkIsAdmitted extends LiveChecker {
         private final BackgroundWork work;
         private final BackgroundBudget budget;
         private long admittedNanos = Long.MIN_VALUE;
+        private long unusedAdmissions;
 
         WatchedBudget(NodeId node, BackgroundWork work, BackgroundBudget budget) {
             this.node = node;
@@ -53,6 +53,7 @@ public final class BackgroundWorkIsAdmitted extends LiveChecker {
         public boolean isOpen(long nowNanos) {
             boolean isOpen = budget.isOpen(nowNanos);
             admittedNanos = isOpen ? nowNanos : admittedNanos;
+            unusedAdmissions += isOpen ? 1 : 0;
             return isOpen;
         }
 
@@ -63,7 +64,9 @@ public final class BackgroundWorkIsAdmitted extends LiveChecker {
 
         @Override
         public void used(long bytes, long nowNanos) {
-            if (READ_AT_ONCE.contains(work) && admittedNanos != nowNanos) {
+            unusedAdmissions--;
+            if ((work == BackgroundWork.HINTS && admittedNanos != nowNanos)
+                    || (PAGES.contains(work) && unusedAdmissions < 0)) {
                 addFinding(node + " took " + bytes + " bytes for " + work + " without being admitted");
             }
             budget.used(bytes, nowNanos);

@@ -37,9 +37,9 @@ public final class QuickEvents {
         }
     }
 
-    /** To be called before a key's state is read. */
+    /** To be called before a key's state is read that is not in memory. */
     public void read(Key key) {
-        if (!isInMemory(key)) {
+        if (isQuick) {
             diskUsed("reads " + key);
         }
     }

@@ -7,7 +7,9 @@ import dev.gramme.storage.log.MutationCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -44,6 +46,7 @@ public final class SimDisk {
      */
     private final SortedSet<Integer> refusedHints = new TreeSet<>();
 
+    private final Map<Integer, Integer> generations = new HashMap<>();
     private boolean forcing;
     private boolean full;
     private boolean knownFull;
@@ -86,12 +89,22 @@ public final class SimDisk {
         return durable;
     }
 
+    /** Returns how often the partition has changed by other means than writes and purges of keys. */
+    public int generation(int partition) {
+        return generations.getOrDefault(partition, 0);
+    }
+
+    private void nextGeneration(int partition) {
+        generations.merge(partition, 1, Integer::sum);
+    }
+
     public CorruptRecords corruptRecords() {
         return corruptRecords;
     }
 
     /** Replaces a stored state without leaving a trace of it, as faulty memory would. */
     public void corruptSilently(Mutation.SetState set) {
+        nextGeneration(set.partition());
         durable.apply(set);
         visible.apply(set);
     }
@@ -101,6 +114,7 @@ public final class SimDisk {
         DiskContents before = visible.copy();
         incompletePartitions.markIncomplete(partition);
         corruptRecords.removePartition(partition);
+        nextGeneration(partition);
         durable.apply(new Mutation.QuarantinePartition(partition));
         visible.apply(new Mutation.QuarantinePartition(partition));
         unforced.stream()
@@ -213,6 +227,11 @@ public final class SimDisk {
         List<Mutation> nowVisible = full ? visibleOfRefused(mutations) : mutations;
         nowVisible.forEach(visible::apply);
         nowVisible.forEach(corruptRecords::apply);
+        for (Mutation mutation : nowVisible) {
+            if (mutation instanceof Mutation.DropPartition || mutation instanceof Mutation.QuarantinePartition) {
+                nextGeneration(mutation.partition());
+            }
+        }
         if (full) {
             knownFull = true;
             for (Mutation mutation : mutations) {

@@ -45,4 +45,12 @@ final class DiskMutants {
             return ActorsAfterCrash.SAME_WITH_REUSED_DOTS;
         }
     }
+
+    /** A node caches what it has read from the disk, although it has written the key in the meantime. */
+    record CachesOvertakenReads() implements Tampering {
+        @Override
+        public boolean cachesOvertakenReads() {
+            return true;
+        }
+    }
 }

@@ -8,6 +8,7 @@ import dev.gramme.sim.Tampering;
 import dev.gramme.sim.changes.StreamsShowEveryChange;
 import dev.gramme.sim.checks.AcknowledgementsAreDurable;
 import dev.gramme.sim.checks.BackgroundWorkIsAdmitted;
+import dev.gramme.sim.checks.CachedStatesAreCurrent;
 import dev.gramme.sim.checks.CatalogueKeepsChanges;
 import dev.gramme.sim.checks.ClusterConverges;
 import dev.gramme.sim.checks.IdempotencyKeysNameOneWrite;
@@ -342,6 +343,10 @@ enum Mutant {
             "nodes restart while the link is cut",
             SitesWaitForNoOther.class,
             () -> new SiteMutants.SeesSites(sites -> sites.confirmed(false))),
+    CACHES_OVERTAKEN_READS(
+            "slow reads: strong keys while nodes join and leave",
+            CachedStatesAreCurrent.class,
+            DiskMutants.CachesOvertakenReads::new),
     DELIVERS_HINTS_WITHOUT_ADMISSION(
             "crashes", BackgroundWorkIsAdmitted.class, () -> new BackgroundMutants.AlwaysAdmits(BackgroundWork.HINTS));
 

@@ -61,9 +61,12 @@ public final class DotsOperation extends Operation {
                 waiting.add(member);
             }
         }
-        if (context.local().list(request(), event) instanceof ListReply.Dots own) {
-            take(own);
-        }
+        // Dots are not on the disk, so the answer comes at once.
+        context.local().list(request(), event, (reply, at) -> {
+            if (reply instanceof ListReply.Dots own) {
+                take(own);
+            }
+        });
         ask(event);
     }
 

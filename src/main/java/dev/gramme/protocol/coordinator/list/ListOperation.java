@@ -74,6 +74,7 @@ public final class ListOperation extends Operation {
     private final List<ListReply> complete = new ArrayList<>();
     private final List<ListReply> incomplete = new ArrayList<>();
     private boolean isAnyBuildingIndex;
+    private boolean isAskingItself;
     private long patienceNanos;
     private long askAgainNanos;
     /** The states in the pages are not older than this fence. */
@@ -175,7 +176,10 @@ public final class ListOperation extends Operation {
 
     /** How many pages are still expected. That of a suspect is not, but it counts if it comes. */
     private long expected(EventContext event) {
-        return waiting.stream().filter(event.cluster().view()::isReadable).count();
+        return waiting.stream()
+                .filter(node ->
+                        node.equals(context.self()) || event.cluster().view().isReadable(node))
+                .count();
     }
 
     private void ask(NodeId node, EventContext event) {
@@ -186,10 +190,28 @@ public final class ListOperation extends Operation {
             case ListCommand.Buckets buckets -> new ListRequest.Buckets(id, partition, buckets.after());
         };
         if (node.equals(context.self())) {
-            take(node, context.local().list(request, event), event);
+            readOwnPage(request, event);
         } else if (event.cluster().view().mayAnswer(node)) {
             waiting.add(node);
             event.out().send(node, request, deadlineNanos);
+        }
+    }
+
+    private void readOwnPage(ListRequest request, EventContext event) {
+        if (waiting.add(context.self())) {
+            isAskingItself = true;
+            context.local().list(request, event, this::ownPageRead);
+            isAskingItself = false;
+        }
+    }
+
+    private void ownPageRead(ListReply reply, EventContext event) {
+        if (isAskingItself) {
+            waiting.remove(context.self());
+            take(context.self(), reply, event);
+        } else if (!answered) {
+            replied(context.self(), reply, event);
+            context.operations().stepped(this);
         }
     }
 
@@ -237,7 +259,8 @@ public final class ListOperation extends Operation {
 
     @Override
     public void viewChanged(EventContext event) {
-        waiting.removeIf(node -> !event.cluster().view().mayAnswer(node));
+        waiting.removeIf(
+                node -> !node.equals(context.self()) && !event.cluster().view().mayAnswer(node));
         if (reads == null) {
             askUntilEnough(event);
             mergeIfEnough(event);
@@ -256,7 +279,7 @@ public final class ListOperation extends Operation {
     }
 
     private boolean mayTakeWhatThereIs() {
-        return !strict && complete.size() + incomplete.size() > 0;
+        return !strict && !waiting.contains(context.self()) && complete.size() + incomplete.size() > 0;
     }
 
     /** No further owner can be asked: a sloppy listing takes the pages that it has. */
@@ -333,7 +356,11 @@ public final class ListOperation extends Operation {
                 new RequestOptions(needed, asked.w(), asked.strict(), (int) Math.max(1, leftMillis), asked.preferred())
                         .withQuorum(asked.quorum()),
                 memory);
-        GetOperation.start(then, get, event, context);
+        event.out().reads().load(List.of(get.key()), event, at -> {
+            if (!answered) {
+                GetOperation.start(then, get, at, context);
+            }
+        });
     }
 
     private void readOn(EventContext event) {

@@ -16,6 +16,8 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.FenceTimestamps;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.OwnedStates;
+import dev.gramme.protocol.core.reads.DiskReads;
+import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.hints.Hints;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -32,6 +34,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Gives a backup what this node holds, one page at a time, so that no request blocks the loop for long. The reader
@@ -66,6 +71,8 @@ public final class BackupReader {
     /** The REST interface limits the number of requests. */
     private final Deque<Event.BackUp> waiting = new ArrayDeque<>();
 
+    private int readsInFlight;
+
     public BackupReader(
             NodeId self,
             ReplicaStore store,
@@ -97,11 +104,16 @@ public final class BackupReader {
     }
 
     public void tick(EventContext context, PlaneEffects out) {
-        while (!waiting.isEmpty() && backgroundBudget.isOpen(context.now().nanos())) {
+        while (!waiting.isEmpty()
+                && readsInFlight < DiskReads.MAX_PAGES_OF_TASK
+                && backgroundBudget.isOpen(context.nanos())) {
             Event.BackUp next = waiting.remove();
-            BackupReply answer = answer(next.asked(), context);
-            backgroundBudget.used(bytesRead(answer), context.now().nanos());
-            out.add(new Effect.BackedUp(next.request(), answer));
+            readsInFlight++;
+            read(next.asked(), context, (answer, at) -> {
+                readsInFlight--;
+                backgroundBudget.used(bytesRead(answer), at.nanos());
+                out.add(new Effect.BackedUp(next.request(), answer));
+            });
         }
     }
 
@@ -112,23 +124,51 @@ public final class BackupReader {
                 .sum();
     }
 
-    private BackupReply answer(BackupRequest asked, EventContext context) {
+    private void read(BackupRequest asked, EventContext context, BiConsumer<BackupReply, EventContext> then) {
         ClusterState clusterState = context.cluster();
         Ring ring = clusterState.view().topology().settled();
         int partition = asked.partition();
         boolean isOfOwner = asked.section() != BackupSection.HINTS;
         if (partition < 0 || partition >= ring.partitions() || (isOfOwner && !ring.owns(self, partition))) {
-            return BackupReply.refused(ReplicaStatus.NOT_OWNER);
+            then.accept(BackupReply.refused(ReplicaStatus.NOT_OWNER), context);
+            return;
         }
+        BiConsumer<Supplier<BackupReply>, EventContext> reply = (answer, at) -> then.accept(orRefusal(answer), at);
+        Consumer<EventContext> startOver = at -> read(asked, at, then);
+        DiskReads reads = context.out().reads();
+        switch (asked.section()) {
+            case STATES, DIGESTS -> {
+                // The page is dated by the event in which its read begins.
+                long fence = clusterState.purgeFences().fence(partition);
+                int mostBytes = backgroundBudget.sliceBytes(PAGE_BYTES);
+                reads.readPage(
+                        partition,
+                        ReadLane.BACKGROUND,
+                        () -> owned(asked, ring.partitions(), mostBytes),
+                        context,
+                        (page, at) -> reply.accept(() -> complete(partition, page.get(), fence, context), at),
+                        startOver);
+            }
+            case ROOT, LEAVES -> {
+                boolean isReady = merkleTrees.isReady(partition);
+                reads.readPage(
+                        partition,
+                        ReadLane.BACKGROUND,
+                        () -> isReady || merkleTrees.prefetch(partition),
+                        context,
+                        (ignored, at) -> reply.accept(() -> tree(asked, at), at),
+                        startOver);
+            }
+            case HINTS -> {
+                long fence = clusterState.purgeFences().promisedFence(partition);
+                reply.accept(() -> answer(partition, hinted(partition, ring), fence, context), context);
+            }
+        }
+    }
+
+    private static BackupReply orRefusal(Supplier<BackupReply> answer) {
         try {
-            return switch (asked.section()) {
-                case STATES, DIGESTS -> owned(asked, context);
-                case ROOT, LEAVES -> tree(asked, context);
-                case HINTS -> {
-                    long fence = clusterState.purgeFences().promisedFence(partition);
-                    yield answer(partition, hinted(partition, ring), fence, context);
-                }
-            };
+            return answer.get();
         } catch (StoreBrokenException e) {
             // The store itself reports where it is broken. The backup only needs to know that it must ask another
             // owner.
@@ -146,19 +186,17 @@ public final class BackupReader {
         return new BackupReply(ReplicaStatus.OK, page, fence, purgedFence, dated, null, List.of());
     }
 
-    private BackupReply owned(BackupRequest asked, EventContext context) {
+    /** Runs on any thread. */
+    private BackupPage owned(BackupRequest asked, int partitions, int mostBytes) {
         int partition = asked.partition();
-        long fence = context.cluster().purgeFences().fence(partition);
         boolean states = asked.section() == BackupSection.STATES;
         LeafScan.Source stored = (after, until, maxBytes) -> store.scan(
                         partition, after, until, maxBytes, ReplicaStore.LEAST_ENTRY_BYTES)
                 .withDigests(states);
-        int mostBytes = backgroundBudget.sliceBytes(PAGE_BYTES);
-        int partitions = context.cluster().view().topology().settled().partitions();
         OwnedStates.Page page = asked.leaves().isEmpty()
                 ? stored.page(asked.after(), null, mostBytes)
                 : LeafScan.page(partition, partitions, asked.leaves(), asked.after(), mostBytes, stored);
-        return complete(partition, new BackupPage(states, page.entries(), page.complete()), fence, context);
+        return new BackupPage(states, page.entries(), page.complete());
     }
 
     private BackupReply tree(BackupRequest asked, EventContext context) {

@@ -1,0 +1,28 @@
+package dev.gramme.protocol.core.reads;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.core.EventContext;
+import java.util.List;
+
+/** {@link DiskReads#load} for a task that tries again with each tick. */
+public final class PolledLoad {
+    private boolean isBegun;
+    private boolean hasEnded;
+
+    /**
+     * Begins to load the keys, unless a load has begun already. Returns true once for each load, after it has ended.
+     */
+    public boolean poll(List<Key> keys, EventContext event) {
+        if (!isBegun) {
+            isBegun = true;
+            hasEnded = false;
+            event.out().reads().load(keys, event, at -> hasEnded = true);
+        }
+        isBegun = !hasEnded;
+        return hasEnded;
+    }
+
+    public boolean isWaiting() {
+        return isBegun && !hasEnded;
+    }
+}

@@ -1,0 +1,44 @@
+package dev.gramme.protocol.core.reads;
+
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.UnreadableException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** {@link DiskReads#readPage} for a background task that tries again with each tick. */
+public final class PolledPage<T> {
+    private boolean isWaiting;
+    private int partitionOfPage;
+    private @Nullable Supplier<T> page;
+
+    /**
+     * Takes the page that has been read of this partition. If there is none, begins to read it.
+     *
+     * @return null while the read is in flight
+     * @throws UnreadableException if it has failed
+     */
+    public @Nullable T poll(int partition, Supplier<T> read, EventContext event) {
+        if (!isWaiting && (page == null || partitionOfPage != partition)) {
+            isWaiting = true;
+            page = null;
+            partitionOfPage = partition;
+            event.out()
+                    .reads()
+                    .readPage(
+                            partition,
+                            ReadLane.BACKGROUND,
+                            read,
+                            event,
+                            (found, at) -> ended(found),
+                            at -> ended(null));
+        }
+        Supplier<T> taken = page;
+        page = null;
+        return taken == null ? null : taken.get();
+    }
+
+    private void ended(@Nullable Supplier<T> found) {
+        isWaiting = false;
+        page = found;
+    }
+}

@@ -1,0 +1,11 @@
+package dev.gramme.protocol.core.reads;
+
+/** A kind of disk read. Each kind has its own threads, so none delays another, and few large reads run at once. */
+public enum ReadLane {
+    /** The state of one key, if it is small. */
+    SMALL,
+    /** A large state, or a page of a listing. */
+    LARGE,
+    /** A page for background work. */
+    BACKGROUND
+}

@@ -1,0 +1,61 @@
+package dev.gramme.protocol.node.reads;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.index.IndexUpkeep;
+import dev.gramme.protocol.message.IndexRequest;
+import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.PurgeRequest;
+import dev.gramme.protocol.node.Event;
+import java.util.List;
+
+/** Tells which keys an event is going to read, as far as the event itself shows that. */
+final class EventKeys {
+    private EventKeys() {}
+
+    /** Returns the keys of a request of a client or of a coordinator. Requests for the same key keep their order. */
+    static List<Key> ofRequest(Event event) {
+        if (event instanceof Event.Received received) {
+            return ofRequest(received.message());
+        }
+        return switch (event) {
+            case Event.Get get -> List.of(get.command().key());
+            case Event.Put put -> List.of(put.command().key());
+            case Event.Renew renew -> List.of(renew.renewal().key());
+            case Event.PutTogether batch ->
+                batch.puts().stream().map(put -> put.command().key()).toList();
+            default -> List.of();
+        };
+    }
+
+    private static List<Key> ofRequest(Message message) {
+        if (message instanceof Message.Requests several) {
+            return several.all().stream().map(Message.KeyRequest::key).toList();
+        }
+        return message instanceof Message.KeyRequest request ? List.of(request.key()) : List.of();
+    }
+
+    /** Returns the keys of any other event. Requests may overtake it. */
+    static List<Key> ofBackgroundWork(Event event, ClusterState cluster) {
+        return switch (event) {
+            case Event.Received received -> ofBackgroundWork(received.message(), cluster);
+            case Event.Restore restore ->
+                restore.records().stream().map(Message.KeyState::key).toList();
+            case Event.Explain explain -> List.of(explain.key());
+            default -> List.of();
+        };
+    }
+
+    private static List<Key> ofBackgroundWork(Message message, ClusterState cluster) {
+        return switch (message) {
+            case Message.StatesPage page ->
+                page.entries().stream().map(Message.KeyState::key).toList();
+            case PurgeRequest.Ask ask -> ask.keys().stream().map(KeyDigest::key).toList();
+            case PurgeRequest.Commit commit ->
+                commit.keys().stream().map(KeyDigest::key).toList();
+            case IndexRequest request -> IndexUpkeep.keysReadBy(request, cluster);
+            default -> List.of();
+        };
+    }
+}

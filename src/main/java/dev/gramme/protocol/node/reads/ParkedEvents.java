@@ -1,0 +1,194 @@
+package dev.gramme.protocol.node.reads;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.RequestOptions;
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.core.ClusterState;
+import dev.gramme.protocol.core.Effects;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.PlaneEffects;
+import dev.gramme.protocol.node.StaleRequestGuard;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds back the events whose keys are not in memory, while the loop handles others. Not thread-safe.
+ *
+ * <p>A parked event has not begun. It is checked against the ring and the purge fences when it resumes, as if the
+ * network had delayed it, so neither a ring change nor a purge waits for it. A client's request resumes only while its
+ * client still waits, because the client may have written something newer afterwards.
+ */
+public final class ParkedEvents {
+    /** Beyond this, clients get the answer "overloaded", and messages are dropped. */
+    public static final int MAX_EVENTS = 8_192;
+
+    /** The size of the messages that all loops of a node park. Further ones make their loop wait for the disk. */
+    static final int MAX_MESSAGE_BYTES = 16 << 20;
+
+    /** A request with a longer timeout waits no longer, or a strong key could forget an earlier attempt meanwhile. */
+    static final int MAX_WAIT_MILLIS = RequestOptions.DEFAULT_TIMEOUT_MILLIS;
+
+    private static final String TOO_MANY =
+            "more than " + MAX_EVENTS + " requests already wait for this node's disk: try again later";
+    private static final String TOO_SLOW =
+            "this node's disk did not read the key in time: try again, or ask another node";
+
+    private static final class Parked {
+        private final KeyWait wait;
+        private final List<Key> orderedKeys;
+        private final long sinceNanos;
+        private final StaleRequestGuard.Refused refused;
+        private final int messageBytes;
+
+        /** Null once its time is over. */
+        private @Nullable Event event;
+
+        Parked(Event event, KeyWait wait, List<Key> orderedKeys, long sinceNanos, StaleRequestGuard.Refused refused) {
+            this.event = event;
+            this.wait = wait;
+            this.orderedKeys = orderedKeys;
+            this.sinceNanos = sinceNanos;
+            this.refused = refused;
+            this.messageBytes =
+                    event instanceof Event.Received received ? MessageCodec.sizeHint(received.message()) : 0;
+        }
+    }
+
+    private final KeyLoads loads;
+    private final StaleRequestGuard guard;
+    private final int maxMessageBytes;
+    private final Map<Long, Parked> byId = new LinkedHashMap<>();
+
+    /** By key, the wait of the last request that has not resumed yet. Used only for lookups. */
+    private final Map<Key, KeyWait> lastOfKey = new HashMap<>();
+
+    private long lastId;
+    private long messageBytes;
+
+    public ParkedEvents(KeyLoads loads, StaleRequestGuard guard, int loops) {
+        this.loads = loads;
+        this.guard = guard;
+        this.maxMessageBytes = MAX_MESSAGE_BYTES / loops;
+    }
+
+    /** Whether this is a request that must not be handled now. */
+    public boolean holdsBackRequest(Event event, ClusterState cluster) {
+        List<Key> keys = EventKeys.ofRequest(event);
+        for (int i = 0; i < keys.size(); i++) {
+            if (lastOfKey.containsKey(keys.get(i)) || loads.isOnDisk(keys.get(i), cluster)) {
+                return hasBytesFor(event);
+            }
+        }
+        return false;
+    }
+
+    private boolean hasBytesFor(Event event) {
+        return messageBytes < maxMessageBytes || !(event instanceof Event.Received);
+    }
+
+    /** Returns whether to handle the event now. If not, it is parked or refused. */
+    public boolean admits(Event event, EventContext context, PlaneEffects out) {
+        if (!holdsBackRequest(event, context.cluster())) {
+            return admits(event, EventKeys.ofBackgroundWork(event, context.cluster()), context, out);
+        }
+        if (byId.size() < MAX_EVENTS) {
+            List<Key> keys = EventKeys.ofRequest(event);
+            out.count(MetricEvent.REQUEST_WAITED_FOR_DISK);
+            park(event, keys, keys, context, out);
+        } else {
+            refuse(event, TOO_MANY, out);
+        }
+        return false;
+    }
+
+    /** The same for other work than a request. That is never refused: if there is no room, its loop reads the keys. */
+    boolean admits(Event event, List<Key> keys, EventContext context, PlaneEffects out) {
+        if (keys.isEmpty() || byId.size() >= MAX_EVENTS || !hasBytesFor(event)) {
+            return true;
+        }
+        for (int i = 0; i < keys.size(); i++) {
+            if (loads.isOnDisk(keys.get(i), context.cluster())) {
+                park(event, keys.subList(i, keys.size()), List.of(), context, out);
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void park(Event event, List<Key> keys, List<Key> orderedKeys, EventContext context, PlaneEffects out) {
+        KeyWait wait = new KeyWait(++lastId, keys, loads);
+        Parked parked = new Parked(event, wait, orderedKeys, context.nanos(), guard.refused());
+        byId.put(lastId, parked);
+        messageBytes += parked.messageBytes;
+        for (Key key : orderedKeys) {
+            KeyWait earlier = lastOfKey.put(key, wait);
+            if (earlier != null) {
+                wait.follow(earlier);
+            }
+        }
+        wait.proceed(context.cluster(), out);
+    }
+
+    /** Returns the parked event that {@code event} resumes; {@code event} itself if there is none. */
+    public Event unwrap(Event event) {
+        return event instanceof Event.Resumed resumed
+                ? Objects.requireNonNullElse(Objects.requireNonNull(byId.get(resumed.id())).event, event)
+                : event;
+    }
+
+    /** Removes an event whose wait has ended. Returns whether to handle it. */
+    public boolean resume(long id, EventContext context) {
+        Parked parked = Objects.requireNonNull(byId.remove(id));
+        messageBytes -= parked.messageBytes;
+        parked.orderedKeys.forEach(key -> lastOfKey.remove(key, parked.wait));
+        expireIfDue(parked, context);
+        // The node that has forwarded a put may have turned to another coordinator by now, as after a pause.
+        boolean isAbandoned = parked.event instanceof Event.Received
+                && context.nanos() - parked.sinceNanos >= StaleRequestGuard.PAUSE_NANOS;
+        guard.alsoRefuse(isAbandoned ? StaleRequestGuard.Refused.ALL_WRITES : parked.refused);
+        return parked.event != null;
+    }
+
+    public boolean isBusy() {
+        return !byId.isEmpty();
+    }
+
+    public void tick(EventContext context) {
+        byId.values().forEach(parked -> expireIfDue(parked, context));
+    }
+
+    private static void expireIfDue(Parked parked, EventContext context) {
+        Event event = parked.event;
+        if (event == null || parked.orderedKeys.isEmpty()) {
+            return;
+        }
+        long maxNanos = Math.min(MAX_WAIT_MILLIS, Event.timeoutMillis(event)) * EventContext.NANOS_PER_MILLI;
+        if (context.nanos() - parked.sinceNanos >= maxNanos) {
+            parked.event = null;
+            refuse(event, TOO_SLOW, context.out());
+        }
+    }
+
+    private static void refuse(Event event, String why, Effects out) {
+        out.count(MetricEvent.REQUEST_REFUSED_OVERLOADED);
+        PutOutcome notWritten = new PutOutcome.Failed(Failure.OVERLOADED, why);
+        switch (event) {
+            case Event.Get get -> out.getDone(get.request(), new GetOutcome.Failed(Failure.OVERLOADED, why));
+            case Event.Put put -> out.putDone(put.request(), notWritten);
+            case Event.Renew renew -> out.putDone(renew.request(), notWritten);
+            case Event.PutTogether batch -> batch.puts().forEach(put -> out.putDone(put.request(), notWritten));
+            default -> {
+                // To its sender, the message is lost.
+            }
+        }
+    }
+}

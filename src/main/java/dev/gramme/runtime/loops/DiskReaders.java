@@ -1,0 +1,92 @@
+package dev.gramme.runtime.loops;
+
+import dev.gramme.protocol.core.reads.ReadLane;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * The threads that read from the disk for all data loops. A read keeps its place in its lane until its loop has taken
+ * the result, so the width of the lanes also bounds the memory. The planes bound the reads that wait for a place.
+ */
+public final class DiskReaders implements AutoCloseable {
+    /** A cloud volume needs about this many reads in flight to reach its throughput. */
+    static final int SMALL_READS = 64;
+
+    /** The other lanes get a place for each such part of the heap. A read may hold two copies of the largest state. */
+    private static final long HEAP_BYTES_PER_LARGE_READ = 128 << 20;
+
+    private static final int MIN_LARGE_READS = 2;
+    private static final int MAX_LARGE_READS = 32;
+    private static final int IDLE_SECONDS = 30;
+    private static final int CLOSE_SECONDS = 5;
+
+    private record Lane(ThreadPoolExecutor threads, Semaphore places) {}
+
+    private final Map<ReadLane, Lane> lanes = new EnumMap<>(ReadLane.class);
+    private final Consumer<Throwable> onFailure;
+    private volatile boolean isClosed;
+
+    public DiskReaders(long heapBytes, Consumer<Throwable> onFailure) {
+        this.onFailure = onFailure;
+        int largeReads = Math.clamp(heapBytes / HEAP_BYTES_PER_LARGE_READ, MIN_LARGE_READS, MAX_LARGE_READS);
+        for (ReadLane lane : ReadLane.values()) {
+            int width = lane == ReadLane.SMALL ? SMALL_READS : largeReads;
+            String name = "gramme-read-" + lane.name().toLowerCase(Locale.ROOT) + "-";
+            ThreadPoolExecutor threads = new ThreadPoolExecutor(
+                    width,
+                    width,
+                    IDLE_SECONDS,
+                    TimeUnit.SECONDS,
+                    new LinkedBlockingQueue<>(),
+                    Thread.ofPlatform().name(name, 0).daemon().factory(),
+                    new ThreadPoolExecutor.DiscardPolicy());
+            threads.allowCoreThreadTimeOut(true);
+            lanes.put(lane, new Lane(threads, new Semaphore(width)));
+        }
+    }
+
+    /** Runs a read when its lane has a place. {@link #release} must follow. */
+    void submit(ReadLane lane, Runnable read) {
+        Lane chosen = Objects.requireNonNull(lanes.get(lane));
+        chosen.threads.execute(() -> {
+            chosen.places.acquireUninterruptibly();
+            if (isClosed) {
+                chosen.places.release();
+                return;
+            }
+            try {
+                read.run();
+            } catch (RuntimeException | Error failure) {
+                onFailure.accept(failure);
+            }
+        });
+    }
+
+    void release(ReadLane lane) {
+        Objects.requireNonNull(lanes.get(lane)).places.release();
+    }
+
+    /** Waits for the reads that have begun. They are not interrupted, because that would close their files. */
+    @Override
+    public void close() {
+        isClosed = true;
+        for (Lane lane : lanes.values()) {
+            lane.places.release();
+            lane.threads.shutdown();
+        }
+        try {
+            for (Lane lane : lanes.values()) {
+                lane.threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
