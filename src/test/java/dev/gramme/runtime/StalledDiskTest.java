@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
@@ -13,7 +17,11 @@ import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.ReplicaStatus;
+import dev.gramme.protocol.message.Vote;
+import dev.gramme.protocol.message.VoteRequest;
 import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.strong.Decision;
 import dev.gramme.runtime.loops.DataLoop;
 import dev.gramme.runtime.loops.DataLoops;
 import dev.gramme.runtime.metrics.NodeMetrics;
@@ -26,8 +34,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Work that waits for a slow disk must not hold up the rest of the node, nor fill its memory. */
 class StalledDiskTest {
@@ -69,18 +80,30 @@ class StalledDiskTest {
         }
     }
 
-    /** A loop that is not started stands for one that waits for its disk. */
-    @Test
-    void values_that_wait_for_a_loop_take_a_small_part_of_the_heap() {
-        ServerSettings settings = settings();
+    static List<Named<Message>> messagesWithValues() {
         Version large = new Version(new Dot(1, 1), 1, Content.value(Bytes.of(new byte[1 << 20]), ""));
         VersionSet state = VersionSet.EMPTY.put(CausalContext.EMPTY, large);
+        Key key = Key.of("b", "k");
+        PutCommand restore = new PutCommand(
+                key, CausalContext.EMPTY, 0, new Action.Restore(state, 0, false), RequestOptions.DEFAULT);
+        return List.of(
+                Named.of("put", new Message.ReplicaPut(1, key, state, null, 0)),
+                Named.of("restore", new Message.CoordinatePut(1, restore, 0, 0)),
+                Named.of("accept", new VoteRequest.Accept(1, key, 1, state)),
+                Named.of("vote", new Vote(1, ReplicaStatus.OK, true, Ballot.NONE, false, state)),
+                Named.of("strong read", new Message.CoordinatePutReply(1, Decision.found(state, new NodeId("n2"), 2))));
+    }
+
+    /** A loop that is not started stands for one that waits for its disk. */
+    @ParameterizedTest
+    @MethodSource("messagesWithValues")
+    void values_that_wait_for_a_loop_take_a_small_part_of_the_heap(Message message) {
+        ServerSettings settings = settings();
         try (NodeStorage storage = NodeStorage.open(settings.storage());
                 NodeEnvironment environment = environment(settings, storage)) {
             DataLoop loop = new DataLoop(0, null, storage, environment);
             for (int i = 0; i < 2_000; i++) {
-                loop.offer(new Event.Received(
-                        new NodeId("n2"), new Message.ReplicaPut(i, Key.of("b", "k"), state, null, 0)));
+                loop.offer(new Event.Received(new NodeId("n2"), message));
             }
             assertThat((loop.queued() - 2L) << 20).isLessThan(storage.maxQueuedBytes());
         }

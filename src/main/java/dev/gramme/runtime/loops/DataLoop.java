@@ -4,11 +4,10 @@ import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.codec.CommandCodec;
 import dev.gramme.protocol.codec.MessageCodec;
-import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.reads.ReadLane;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.message.TreeReply;
 import dev.gramme.protocol.node.DataPlane;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
@@ -206,12 +205,13 @@ public final class DataLoop implements AutoCloseable {
         }
     }
 
+    /** Pages of transfers and exchanges do not count: this node asks for only a few at a time. */
     private static int valueBytes(Event event) {
         return switch (event) {
-            case Event.Received(NodeId from, Message.ReplicaPut put) -> StateCodec.sizeHint(put.state());
-            case Event.Received(NodeId from, Message.CoordinatePut put) ->
-                StateCodec.sizeHint(CommandCodec.contentOf(put.command().action()));
-            case Event.Received(NodeId from, Message.Requests several) -> MessageCodec.sizeHint(several);
+            case Event.Received(NodeId from, Message.StatesPage page) -> 0;
+            case Event.Received(NodeId from, TreeReply reply) -> 0;
+            case Event.Received(NodeId from, Message.KeyRequest request) -> MessageCodec.sizeHint(request);
+            case Event.Received(NodeId from, Message.KeyReply reply) -> MessageCodec.sizeHint(reply);
             default -> 0;
         };
     }
