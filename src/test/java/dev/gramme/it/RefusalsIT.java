@@ -28,7 +28,7 @@ class RefusalsIT {
             node.start().awaitReady();
             assertThat(node.put("/v1/kv/b/k?w=1", "kept").statusCode()).isEqualTo(204);
             node.stop();
-            assertThat(node.log()).contains("writes will fail until more nodes join", "N=3", "--dev");
+            assertThat(node.log()).doesNotContain("writes will fail");
         }
         assertThat(refusal("n1", flags, "--cluster", "other")).contains("cluster");
         assertThat(refusal("n1", flags, "--partitions", "64")).contains("64");
@@ -37,6 +37,24 @@ class RefusalsIT {
         try (TestNode again = new TestNode("n1", ports.get(1), directory, flags)) {
             again.start().awaitReady();
             assertThat(again.get("/v1/kv/b/k?r=1").body()).isEqualTo("kept");
+        }
+    }
+
+    @Test
+    void a_lone_node_with_three_replicas_says_at_its_start_why_requests_fail() throws Exception {
+        List<String> flags = List.of(
+                "--bridge",
+                "127.0.0.1:0",
+                "--data",
+                directory.resolve("d").toString(),
+                "--partitions=8",
+                "--drain-timeout=0");
+        try (TestNode node = new TestNode("n1", TestCluster.freePorts(1).getFirst(), directory, flags)) {
+            node.start().awaitReady();
+            assertThat(node.put("/v1/kv/b/k", "v").statusCode()).isEqualTo(503);
+            assertThat(node.get("/v1/kv/b/k").statusCode()).isEqualTo(503);
+            node.stop();
+            assertThat(node.log()).contains("writes will fail until more nodes join", "N=3", "--dev");
         }
     }
 

@@ -32,8 +32,7 @@ final class DevelopmentNode {
             Settings.DATA, temporary.toString(),
             Settings.PARTITIONS, "8",
             Settings.REPLICAS, "1",
-            Settings.DYNAMODB, "true",
-            Settings.DRAIN_TIMEOUT, "100ms");
+            Settings.DYNAMODB, "true");
 
     Optional<Given> defaultOf(Setting<?> setting) {
         return Given.of(defaults.get(setting), "--dev");
@@ -58,6 +57,8 @@ final class DevelopmentNode {
 
     /** Runs the server, deletes the temporary directory, and returns the exit status. A given --data is kept. */
     int run(IntSupplier server) {
+        // No load balancer has to notice that this node is stopping.
+        System.setProperty("quarkus.shutdown.delay", "0");
         CompletableFuture<Boolean> cleaned = new CompletableFuture<>();
         // After a signal, the process ends as soon as its hooks have.
         Runtime.getRuntime()

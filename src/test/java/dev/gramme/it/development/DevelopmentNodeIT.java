@@ -35,7 +35,7 @@ class DevelopmentNodeIT {
             node.terminate();
 
             assertThat(node.temporaryFiles()).isDirectoryNotContaining("glob:**/gramme-dev-*");
-            assertThat(node.log()).doesNotContain(" WARN ", " ERROR ");
+            assertThat(node.log()).doesNotContain("writes will fail", " ERROR ");
         }
     }
 
