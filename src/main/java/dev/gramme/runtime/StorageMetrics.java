@@ -64,6 +64,7 @@ record StorageMetrics(NodeStorage storage, AntiEntropy antiEntropy, NodeMetrics 
                 "gramme.files.unavailable",
                 "Files of the data directory that this node can't open at the moment; it keeps trying",
                 s -> s.unavailableFiles().size());
+        registerFiles();
         scrub("gramme.scrub.records", "Records that the scrub has read and found intact", ScrubStatus::records);
         scrub("gramme.scrub.bytes", "Bytes that the scrub has read from the disk", ScrubStatus::bytes);
         scrub("gramme.scrub.findings", "Damaged places that the scrub has found", ScrubStatus::findingCount);
@@ -75,6 +76,37 @@ record StorageMetrics(NodeStorage storage, AntiEntropy antiEntropy, NodeMetrics 
                 "gramme.scrub.last.complete.seconds",
                 "Unix time at which the scrub had last read everything on the disk; 0 if it never has",
                 () -> storage.scrub().status().completeMillis() / MILLIS_PER_SECOND);
+    }
+
+    private void registerFiles() {
+        metrics.counter(
+                "gramme.disk.reads",
+                "Reads from the partitions' files and the hints, including those that the page cache answers",
+                () -> storage.fileStatus().reads());
+        metrics.counter(
+                "gramme.disk.read.bytes",
+                "Bytes read from the partitions' files and the hints",
+                () -> storage.fileStatus().readBytes());
+        metrics.gauge(
+                "gramme.runs",
+                "Sorted runs in the partitions' files",
+                () -> storage.fileStatus().runs());
+        metrics.counter(
+                "gramme.merges",
+                "Finished merges of runs, and copies of whole files",
+                () -> storage.fileStatus().merges());
+        metrics.gauge(
+                "gramme.merge.backlog.bytes",
+                "Size of the runs that are due for a merge",
+                () -> storage.fileStatus().backlogBytes());
+        metrics.gauge(
+                "gramme.merge.throttle.ratio",
+                "Share of the time for which writes are held back because merges have fallen behind",
+                () -> storage.fileStatus().throttle());
+        metrics.gauge(
+                "gramme.files.unconverted",
+                "Partition files of an earlier release that this node still has to convert",
+                () -> storage.fileStatus().oldFiles());
     }
 
     private void counter(String name, String description, ToLongFunction<StorageStatus> value) {

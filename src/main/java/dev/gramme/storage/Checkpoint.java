@@ -76,7 +76,7 @@ final class Checkpoint {
         this.flusher = stores.states().flusher();
         this.pace = pace;
         this.damagedSegments = damagedSegments;
-        this.mark = new CheckpointMarkWriter(stores, marked);
+        this.mark = new CheckpointMarkWriter(stores, marked, writer);
     }
 
     boolean hasMark() {
@@ -99,10 +99,13 @@ final class Checkpoint {
         long nextSegment;
         Map<Integer, Long> rebuilt = stores.incomplete().rebuilt();
         SortedMap<Integer, Integer> refusedHints = stores.hints().returning().beforeCheckpoint();
-        flusher.begin();
         writer.prepareSegment();
         try {
-            nextSegment = log.roll();
+            // A merge must not write a mark in between: that would omit a file whose drop is not fsynced yet.
+            synchronized (mark) {
+                flusher.begin();
+                nextSegment = log.roll();
+            }
             // After the roll: these are the promises in the segments that this checkpoint deletes.
             mark.notePromisedFences();
         } catch (InterruptedException stopped) {

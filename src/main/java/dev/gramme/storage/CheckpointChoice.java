@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 /**
  * Chooses the files that a checkpoint writes, and remembers which log segments the others still need.
  *
- * <p>Changing one record rewrites a page of the file, and changing many costs little more. So a checkpoint writes only
+ * <p>Each flush costs an fsync, and the smaller its run, the more often that is merged. So a checkpoint writes only
  * the files with the most pending changes, a quarter of the total, and lets the others accumulate more. The size of the
  * log limits the delay: files that need its oldest segments are written too.
  */

@@ -1,5 +1,6 @@
 package dev.gramme.storage;
 
+import dev.gramme.storage.log.LogWriter;
 import dev.gramme.storage.partition.MemtableFlusher;
 import dev.gramme.storage.record.RecordFile;
 import java.io.IOException;
@@ -14,6 +15,7 @@ final class CheckpointMarkWriter {
     private final StorageContext context;
     private final StateAndHintStores stores;
     private final MemtableFlusher flusher;
+    private final LogWriter log;
 
     private volatile boolean hasWritten;
     /** The segments that the files need, as the mark on the disk says. */
@@ -24,7 +26,8 @@ final class CheckpointMarkWriter {
     private SortedMap<Integer, Long> restoreFences;
 
     /** @param needed as the mark on the disk says */
-    CheckpointMarkWriter(StateAndHintStores stores, NeededSegments needed) {
+    CheckpointMarkWriter(StateAndHintStores stores, NeededSegments needed, LogWriter log) {
+        this.log = log;
         this.context = stores.context();
         this.stores = stores;
         this.flusher = stores.states().flusher();
@@ -53,6 +56,9 @@ final class CheckpointMarkWriter {
 
     /** Writes the mark with the files as they are now, which still need the same segments. */
     synchronized void rewrite() throws IOException {
+        if (!log.broken().isEmpty()) {
+            throw new IOException("the log has failed, and may lack what the mark would rely on");
+        }
         write(needed);
     }
 

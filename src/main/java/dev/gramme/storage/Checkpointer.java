@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when a checkpoint is due, and runs it in a thread of its own. When the memtables or the log have grown large
  * enough, it writes the files that changed most. All files are written when clients have become quiet, or after {@link
- * #MAX_AGE_MILLIS}. Between checkpoints the thread compacts files.
+ * #MAX_AGE_MILLIS}. Between checkpoints the thread compacts the hints.
  */
 public final class Checkpointer implements Runnable {
     private static final System.Logger LOG = System.getLogger(Checkpointer.class.getName());
@@ -42,7 +42,8 @@ public final class Checkpointer implements Runnable {
     private final List<Path> damagedSegments;
     private final Checkpoint checkpoint;
     private final CheckpointPace pace;
-    private final Compaction compaction;
+    private final HintCompaction compaction;
+    private final QuietTime quiet;
     /** This thread while it sleeps. */
     private volatile @Nullable Thread sleeping;
 
@@ -63,7 +64,8 @@ public final class Checkpointer implements Runnable {
         this.damagedSegments = new CopyOnWriteArrayList<>(damagedSegments);
         this.pace = new CheckpointPace(settings, stores.memory(), writer);
         this.checkpoint = new Checkpoint(stores, writer, log, pace, this.damagedSegments, marked);
-        this.compaction = new Compaction(stores, writer, pace);
+        this.quiet = new QuietTime(writer);
+        this.compaction = new HintCompaction(stores, writer, pace);
     }
 
     /** How many checkpoints have ended in this run. */
@@ -132,18 +134,14 @@ public final class Checkpointer implements Runnable {
                 requested |= wasRequested;
                 LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
             }
-            boolean isMore = true;
-            while (isMore
-                    && !stopping
-                    && due() == Due.NOTHING
-                    && writer.broken().isEmpty()) {
-                isMore = compactNext();
+            if (!stopping && due() == Due.NOTHING && writer.broken().isEmpty()) {
+                compact();
             }
         }
     }
 
-    private synchronized boolean compactNext() {
-        return compaction.next();
+    private synchronized void compact() {
+        compaction.runIfDue(quiet.isQuiet());
     }
 
     /** This thread must never end: nothing else shortens the log and empties the memtables. */
@@ -185,7 +183,7 @@ public final class Checkpointer implements Runnable {
         if (requested
                 || (ageMillis > awaitedMillis && isAwaited())
                 || (ageMillis > MAX_AGE_MILLIS && unflushed > 0)
-                || settings.mustWriteAll(waiting, Math.min(ageMillis, compaction.quietMillis()))) {
+                || settings.mustWriteAll(waiting, Math.min(ageMillis, quiet.millis()))) {
             return Due.ALL;
         }
         return settings.mustWriteSome(waiting) ? Due.SOME : Due.NOTHING;
@@ -222,11 +220,8 @@ public final class Checkpointer implements Runnable {
         return complete;
     }
 
-    /** Compacts all files that are {@code times} as large as their live data. For tests, which can't wait for it. */
-    synchronized void compactAll(double times) throws IOException {
-        boolean isMore = true;
-        while (isMore) {
-            isMore = compaction.compact(times);
-        }
+    /** Compacts the hints if they take {@code times} the space that they need. For tests, which can't wait for it. */
+    synchronized void compactHints(double times) throws IOException {
+        compaction.compact(times);
     }
 }

@@ -142,13 +142,17 @@ public final class NodeStorage implements AutoCloseable {
         return engine.scrub;
     }
 
+    public FileStatus fileStatus() {
+        return engine.merger.status();
+    }
+
     public StorageStatus status() {
         return engine.status();
     }
 
     /**
-     * Estimates how many bytes of states this node holds as an owner. For a file that was not opened in this run, it
-     * takes the file's size, which may be several times larger. From any thread.
+     * Estimates how many bytes of states this node holds as an owner, after compression. For a file that was not opened
+     * in this run, it takes the file's size, which may be twice as large. From any thread.
      */
     public long storedBytes() {
         return engine.stores.states().bytes();
@@ -162,10 +166,10 @@ public final class NodeStorage implements AutoCloseable {
         listeners.add(listener);
     }
 
-    /** Lets checkpoints, and the building of indexes, give way to clients, from now on. */
+    /** Lets checkpoints and merges give way to clients, from now on. */
     public void setBackgroundBudgets(BackgroundBudgets budgets) {
         engine.checkpointer.pacedBy(budgets.of(BackgroundWork.CHECKPOINTS));
-        engine.indexBuilder.pacedBy(budgets.of(BackgroundWork.CHECKPOINTS));
+        engine.merger.pacedBy(budgets.of(BackgroundWork.CHECKPOINTS));
     }
 
     /**

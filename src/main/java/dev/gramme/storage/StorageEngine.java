@@ -31,7 +31,7 @@ final class StorageEngine {
     final StateAndHintStores stores;
     final CommitLog log;
     final Checkpointer checkpointer;
-    final IndexBuilder indexBuilder;
+    final Merger merger;
     final Scrub scrub;
     private final LogRecovery.Result recovered;
     private final LogWriter writer;
@@ -55,8 +55,7 @@ final class StorageEngine {
         StartFiles start = StartFiles.read(directory, settings.partitions(), this::dataDamaged);
         this.metadataFiles = new MetadataFiles(directory, damageReport);
         this.stores = StateAndHintStores.open(context, start, this::dataDamaged, this::hintsDamaged, this::takesWrites);
-        this.indexBuilder =
-                new IndexBuilder(stores.partitionFiles(), this::takesWrites, "gramme-index-" + settings.node());
+
         try {
             this.recovered = recover(disk, start);
         } catch (StoreBrokenException unavailable) {
@@ -71,6 +70,7 @@ final class StorageEngine {
                 start.logEnd(),
                 unavailableFiles,
                 recovered);
+        this.merger = new Merger(stores, writer);
         this.log = new CommitLog(writer, settings, this::mustPauseLog, onStatusChange);
         stores.partitionFiles().writer().onFailedWrite(what -> {
             writer.breakDown(what);
@@ -131,7 +131,7 @@ final class StorageEngine {
         log.start();
         checkpointThread.start();
         scrubThread.start();
-        indexBuilder.start();
+        merger.start();
     }
 
     private void dataDamaged(String sentence) {
@@ -149,7 +149,7 @@ final class StorageEngine {
      * emptied.
      */
     private boolean mustPauseLog() {
-        return settings.mustPauseLog(bytesForCheckpoints())
+        return (settings.mustPauseLog(bytesForCheckpoints()) || merger.holdsLogBack())
                 && !stores.states().flusher().awaitsLog();
     }
 
@@ -224,7 +224,7 @@ final class StorageEngine {
     private void stopThreads() {
         scrub.stop();
         checkpointer.stop();
-        indexBuilder.stop();
+        merger.stop();
         ThreadShutdown.await(scrubThread);
         ThreadShutdown.await(checkpointThread);
         // Before the last checkpoint: the log must not end with mutations that are older than what a store has.

@@ -5,9 +5,9 @@ package dev.gramme.storage;
  * small container slows down a bulk load, or refuses some of it, while a larger node uses its extra memory.
  *
  * @param stateCacheBytes of cached states, for all loops together
- * @param openFileBytes of the page offsets that MVStore keeps for open partition files. The files have no cache for the
- *     pages themselves, but rely on the operating system's: a large cache in the heap made the collector's pauses much
- *     longer
+ * @param openFileBytes of the Bloom filters and the page offsets of open partition files. The files have no cache for
+ *     the pages themselves, but rely on the operating system's: a large cache in the heap lengthens the collector's
+ *     pauses
  * @param unflushedBytes of states that the stores do not hold yet. If there are more, writes are refused. (The log's
  *     queue alone can't bound them, because states that the log refused stay in memory too)
  * @param queuedBytes of mutations that wait for the log. If there are more, writes are refused at once
@@ -17,8 +17,8 @@ public record StorageMemory(long stateCacheBytes, long openFileBytes, long unflu
     private static final long MIN_SEGMENT_BYTES = 4 * MEGABYTE;
     private static final long MAX_SEGMENT_BYTES = 32 * MEGABYTE;
     private static final long MAX_QUEUED_BYTES = 256 * MEGABYTE;
-    /** An offset takes 8 bytes, and a page 600 on average. */
-    private static final int BYTES_FOR_EACH_OF_PLACES = 75;
+    /** An offset takes 8 bytes, and a page about 5,000. */
+    private static final int PAGE_BYTES_PER_OFFSET_BYTE = 600;
 
     public StorageMemory {
         if (stateCacheBytes < 0 || openFileBytes < 0 || unflushedBytes < 1 || queuedBytes < 1) {
@@ -46,11 +46,16 @@ public record StorageMemory(long stateCacheBytes, long openFileBytes, long unflu
         return Math.clamp(heapBytes / 32, MIN_SEGMENT_BYTES, MAX_SEGMENT_BYTES);
     }
 
+    /** The size of the cache for Bloom filters, which take 1.5 bytes for each key of each run. */
+    public long filterBytes() {
+        return openFileBytes * 3 / 4;
+    }
+
     /**
-     * A larger file is closed after each checkpoint. Until a file is closed, MVStore keeps the offsets of all pages
-     * that were written to it, which takes about 1/75 of its size. A file that is only read keeps a fraction of that.
+     * A file is reopened after a merge when so much was written to it, because MVStore keeps the offsets of written
+     * pages until the file is closed.
      */
-    public long maxBytesKeptOpen(int files) {
-        return openFileBytes / files * BYTES_FOR_EACH_OF_PLACES;
+    public long maxBytesWrittenWhileOpen(int files) {
+        return (openFileBytes - filterBytes()) / files * PAGE_BYTES_PER_OFFSET_BYTE;
     }
 }

@@ -17,6 +17,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.PersistCallback.Outcome;
 import dev.gramme.storage.directory.FaultyDisk;
 import java.io.IOException;
@@ -40,7 +41,9 @@ class CompactionTest {
 
     /** Each partition has a large value, so that each round of overwrites makes its file worth compacting. */
     private static VersionSet value(int round, int number) {
-        return state(1 + round * KEYS + number, "x".repeat(number < Fixture.PARTITIONS ? 80_000 : 200) + number);
+        return state(
+                1 + round * KEYS + number,
+                Fixture.noise(round * KEYS + number, number < Fixture.PARTITIONS ? 80_000 : 200));
     }
 
     private static void overwrite(NodeStorage storage, int rounds) {
@@ -117,13 +120,10 @@ class CompactionTest {
     void a_node_compacts_its_files_by_itself() {
         Path file = directory.resolve("partitions/0001.mv");
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
-            for (int round = 1; round <= 8; round++) {
-                replaceFirst(storage, 1, "x".repeat(30_000) + round);
-            }
-            // Ends the sleep of the thread that does it.
-            persistNow(storage, set(2, state(1, "")));
+            replaceFirst(storage, 8, Fixture.noise(1, 30_000));
+            replaceFirst(storage, 8, "small");
             await().pollInterval(Duration.ofMillis(10)).until(() -> Files.size(file) < 100_000);
-            assertEquals(state(1, "x".repeat(30_000) + 8), read(storage, 1));
+            assertEquals(state(1, "small"), read(storage, 1));
         }
     }
 
@@ -131,8 +131,8 @@ class CompactionTest {
     void beside_busy_clients_a_file_shrinks_after_deletes_but_not_for_some_overwritten_values() throws IOException {
         Path file = directory.resolve("partitions/0001.mv");
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
-            replaceFirst(storage, 8, "x".repeat(30_000));
-            replaceFirst(storage, 3, "y".repeat(30_000));
+            replaceFirst(storage, 8, Fixture.noise(1, 30_000));
+            replaceFirst(storage, 3, Fixture.noise(2, 30_000));
             long overwritten = Files.size(file);
             Fixture.compactWhenBusy(storage);
             assertEquals(overwritten, Files.size(file));
@@ -176,7 +176,7 @@ class CompactionTest {
     }
 
     private static VersionSet large(int round, int i) {
-        return state(1 + round * 4 + i, "x".repeat(1_100_000));
+        return state(1 + round * 4 + i, Fixture.noise(round * 4 + i, 1_100_000));
     }
 
     @Test
@@ -192,7 +192,7 @@ class CompactionTest {
             channel.truncate(channel.size() - 4_096);
         }
         try (NodeStorage storage = NodeStorage.open(settings)) {
-            read(storage, 1);
+            assertThrows(StoreBrokenException.class, () -> read(storage, 1));
             assertTrue(storage.status().damage().toString().contains("has lost its end"));
         }
     }
@@ -200,7 +200,10 @@ class CompactionTest {
     /** Three times: then both files are larger than need be, but not enough for the node to compact them by itself. */
     private static void overwriteTwo(NodeStorage storage) {
         for (int round = 1; round <= 3; round++) {
-            persistNow(storage, set(1, state(round, "x".repeat(150_000))), set(2, state(round, "x".repeat(50_000))));
+            persistNow(
+                    storage,
+                    set(1, state(round, Fixture.noise(round, 150_000))),
+                    set(2, state(round, Fixture.noise(round, 50_000))));
             assertTrue(storage.checkpoint());
         }
     }
@@ -213,7 +216,7 @@ class CompactionTest {
             disk.opening = name -> name.contains("0001.mv.new") ? new IOException("Input/output error") : null;
             assertThrows(RuntimeException.class, () -> Fixture.compact(storage));
             Fixture.compact(storage);
-            assertTrue(Files.size(directory.resolve("partitions/0001.mv")) > 400_000);
+            assertTrue(Files.size(directory.resolve("partitions/0001.mv")) > 300_000);
             assertTrue(Files.size(directory.resolve("partitions/0002.mv")) < 100_000);
         }
     }
@@ -225,7 +228,7 @@ class CompactionTest {
             overwriteTwo(storage);
             disk.free.set(120_000);
             Fixture.compact(storage);
-            assertTrue(Files.size(directory.resolve("partitions/0001.mv")) > 400_000);
+            assertTrue(Files.size(directory.resolve("partitions/0001.mv")) > 300_000);
             assertTrue(Files.size(directory.resolve("partitions/0002.mv")) < 100_000);
             disk.free.set(Long.MAX_VALUE);
         }
@@ -248,16 +251,6 @@ class CompactionTest {
             assertTrue(Files.size(directory.resolve("hints.mv")) < before / 10);
             assertEquals(1L, storage.hints().counts().get(OTHER));
             assertEquals(state(1, "x".repeat(30_000)), storage.hints().read(partition(0), key(0), OTHER));
-        }
-    }
-
-    @Test
-    void large_files_are_closed_after_a_checkpoint_where_there_is_little_memory() {
-        StorageSettings little = Fixture.segments(settings(directory), 64 << 10, 1_000);
-        try (NodeStorage storage = NodeStorage.open(little)) {
-            overwrite(storage, 1);
-            assertEquals(0, storage.status().openPartitionFiles());
-            assertAllThere(storage, 0);
         }
     }
 

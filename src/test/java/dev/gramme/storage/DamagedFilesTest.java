@@ -24,10 +24,10 @@ import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.replica.StoreBrokenException;
-import dev.gramme.storage.partition.PartitionFile;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordFile;
 import dev.gramme.storage.record.WriteBuffers;
+import dev.gramme.storage.run.Snapshot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -141,7 +141,7 @@ class DamagedFilesTest {
         Path directory = temporary.resolve("leaves");
         Path file = directory.resolve("partitions").resolve("0001.mv");
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
-            // Enough keys to fill the leaves themselves, not only the collected differences, and more than one page.
+
             for (int number = 1; number < TREE_KEYS * Fixture.PARTITIONS; number += Fixture.PARTITIONS) {
                 Fixture.persist(storage, set(number, state(number, "v" + number)));
             }
@@ -155,13 +155,7 @@ class DamagedFilesTest {
             flipped[random.nextInt(intact.length)] ^= (byte) (1 << random.nextInt(8));
             Files.write(copy, flipped);
             try {
-                PartitionFile opened = PartitionFile.open(
-                        copy, copy.toString(), RecordFile.Extent.UNKNOWN, Fixture.PARTITIONS, new WriteBuffers());
-                try {
-                    opened.leaves();
-                } finally {
-                    opened.abandon();
-                }
+                Fixture.readFile(copy, Snapshot::leaves);
             } catch (StoreBrokenException broken) {
                 noticed++;
             }
@@ -287,12 +281,12 @@ class DamagedFilesTest {
         Path directory = temporary.resolve("salvage");
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
             for (int i = 0; i < 50; i++) {
-                persistNow(storage, set(1 + i * Fixture.PARTITIONS, state(i + 1, "value-" + (100 + i))));
+                persistNow(storage, set(1 + i * Fixture.PARTITIONS, state(i + 1, Fixture.noise(i, 2_000))));
             }
         }
         Path file = directory.resolve("partitions").resolve("0001.mv");
         byte[] bytes = Files.readAllBytes(file);
-        bytes[new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf("value-125")] ^= 1;
+        bytes[new String(bytes, StandardCharsets.ISO_8859_1).lastIndexOf(Fixture.noise(25, 2_000))] ^= 1;
         Files.write(file, bytes);
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
             int damaged = 1 + 25 * Fixture.PARTITIONS;

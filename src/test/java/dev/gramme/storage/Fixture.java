@@ -13,14 +13,16 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.IncompletePartitions;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.replica.ReplicaStore;
-import dev.gramme.storage.directory.Disk;
-import dev.gramme.storage.partition.PartitionFile;
+import dev.gramme.storage.partition.PartitionFiles;
+import dev.gramme.storage.partition.SpaceLimit;
+import dev.gramme.storage.record.ReadOnlyStoreFile;
 import dev.gramme.storage.record.RecordFile;
-import dev.gramme.storage.record.WriteBuffers;
+import dev.gramme.storage.run.RunFile;
+import dev.gramme.storage.run.Snapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Settings, keys, states and helpers for the storage tests. */
@@ -186,20 +188,29 @@ public final class Fixture {
         }
     }
 
-    /**
-     * Changes a partition's file of a node that is stopped. The next start finds a copy in its place, as after a
-     * compaction: it would ignore a version that was written to the file itself.
-     */
-    public static void changeFile(Path path, Consumer<RecordFile> change) throws IOException {
-        RecordFile file = RecordFile.open(
-                path, path.toString(), RecordFile.Extent.UNKNOWN, 0, PartitionFile.STATES, new WriteBuffers());
-        change.accept(file);
-        file.commit();
-        file.compact(Disk.REAL, bytes -> true, (original, copy, copied) -> {
-            file.abandon();
-            Files.move(copy, path, StandardCopyOption.REPLACE_EXISTING);
-            return true;
-        });
+    /** The partition files of a running node. */
+    public static PartitionFiles partitionFiles(NodeStorage storage) {
+        return storage.engine.stores.partitionFiles();
+    }
+
+    /** Reads the newest version of a partition's file to which nothing writes; null if it has none. */
+    public static <T> T readFile(Path path, Function<Snapshot, T> query) throws IOException {
+        try (ReadOnlyStoreFile bytes = ReadOnlyStoreFile.open(path, RecordFile.Extent.UNKNOWN)) {
+            RunFile file = RunFile.openReadOnly(path, bytes, PARTITIONS);
+            return file == null ? null : query.apply(file.snapshot());
+        }
+    }
+
+    /** Returns a text that does not compress. */
+    public static String noise(long seed, int length) {
+        return Base64.getEncoder()
+                .encodeToString(randomBytes(new Random(seed), length))
+                .substring(0, length);
+    }
+
+    /** From now on, only {@link #compact} and {@link #compactWhenBusy} merge and convert files. */
+    public static void mergeManually(NodeStorage storage) {
+        storage.engine.merger.makeManual();
     }
 
     public static void copy(Path from, Path to) throws IOException {
@@ -233,13 +244,14 @@ public final class Fixture {
     }
 
     /** Compacts all files that have anything to free. */
-    static void compact(NodeStorage storage) throws IOException {
-        storage.engine.checkpointer.compactAll(1);
+    public static void compact(NodeStorage storage) throws IOException {
+        storage.engine.merger.runAll(new SpaceLimit(1, 0));
+        storage.engine.checkpointer.compactHints(1);
     }
 
     /** Compacts the files that the node compacts while clients are busy. */
-    static void compactWhenBusy(NodeStorage storage) throws IOException {
-        storage.engine.checkpointer.compactAll(Compaction.TIMES_WHEN_BUSY);
+    public static void compactWhenBusy(NodeStorage storage) throws IOException {
+        storage.engine.merger.runAll(Merger.WHEN_BUSY);
     }
 
     /** Lets files reuse the space of pages that were replaced less than 45 seconds ago. */

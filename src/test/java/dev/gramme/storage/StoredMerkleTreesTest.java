@@ -206,12 +206,12 @@ class StoredMerkleTreesTest {
     void quarantining_a_file_discards_its_tree() throws IOException {
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
             for (int number = 1; number < 800; number += PARTITIONS) {
-                persist(storage, set(number, state(number, "v" + number)));
+                persist(storage, set(number, state(number, Fixture.noise(number, 1_500))));
             }
         }
         Path path = directory.resolve("partitions").resolve("0001.mv");
         byte[] bytes = Files.readAllBytes(path);
-        int at = new String(bytes, java.nio.charset.StandardCharsets.ISO_8859_1).lastIndexOf("v401");
+        int at = new String(bytes, java.nio.charset.StandardCharsets.ISO_8859_1).lastIndexOf(Fixture.noise(401, 1_500));
         bytes[at] ^= 1;
         Files.write(path, bytes);
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {

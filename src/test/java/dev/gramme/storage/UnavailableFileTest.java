@@ -433,14 +433,17 @@ class UnavailableFileTest {
         }
         disk.opening = file -> null;
         try (NodeStorage again = NodeStorage.open(settings(crashed), disk)) {
-            assertThrows(StoreBrokenException.class, () -> read(again, 1));
+            findDamage(again);
             assertEquals(state(1, "one"), read(again, 1));
         }
     }
 
     /** Reads partition 1 from a file of which all but the start is damaged. */
     private void findDamage(NodeStorage storage) {
-        disk.reading = (file, place) -> file.equals(FILE) && place > 0 ? new IOException("Input/output error") : null;
+        Object damaged = fileKey(storage);
+        disk.reading = (file, place) -> file.equals(FILE) && place > 0 && damaged.equals(fileKey(storage))
+                ? new IOException("Input/output error")
+                : null;
         assertThrows(StoreBrokenException.class, () -> read(storage, 1));
     }
 
@@ -448,6 +451,15 @@ class UnavailableFileTest {
         disk.reading = (file, place) -> null;
         try (NodeStorage again = NodeStorage.open(settings(crashed), disk)) {
             assertEquals(state(1, "one"), read(again, 1));
+        }
+    }
+
+    /** Tells the file from one that replaces it. */
+    private static Object fileKey(NodeStorage storage) {
+        try {
+            return Files.getAttribute(storage.engine.stores.context().partitionFile(1), "fileKey");
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
         }
     }
 }

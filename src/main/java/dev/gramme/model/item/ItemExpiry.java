@@ -1,5 +1,6 @@
 package dev.gramme.model.item;
 
+import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.document.Expiry;
 import dev.gramme.model.expression.Condition;
 import dev.gramme.model.expression.Operand;
@@ -8,17 +9,29 @@ import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.table.Item;
+import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.table.Value;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
 import java.math.BigDecimal;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Decides which items of a table with a time to live have expired, and how they are removed. */
 public final class ItemExpiry {
     /** DynamoDB takes an older time for a mistake. */
     private static final long MAX_AGE_SECONDS = 5L * 365 * 86_400;
+
+    /** In 2001. Anything earlier is too old. */
+    private static final long FIRST_SECOND = 1_000_000_000;
+    /** In 2286. */
+    private static final long LAST_SECOND = 10 * FIRST_SECOND;
 
     private static final RequestOptions STRICT =
             new RequestOptions(0, 0, true, RequestOptions.DEFAULT_TIMEOUT_MILLIS, null);
@@ -45,6 +58,26 @@ public final class ItemExpiry {
         return new Condition.Test(
                 Condition.Operator.BETWEEN,
                 List.of(Path.of(attribute), seconds(now - MAX_AGE_SECONDS), seconds(now - 1)));
+    }
+
+    /**
+     * Returns the attributes of a stored item that could serve as a time to live, each with the earliest time at which
+     * the {@link #condition} can hold, in milliseconds since the epoch.
+     */
+    public static SortedMap<String, Long> possibleTimes(String bucket, VersionSet state) {
+        SortedMap<String, Long> times = new TreeMap<>();
+        Version value = DocumentState.resolve(state, TableBuckets.policyOf(bucket))
+                .unexpired(HybridLogicalClock.millis(state.latestTime()))
+                .latestValue();
+        if (value != null) {
+            StoredItems.decode(value.content().value()).attributes().forEach((name, attribute) -> {
+                double seconds = attribute instanceof Value.Decimal(BigDecimal number) ? number.doubleValue() : 0;
+                if (seconds >= FIRST_SECOND && seconds < LAST_SECOND) {
+                    times.put(name, (long) seconds * 1_000);
+                }
+            });
+        }
+        return times;
     }
 
     private static Operand seconds(long since1970) {

@@ -66,6 +66,11 @@ public final class TableBuckets {
                 .toList();
     }
 
+    /** Returns the policy that the name of a table's bucket stands for. */
+    public static ConflictPolicy policyOf(String bucket) {
+        return bucket.endsWith("w") ? ConflictPolicy.MERGE : ConflictPolicy.STRONG;
+    }
+
     /** Whether {@link #next} could have chosen this name for the table. */
     public static boolean fits(String bucket, Table table) {
         return prefixOf(bucket).equals(prefix(table.name()))

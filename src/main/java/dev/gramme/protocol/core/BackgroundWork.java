@@ -17,7 +17,7 @@ public enum BackgroundWork {
     HINTS,
     /** Reads everything on the disk to find damage. */
     SCRUB,
-    /** Writes states from memory into the partitions' files, and builds the indexes of files that have none. */
+    /** Writes states from memory into the partitions' files, and merges the runs in them. */
     CHECKPOINTS,
     /** Reads pages for a backup. */
     BACKUP,

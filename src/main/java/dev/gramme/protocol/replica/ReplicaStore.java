@@ -1,5 +1,6 @@
 package dev.gramme.protocol.replica;
 
+import dev.gramme.model.item.ItemExpiry;
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
@@ -113,6 +114,43 @@ public interface ReplicaStore {
      */
     default Page scan(int partition, @Nullable Key after, int maxBytes) {
         return scan(partition, after, null, maxBytes, LEAST_ENTRY_BYTES);
+    }
+
+    /**
+     * A page of a search that skips most keys. It may have keys that are not wanted, or none at all.
+     *
+     * @param last the key behind which the search continues; null at its end
+     */
+    record Candidates(List<Entry> entries, @Nullable Key last) {}
+
+    /**
+     * As {@link #scan}, but may leave out each key that had a live value at {@code wallMillis}, or was written later.
+     */
+    default Candidates purgeCandidates(
+            int partition, @Nullable Key after, int maxBytes, int minEntryBytes, long wallMillis) {
+        Page page = scan(partition, after, null, maxBytes, minEntryBytes);
+        boolean isLast = page.complete() || page.entries().isEmpty();
+        return new Candidates(
+                page.entries(), isLast ? null : page.entries().getLast().key());
+    }
+
+    /**
+     * As {@link #list} for the items of a table, without states. It may leave out each item that has no time up to
+     * {@code wallMillis} in this attribute.
+     */
+    default KeyPage expiryCandidates(int partition, KeyRange range, int maxKeys, String attribute, long wallMillis) {
+        KeyPage page = list(partition, range, maxKeys, true, wallMillis);
+        List<KeyPage.ListedKey> due = new ArrayList<>();
+        for (KeyPage.ListedKey listed : page.keys()) {
+            VersionSet state = listed.state() instanceof VersionSet ofRecord
+                    ? ofRecord
+                    : readUncached(
+                            partition, new Key(range.bucket(), listed.name().key()));
+            if (ItemExpiry.possibleTimes(range.bucket(), state).getOrDefault(attribute, Long.MAX_VALUE) <= wallMillis) {
+                due.add(new KeyPage.ListedKey(listed.name(), false));
+            }
+        }
+        return new KeyPage(due, page.last());
     }
 
     /**

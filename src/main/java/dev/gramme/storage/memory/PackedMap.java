@@ -66,6 +66,12 @@ public final class PackedMap {
         return node == NONE ? null : value(node, maxBytes);
     }
 
+    /** As {@link #get}, but null if the key was put after that stamp. */
+    public synchronized byte @Nullable [] getUpTo(long stamp, byte[] key, int maxBytes) {
+        int node = find(key);
+        return node == NONE || stamp(node) > stamp ? null : value(node, maxBytes);
+    }
+
     /** Returns whether the key is new. */
     public synchronized boolean put(byte[] key, byte[] value) {
         int size = KEY + key.length + value.length;

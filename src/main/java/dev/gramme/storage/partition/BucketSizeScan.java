@@ -2,26 +2,26 @@ package dev.gramme.storage.partition;
 
 import dev.gramme.model.request.BucketPage;
 import dev.gramme.model.ring.Key;
-import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.storage.memory.PackedMap;
-import dev.gramme.storage.record.IndexKeys;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.run.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates what one partition holds of each bucket. It counts the entries of the index and of the memtable, and looks
- * at a few of them: which have a value, how large it is, and which keys of the memtable are new.
+ * Estimates what one partition holds of each bucket. The file has sums. Of the memtable, the scan counts the entries
+ * and looks at a few: which have a value, how large it is, and which keys are new.
  */
 final class BucketSizeScan implements LayeredRead<BucketPage> {
     private static final int MAX_BUCKETS = 32;
-    /** Keys that are looked at of each bucket, in the memtable and in the file. */
+    /** Keys that are looked at of each bucket. */
     private static final int SAMPLES = 8;
     /** A page that has read this much looks at one key of each further bucket. */
     private static final int SAMPLED_BYTES = 1 << 20;
@@ -34,12 +34,11 @@ final class BucketSizeScan implements LayeredRead<BucketPage> {
     }
 
     private final String after;
-    private final int partitions;
+
     private final TreeMap<String, Recent> recent = new TreeMap<>();
     private long bytesRead;
 
-    BucketSizeScan(RecentStates memtable, String after, int partitions) {
-        this.partitions = partitions;
+    BucketSizeScan(RecentStates memtable, String after) {
         this.after = after;
         for (PackedMap.Entry next : memtable.byToken().entries(0)) {
             String name = RecordKeys.bucket(next.key());
@@ -57,30 +56,18 @@ final class BucketSizeScan implements LayeredRead<BucketPage> {
     }
 
     @Override
-    public BucketPage with(@Nullable PartitionFile file) {
+    public BucketPage with(@Nullable Snapshot file) {
         bytesRead = 0;
-        List<BucketPage.BucketSize> buckets = new ArrayList<>();
-        String last = after;
-        while (buckets.size() < MAX_BUCKETS) {
-            String next = next(file, last);
-            if (next == null) {
-                return new BucketPage(buckets, true);
-            }
-            buckets.add(size(next, file));
-            last = next;
-        }
-        return new BucketPage(buckets, false);
-    }
-
-    private @Nullable String next(@Nullable PartitionFile file, String last) {
-        String next = recent.higherKey(last);
+        SortedMap<String, BucketPage.BucketSize> stored = new TreeMap<>();
+        recent.keySet().forEach(bucket -> stored.put(bucket, new BucketPage.BucketSize(bucket, 0, 0)));
         if (file != null) {
-            for (NamesByPosition names : NamesByPosition.of(file, partitions)) {
-                Key first = names.key(names.position(IndexKeys.afterBucket(last)));
-                next = first != null && (next == null || first.bucket().compareTo(next) < 0) ? first.bucket() : next;
-            }
+            file.buckets(after, MAX_BUCKETS).forEach(size -> stored.put(size.bucket(), size));
         }
-        return next;
+        List<BucketPage.BucketSize> buckets = stored.values().stream()
+                .limit(MAX_BUCKETS)
+                .map(size -> withRecent(size, file))
+                .toList();
+        return new BucketPage(buckets, buckets.size() < MAX_BUCKETS);
     }
 
     /** Adds up what the samples of one bucket say. */
@@ -103,46 +90,28 @@ final class BucketSizeScan implements LayeredRead<BucketPage> {
         }
     }
 
-    private BucketPage.BucketSize size(String bucket, @Nullable PartitionFile file) {
-        double keys = 0;
-        List<Samples> all = new ArrayList<>();
-        if (file != null) {
-            for (NamesByPosition names : NamesByPosition.of(file, partitions)) {
-                Samples stored = new Samples();
-                long first = names.position(IndexKeys.prefix(bucket, Bytes.EMPTY));
-                long count = names.position(IndexKeys.afterBucket(bucket)) - first;
-                long step = Math.max(1, count / SAMPLES);
-                for (long at = 0; at < count && (at == 0 || bytesRead < SAMPLED_BYTES); at += step) {
-                    sample(names.key(first + at), file, stored);
-                }
-                keys += stored.share(count);
-                all.add(stored);
-            }
+    private BucketPage.BucketSize withRecent(BucketPage.BucketSize stored, @Nullable Snapshot file) {
+        Recent newest = recent.get(stored.bucket());
+        if (newest == null) {
+            return stored;
         }
-        Recent newest = recent.get(bucket);
         Samples written = new Samples();
-        if (newest != null) {
-            Samples replaced = new Samples();
-            for (int i = 0; i < newest.samples.size() && (i == 0 || bytesRead < SAMPLED_BYTES); i++) {
-                MemtableEntry entry = newest.entries.get(i);
-                written.add(entry.visibility(), StateCodec.sizeHint(entry.state()));
-                if (file != null) {
-                    sample(newest.samples.get(i), file, replaced);
-                }
+        Samples replaced = new Samples();
+        for (int i = 0; i < newest.samples.size() && (i == 0 || bytesRead < SAMPLED_BYTES); i++) {
+            MemtableEntry entry = newest.entries.get(i);
+            written.add(entry.visibility(), entry.bytes().length);
+            if (file != null) {
+                sample(newest.samples.get(i), file, replaced);
             }
-            keys += written.share(newest.count) - replaced.share(newest.count);
         }
-        all.add(written);
-        long sampled = all.stream().mapToLong(samples -> samples.withValue).sum();
-        long bytes = sampled == 0
-                ? 0
-                : all.stream().mapToLong(samples -> samples.bytes).sum() / sampled;
-        long rounded = Math.max(0, Math.round(keys));
-        return new BucketPage.BucketSize(bucket, rounded, rounded * bytes);
+        long keys = Math.max(0, Math.round(stored.keys() + written.share(newest.count) - replaced.share(newest.count)));
+        double counted = stored.keys() + written.share(newest.count);
+        double bytes = stored.bytes() + (double) written.bytes * newest.count / Math.max(1, written.looked);
+        return new BucketPage.BucketSize(stored.bucket(), keys, counted == 0 ? 0 : Math.round(keys * bytes / counted));
     }
 
-    private void sample(@Nullable Key key, PartitionFile file, Samples samples) {
-        VersionSet state = key == null ? null : file.read(RecordKeys.of(key));
+    private void sample(Key key, Snapshot file, Samples samples) {
+        VersionSet state = file.read(RecordKeys.of(key));
         int bytes = state == null ? 0 : StateCodec.sizeHint(state);
         bytesRead += bytes;
         samples.add(state == null ? Visibility.HIDDEN : Visibility.of(state), bytes);

@@ -10,14 +10,15 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.storage.record.IndexKeys;
 import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordCursor;
 import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.run.EntryCursor;
+import dev.gramme.storage.run.RunEntry;
+import dev.gramme.storage.run.Section;
+import dev.gramme.storage.run.Snapshot;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,6 @@ record KeyPageScan(RecentNames recent, KeyRange range, int maxKeys, boolean with
      * A name that the scan has come to.
      *
      * @param visibility at all times
-     * @param state reads the state, but only until the walk continues
      */
     private record Found(FullName name, Visibility visibility, long digest, Supplier<@Nullable VersionSet> state) {}
 
@@ -60,16 +60,13 @@ record KeyPageScan(RecentNames recent, KeyRange range, int maxKeys, boolean with
     }
 
     @Override
-    public KeyPage with(@Nullable PartitionFile file) {
+    public KeyPage with(@Nullable Snapshot file) {
         List<Walk> walks = new ArrayList<>(List.of(overMemtable()));
         if (file != null && !range.isOfOneKey()) {
-            walks.add(overIndex(file));
+            walks.add(over(file, Section.NAMES));
         }
-        RecordCursor sorted = file != null && range.hasRecords()
-                ? file.records().sorted().cursor(IndexKeys.of(range.bucket(), range.start()), range.backwards())
-                : null;
-        if (sorted != null) {
-            walks.add(overSorted(sorted));
+        if (file != null && range.hasRecords()) {
+            walks.add(over(file, Section.RECORDS));
         }
         return merge(walks);
     }
@@ -86,31 +83,25 @@ record KeyPageScan(RecentNames recent, KeyRange range, int maxKeys, boolean with
         });
     }
 
-    private Walk overIndex(PartitionFile file) {
-        KeyIndex.Entries entries = file.index().entries(range);
+    private Walk over(Snapshot file, Section section) {
+        EntryCursor entries = file.cursor(section.key(IndexKeys.of(range.bucket(), range.start())), range.backwards());
+        byte[] prefix = section.key(IndexKeys.prefix(range.bucket(), range.prefix()));
         return new Walk(() -> {
-            byte[] key = entries.next();
-            if (key == null) {
+            RunEntry entry = entries.next();
+            if (entry == null || !IndexKeys.startsWith(entry.key(), prefix)) {
                 return null;
             }
-            FullName name = IndexKeys.name(key);
-            return new Found(
-                    name, entries.visibility(), 0, () -> file.read(RecordKeys.of(new Key(range.bucket(), name.key()))));
-        });
-    }
-
-    private Walk overSorted(RecordCursor cursor) {
-        byte[] prefix = IndexKeys.prefix(range.bucket(), range.prefix());
-        byte[] excluded = range.backwards() ? IndexKeys.of(range.bucket(), range.start()) : null;
-        return new Walk(() -> {
-            byte[] key = cursor.next();
-            key = key != null && Arrays.equals(key, excluded) ? cursor.next() : key;
-            FullName name = key != null && IndexKeys.startsWith(key, prefix) ? IndexKeys.name(key) : null;
-            if (name == null || !range.contains(name)) {
-                return null;
+            FullName name = IndexKeys.name(entry.name());
+            if (section == Section.NAMES) {
+                return new Found(
+                        name,
+                        entry.visibility(),
+                        0,
+                        () -> file.read(RecordKeys.of(new Key(range.bucket(), name.key()))));
             }
-            Visibility visibility = Objects.requireNonNullElse(cursor.visibility(), Visibility.UNCERTAIN);
-            return new Found(name, visibility, cursor.digest(), cursor::state);
+            return range.contains(name)
+                    ? new Found(name, entry.visibility(), entry.digest(), () -> file.state(entry))
+                    : null;
         });
     }
 

@@ -4,6 +4,8 @@ import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.record.RecordFile;
+import dev.gramme.storage.run.FileShape;
+import dev.gramme.storage.run.RunFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,6 +16,8 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +38,8 @@ public final class KnownFiles {
     private final AtomicLongArray mostBytes;
 
     private final AtomicIntegerArray losses;
+    private final AtomicIntegerArray revisions;
+    private final AtomicReferenceArray<FileShape> shapes;
 
     /** Whether a power failure could undo the creation of a file. At first true, for the files of the previous run. */
     private final AtomicBoolean hasNewNames = new AtomicBoolean(true);
@@ -46,11 +52,14 @@ public final class KnownFiles {
         this.context = context;
         this.incomplete = incomplete;
         this.losses = new AtomicIntegerArray(partitions);
+        this.revisions = new AtomicIntegerArray(partitions);
+        this.shapes = new AtomicReferenceArray<>(partitions);
         this.extents = new ConcurrentSkipListMap<>(extents.headMap(partitions));
         this.bytes = new AtomicLongArray(partitions);
         this.fileBytes = new AtomicLongArray(partitions);
         this.mostBytes = new AtomicLongArray(partitions);
         for (int partition = 0; partition < partitions; partition++) {
+            shapes.set(partition, FileShape.UNKNOWN);
             Path file = context.partitionFile(partition);
             if (extents.containsKey(partition) && !Files.notExists(file)) {
                 setBytes(partition, Files.size(file));
@@ -94,18 +103,26 @@ public final class KnownFiles {
         return 3 * bytes(partition) < 2 * mostBytes.get(partition);
     }
 
-    void opened(int partition, RecordFile file) {
-        setBytes(partition, file.liveBytes());
-        fileBytes.set(partition, file.bytes());
+    /** The shape that the file had when it was last open. */
+    public FileShape shape(int partition) {
+        return shapes.get(partition);
+    }
+
+    void opened(int partition, RunFile file) {
+        FileShape shape = file.shape();
+        shapes.set(partition, shape);
+        setBytes(partition, shape.neededBytes());
+        fileBytes.set(partition, file.store().bytes());
         mostBytes.accumulateAndGet(partition, bytes(partition), Math::max);
     }
 
-    /** The file was replaced by a copy, which has no more than it needs. */
+    /** The file was replaced by a copy, which was not opened yet. */
     void compacted(int partition, long size, RecordFile.Extent extent) {
         committed(partition, extent);
         setBytes(partition, size);
-        fileBytes.set(partition, size);
-        mostBytes.set(partition, size);
+        fileBytes.set(partition, 0);
+        mostBytes.set(partition, 0);
+        shapes.set(partition, FileShape.UNKNOWN);
     }
 
     void committed(int partition, RecordFile.Extent extent) {
@@ -122,14 +139,15 @@ public final class KnownFiles {
     /** The file is gone. */
     void forget(int partition) {
         extents.remove(partition);
+        shapes.set(partition, FileShape.UNKNOWN);
         bytes.set(partition, 0);
         fileBytes.set(partition, 0);
         mostBytes.set(partition, 0);
     }
 
     /**
-     * How often the partition has lost records in this run: its file was quarantined, missing or truncated. Caches and
-     * Merkle trees over the lost records are dropped when their owners see a new count.
+     * How often the partition has lost records in this run: its file was quarantined, missing or truncated. Each batch
+     * that bypasses the memtable counts too. Caches and Merkle trees are dropped when their owners see a new count.
      */
     int losses(int partition) {
         return losses.get(partition);
@@ -145,8 +163,37 @@ public final class KnownFiles {
     void recordLoss(int partition, Runnable hideRecords) {
         markIncomplete(partition);
         hideRecords.run();
-        losses.incrementAndGet(partition);
+        changedUnseen(partition);
         markIncomplete(partition);
+    }
+
+    /** The file's states have changed without the partition's loop. */
+    void changedUnseen(int partition) {
+        // In this order: a loop that sees the new revision must also drop its cache.
+        losses.incrementAndGet(partition);
+        revisions.addAndGet(partition, 2);
+    }
+
+    /**
+     * A number that changes whenever the states in the partition's file do, and is odd meanwhile. Merges and copies
+     * keep it. The memtable forgets flushed states only after it has changed again.
+     */
+    int revision(int partition) {
+        return revisions.get(partition);
+    }
+
+    static boolean isSettled(int revision) {
+        return revision % 2 == 0;
+    }
+
+    /** Runs a change of the file's states, which receives the revision before it. The caller holds the file's lock. */
+    void revise(int partition, IntConsumer change) {
+        int before = revisions.getAndIncrement(partition);
+        try {
+            change.accept(before);
+        } finally {
+            revisions.incrementAndGet(partition);
+        }
     }
 
     private void markIncomplete(int partition) {

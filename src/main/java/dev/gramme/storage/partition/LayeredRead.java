@@ -1,5 +1,6 @@
 package dev.gramme.storage.partition;
 
+import dev.gramme.storage.run.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,5 +13,5 @@ interface LayeredRead<P> {
      * @param file null if the partition has none, or if readers don't see it
      * @throws dev.gramme.protocol.replica.StoreBrokenException if the file can't be read
      */
-    P with(@Nullable PartitionFile file);
+    P with(@Nullable Snapshot file);
 }

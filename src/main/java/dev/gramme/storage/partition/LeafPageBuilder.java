@@ -5,7 +5,8 @@ import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordCursor;
+import dev.gramme.storage.run.RunEntry;
+import dev.gramme.storage.run.Snapshot;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -41,7 +42,7 @@ final class LeafPageBuilder implements PartitionScan.PageBuilder<Message.Leaf> {
     }
 
     @Override
-    public void add(Key key, RecordCursor stored) {
+    public void add(Key key, RunEntry stored, Snapshot file) {
         entries.add(new KeyDigest(key, stored.digest()));
     }
 

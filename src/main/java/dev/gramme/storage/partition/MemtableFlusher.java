@@ -1,16 +1,14 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.Mutation;
 import dev.gramme.storage.PersistCallback;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
-import dev.gramme.storage.record.MemtableEntry;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BiPredicate;
@@ -128,9 +126,19 @@ public final class MemtableFlusher {
         if (layer.hidesFile() && !layer.isReady()) {
             return false;
         }
-        long stamp = layer.states().byToken().stamp();
-        Map<Key, MemtableEntry> snapshot = layer.states().copy();
-        // Read after the snapshot, so that it covers all purges in the snapshot.
+        RecentStates.Frozen frozen = memtable.freeze(layer);
+        try {
+            return flush(partition, layer, frozen);
+        } catch (CancellationException dropped) {
+            return false;
+        } finally {
+            memtable.thaw(layer);
+        }
+    }
+
+    private boolean flush(int partition, Layer layer, RecentStates.Frozen frozen) {
+        PartitionMemtable memtable = memtables[partition];
+        // Read after the freeze, so that it covers all purges among the frozen states.
         long purgedFence = layer.purgedFence();
         if (!layer.hidesFile() && purgedFence > markedFences.get(partition)) {
             return false;
@@ -140,19 +148,17 @@ public final class MemtableFlusher {
         } else if (layer.hidesFile()) {
             files.writer().delete(partition);
         }
-        if (!snapshot.isEmpty()) {
-            // In the order of the file, so that neighbours change the same page.
-            files.writer().write(partition, file -> {
-                snapshot.forEach(file::put);
-                // The commit needs as much memory again.
-                snapshot.clear();
-            });
-        }
+        int losses = files.known().losses(partition);
+        write(partition, frozen);
         if (layer.hidesFile() && !memtable.completeDrop(layer)) {
             return false;
         }
         // Not before the file is fsynced: if a failure closes the file, what was not committed is lost from it.
-        memtable.remove(layer, stamp);
+        memtable.remove(layer, frozen.stamp());
+        if (losses != files.known().losses(partition)) {
+            // The file may have lost flushed states, which the loop has taken from the memtable again since.
+            files.known().changedUnseen(partition);
+        }
         flushedFences.set(partition, purgedFence);
         return true;
     }
@@ -173,10 +179,20 @@ public final class MemtableFlusher {
         }
     }
 
+    private void write(int partition, RecentStates.Frozen frozen) {
+        if (frozen.needsFlush()) {
+            files.writer().flush(partition, frozen::changes);
+        }
+    }
+
     private void quarantine(int partition, Layer layer) {
-        Map<Key, MemtableEntry> hidden = memtables[partition].statesBelow(layer);
-        if (!hidden.isEmpty()) {
-            files.writer().write(partition, file -> hidden.forEach(file::put));
+        PartitionMemtable memtable = memtables[partition];
+        for (Layer hidden : memtable.layersBelow(layer)) {
+            try {
+                write(partition, memtable.freeze(hidden));
+            } finally {
+                memtable.thaw(hidden);
+            }
         }
         files.quarantine().moveOutdated(partition);
     }

@@ -1,10 +1,10 @@
 package dev.gramme.storage.partition;
 
 import dev.gramme.storage.StorageSettings;
+import dev.gramme.storage.run.RunFile;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
-import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,24 +17,26 @@ final class OpenPartitionFiles {
     /** Partition files use at most a quarter of the process's file descriptors. Connections need the rest. */
     private static final int SHARE_OF_LIMIT = 4;
 
-    private final AtomicReferenceArray<@Nullable PartitionFile> files;
+    private final AtomicReferenceArray<@Nullable RunFile> files;
     private final Object[] locks;
     private final KnownFiles known;
-    private final IntConsumer onMissingIndex;
+    private final Runnable onChange;
     private final int maxOpen;
     private final long maxBytes;
     /** The partition whose file was closed last to make room. */
     private final AtomicInteger lastClosed = new AtomicInteger();
+    /** The partition that is being merged or copied, so that its file must stay open; -1 if none is. */
+    private volatile int merging = -1;
 
     /**
      * @param processLimit how many files this process may have open
-     * @param onMissingIndex receives each partition whose file is in use without a whole index
+     * @param onChange called when a file was opened, or has changed
      */
-    OpenPartitionFiles(StorageSettings settings, int processLimit, KnownFiles known, IntConsumer onMissingIndex) {
+    OpenPartitionFiles(StorageSettings settings, int processLimit, KnownFiles known, Runnable onChange) {
         this.known = known;
-        this.onMissingIndex = onMissingIndex;
+        this.onChange = onChange;
         int partitions = settings.partitions();
-        this.maxBytes = settings.memory().maxBytesKeptOpen(partitions);
+        this.maxBytes = settings.memory().maxBytesWrittenWhileOpen(partitions);
         this.files = new AtomicReferenceArray<>(partitions);
         this.locks = new Object[partitions];
         Arrays.setAll(locks, partition -> new Object());
@@ -67,23 +69,21 @@ final class OpenPartitionFiles {
 
     /** The partition's file if it is open. */
     @Nullable
-    PartitionFile get(int partition) {
+    RunFile get(int partition) {
         return files.get(partition);
     }
 
     /** The partition's file was opened, or has changed. The caller holds the partition's lock. */
-    void opened(int partition, PartitionFile file) {
+    void opened(int partition, RunFile file) {
         files.set(partition, file);
-        known.opened(partition, file.records());
-        if (!file.index().isWhole()) {
-            onMissingIndex.accept(partition);
-        }
+        known.opened(partition, file);
+        onChange.run();
     }
 
     /** Closes the partition's file if it is open, without what was not committed. */
     void close(int partition) {
         synchronized (locks[partition]) {
-            PartitionFile file = files.getAndSet(partition, null);
+            RunFile file = files.getAndSet(partition, null);
             if (file != null) {
                 file.abandon();
             }
@@ -91,7 +91,7 @@ final class OpenPartitionFiles {
     }
 
     /** Closes {@code file}, without what was not committed, if it is still the partition's. */
-    void close(int partition, PartitionFile file) {
+    void close(int partition, RunFile file) {
         synchronized (locks[partition]) {
             if (files.compareAndSet(partition, file, null)) {
                 file.abandon();
@@ -99,16 +99,19 @@ final class OpenPartitionFiles {
         }
     }
 
-    /**
-     * Closes {@code file} after a commit if it is too large to stay open, because MVStore remembers the offset of each
-     * page that was written to it.
-     */
-    void closeIfLarge(int partition, PartitionFile file) {
-        synchronized (locks[partition]) {
-            if (file.records().bytes() > maxBytes) {
-                close(partition, file);
-            }
+    /** Keeps the partition's file open, even if that exceeds the limit by one, until {@link #endMerge}. */
+    void beginMerge(int partition) {
+        merging = partition;
+    }
+
+    /** Closes the file if much was written to it, because MVStore remembers the offset of each written page. */
+    void endMerge(int partition) {
+        merging = -1;
+        RunFile file = files.get(partition);
+        if (file != null && file.store().writtenBytes() > maxBytes) {
+            close(partition, file);
         }
+        closeSurplus(partition);
     }
 
     /**
@@ -121,7 +124,7 @@ final class OpenPartitionFiles {
         int surplus = count() - maxOpen;
         for (int looked = 0; surplus > 0 && looked < files.length(); looked++) {
             int other = lastClosed.updateAndGet(last -> (last + 1) % files.length());
-            PartitionFile file = other == partition ? null : files.get(other);
+            RunFile file = other == partition || other == merging ? null : files.get(other);
             if (file != null) {
                 close(other, file);
                 surplus--;

@@ -1,30 +1,67 @@
 package dev.gramme.storage.partition;
 
+import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.StorageContext;
+import dev.gramme.storage.directory.DamageConfirmation;
+import dev.gramme.storage.directory.Disk;
+import dev.gramme.storage.directory.StoreFailure;
 import dev.gramme.storage.record.RecordFile;
 import dev.gramme.storage.record.StoreCopy;
+import dev.gramme.storage.run.FileCopy;
+import dev.gramme.storage.run.FileShape;
+import dev.gramme.storage.run.MergePolicy;
+import dev.gramme.storage.run.Progress;
+import dev.gramme.storage.run.RunFile;
+import dev.gramme.storage.run.Snapshot;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.h2.mvstore.MVStoreException;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces a partition's file with a copy that leaves out the obsolete pages. Readers use the old file meanwhile. If
- * anything commits to it, the copy is thrown away.
+ * Chooses and runs the merges and copies of partition files, for one thread. Readers and flushes use a file meanwhile.
  *
- * <p>The copy is fsynced before it takes the old one's name. So after a crash there is the one or the other, and both
- * hold what the last checkpoint wrote. The log has everything since.
+ * <p>A copy catches up with the flushes, and is fsynced before it takes the old file's name. So after a crash there is
+ * the one or the other, and both hold what the last checkpoint wrote. The log has everything since.
  */
 public final class PartitionCompaction {
-    /** A lower threshold after deletes: one copy frees their space permanently, whereas overwrites keep using more. */
-    private static final double TIMES_AFTER_DELETES = 1.25;
+    /** A merge of all runs would double a file. From this size on, it writes a new file instead. */
+    private static final int COPIED_MERGE_BYTES = 1 << 20;
+    /** But it does not if large values, which the new file needs too, would add more than this fraction. */
+    private static final int COPIED_VALUES_SHARE = 8;
+    /** A copy catches up so often beside the flushes, and then once while they wait. */
+    private static final int CATCH_UPS = 2;
 
+    /** @param isCopy whether it replaces the file, instead of merging runs within it */
+    public record Task(int partition, boolean isCopy) {}
+
+    private final PartitionFiles files;
     private final StorageContext context;
     private final OpenPartitionFiles open;
     private final KnownFiles known;
+    private final Set<Integer> toRebuild = ConcurrentHashMap.newKeySet();
+    /**
+     * By partition, the version of its last copy. Copying that again would free nothing, whatever the estimate says.
+     */
+    private final Map<Integer, RecordFile.Extent> copies = new HashMap<>();
 
-    PartitionCompaction(StorageContext context, OpenPartitionFiles open, KnownFiles known) throws IOException {
+    private boolean wasCopy;
+
+    PartitionCompaction(PartitionFiles files, StorageContext context, OpenPartitionFiles open, KnownFiles known)
+            throws IOException {
+        this.files = files;
         this.context = context;
         this.open = open;
         this.known = known;
@@ -36,57 +73,106 @@ public final class PartitionCompaction {
         }
     }
 
+    /** Asks for a copy that derives the partition's key index from its states again. From any thread. */
+    public void requestRebuild(int partition) {
+        toRebuild.add(partition);
+        files.changed();
+    }
+
     /**
-     * The partition whose file has most to free.
+     * Chooses the next task; null if none is due. Merges and copies take turns, unless merges have fallen behind.
      *
-     * @param times only files that are this many times as large as their live data, or from which much was deleted
-     * @param room how large a copy may be
-     * @param postponed not these
-     * @return -1 if there is none
+     * @param room how much the task may write
+     * @param isFull whether the disk is full. Then only copies run, because only they give space back
      */
-    public int mostToFree(double times, long room, BitSet postponed) {
-        int found = -1;
-        long most = 0;
+    public @Nullable Task next(SpaceLimit limit, long room, boolean isFull, IntPredicate isEligible) {
+        refreshShapes();
+        Optional<Integer> toMerge = partitions(isEligible)
+                .filter(partition -> !isFull
+                        && known.shape(partition).dueRuns() > 0
+                        && known.shape(partition).dueBytes() <= room)
+                .max(Comparator.comparing(
+                        known::shape,
+                        Comparator.comparingInt(FileShape::dueRuns).thenComparingLong(shape -> -shape.dueBytes())));
+        Optional<Integer> toCopy = partitions(isEligible)
+                // A rebuild merges within its copy, which may double that.
+                .filter(partition -> known.bytes(partition) <= (needsRebuild(partition) && !isFull ? room / 2 : room))
+                .filter(partition -> isTooLarge(partition, limit) || (!isFull && needsRebuild(partition)))
+                .max(Comparator.comparingLong(this::freeableBytes));
+        boolean mergesFirst =
+                toMerge.isPresent() && (wasCopy || known.shape(toMerge.get()).dueRuns() >= 2 * MergePolicy.TIER_RUNS);
+        wasCopy = toCopy.isPresent() && !mergesFirst;
+        return wasCopy
+                ? new Task(toCopy.orElseThrow(), true)
+                : toMerge.map(partition -> new Task(partition, mergesIntoCopy(known.shape(partition))))
+                        .orElse(null);
+    }
+
+    private Stream<Integer> partitions(IntPredicate isEligible) {
+        return IntStream.range(0, open.partitions())
+                .filter(partition -> known.bytes(partition) > 0)
+                .filter(isEligible)
+                .boxed();
+    }
+
+    private void refreshShapes() {
         for (int partition = 0; partition < open.partitions(); partition++) {
-            long bytes = known.fileBytes(partition);
-            long needed = known.bytes(partition);
-            double least = known.hasShrunk(partition) ? Math.min(times, TIMES_AFTER_DELETES) : times;
-            if (StoreCopy.isWorthwhile(bytes, needed, least)
-                    && bytes - needed > most
-                    && needed <= room
-                    && !postponed.get(partition)) {
-                found = partition;
-                most = bytes - needed;
+            RunFile file = open.get(partition);
+            if (file != null && file.hasPassedRemovals() && !file.shape().equals(known.shape(partition))) {
+                refreshShape(partition, file);
             }
         }
-        return found;
     }
 
-    /** How many bytes of the files that were opened in this run are not needed. */
-    public long freeableBytes() {
-        long freeable = 0;
-        for (int partition = 0; partition < open.partitions(); partition++) {
-            freeable += Math.max(0, known.fileBytes(partition) - known.bytes(partition));
-        }
-        return freeable;
-    }
-
-    /**
-     * A partition with a file that was not opened in this run, so that nobody knows what it has to free; -1 if none.
-     *
-     * @param postponed not these
-     */
-    public int firstUnknown(BitSet postponed) {
-        for (int partition = 0; partition < open.partitions(); partition++) {
-            if (known.has(partition) && known.fileBytes(partition) == 0 && !postponed.get(partition)) {
-                return partition;
+    private void refreshShape(int partition, RunFile file) {
+        synchronized (open.lock(partition)) {
+            if (open.get(partition) == file) {
+                known.opened(partition, file);
             }
         }
-        return -1;
+    }
+
+    private static boolean mergesIntoCopy(FileShape shape) {
+        return !shape.isOld()
+                && shape.dueRuns() == shape.runs()
+                && shape.dueBytes() >= COPIED_MERGE_BYTES
+                && shape.valueBytes() <= shape.neededBytes() / COPIED_VALUES_SHARE;
+    }
+
+    private boolean needsRebuild(int partition) {
+        return known.shape(partition).isOld() || toRebuild.contains(partition);
+    }
+
+    private boolean isTooLarge(int partition, SpaceLimit limit) {
+        long bytes = known.fileBytes(partition);
+        long needed = known.bytes(partition);
+        return (limit.isExceeded(bytes, needed)
+                        || (known.hasShrunk(partition) && SpaceLimit.TIGHT.isExceeded(bytes, needed)))
+                && !Objects.equals(known.extent(partition), copies.get(partition));
+    }
+
+    private long freeableBytes(int partition) {
+        return Math.max(0, known.fileBytes(partition) - known.bytes(partition));
+    }
+
+    /** Whether copies could free more than the disk has left. From any thread. */
+    public boolean isShortOfSpace() throws IOException {
+        return IntStream.range(0, open.partitions())
+                        .mapToLong(this::freeableBytes)
+                        .sum()
+                > room(false);
+    }
+
+    /** A partition with a file that was not opened in this run, so that nobody knows its shape; -1 if none. */
+    public int firstUnknown(IntPredicate isEligible) {
+        return partitions(isEligible)
+                .filter(partition -> known.fileBytes(partition) == 0 && known.has(partition))
+                .findFirst()
+                .orElse(-1);
     }
 
     /**
-     * How large a copy may be, so that the log does not run out of room.
+     * How much a merge or a copy may write, so that the log does not run out of room. From any thread.
      *
      * @param isFull whether the log is full. Then a copy may take half of what the log leaves free, as it makes room
      */
@@ -95,30 +181,120 @@ public final class PartitionCompaction {
         return context.disk().usableBytes(context.directory().root()) - (isFull ? minFreeBytes / 2 : 2 * minFreeBytes);
     }
 
-    /** See {@link RecordFile#compact}. Returns false if the partition's file is not open. */
-    public boolean compact(int partition, StoreCopy.Pace pace) throws IOException {
-        PartitionFile file = open.get(partition);
-        return file != null
-                && file.records()
-                        .compact(
-                                context.disk(),
-                                pace,
-                                (extent, copy, copied) -> replace(partition, file, extent, copy, copied));
+    /**
+     * Runs a task. If that finds the file damaged, it has the file replaced, as a reader would.
+     *
+     * @throws IOException or a RuntimeException if the task fails. Then the file keeps its runs
+     * @throws java.util.concurrent.CancellationException if {@code pace} has ended it
+     */
+    public void run(Task task, StoreCopy.Pace pace) throws IOException {
+        int partition = task.partition;
+        open.beginMerge(partition);
+        try {
+            runOrQuarantine(task, new Progress(pace));
+        } finally {
+            open.endMerge(partition);
+        }
+        files.existing(partition);
     }
 
-    private boolean replace(
-            int partition, PartitionFile file, RecordFile.Extent extent, Path copy, RecordFile.Extent copied)
-            throws IOException {
-        synchronized (open.lock(partition)) {
-            if (open.get(partition) != file || !file.records().extent().equals(extent)) {
-                return false;
+    private void runOrQuarantine(Task task, Progress progress) throws IOException {
+        DamageConfirmation confirmation = new DamageConfirmation();
+        for (int attempt = 1; ; attempt++) {
+            RunFile file = files.existing(task.partition);
+            if (file == null) {
+                return;
             }
-            long size = Files.size(copy);
-            open.close(partition, file);
-            context.disk().replace(copy, context.partitionFile(partition));
-            known.nameAdded();
-            known.compacted(partition, size, copied);
-            return true;
+            try {
+                runOnce(task, file, progress);
+                return;
+            } catch (StoreBrokenException | MVStoreException failure) {
+                if (attempt == DamageConfirmation.ATTEMPTS
+                        || Disk.isFull(failure)
+                        || StoreFailure.of(failure) == StoreFailure.UNWRITABLE
+                        || isOfCopy(task, failure)) {
+                    throw failure;
+                }
+                if (confirmation.isConfirmedBy(failure)) {
+                    files.quarantine().replaceUnwritable(task.partition, failure);
+                    return;
+                }
+                open.close(task.partition, file);
+            }
         }
+    }
+
+    /** A failure of the copy says nothing about the original, whose reads fail with its own name. */
+    private boolean isOfCopy(Task task, RuntimeException failure) {
+        return task.isCopy
+                && !String.valueOf(failure.getMessage())
+                        .contains("the file " + context.partitionFile(task.partition) + " ");
+    }
+
+    private void runOnce(Task task, RunFile file, Progress progress) throws IOException {
+        if (task.isCopy) {
+            copy(task.partition, file, progress);
+            return;
+        }
+        boolean isDone = false;
+        try {
+            file.merge(progress);
+            refreshShape(task.partition, file);
+            isDone = true;
+        } finally {
+            if (!isDone) {
+                // The first commit after an opening removes the unfinished run.
+                open.close(task.partition, file);
+            }
+        }
+    }
+
+    private void copy(int partition, RunFile file, Progress progress) throws IOException {
+        Path path = StoreCopy.of(context.partitionFile(partition));
+        boolean rebuilds = needsRebuild(partition);
+        try (FileCopy copy = new FileCopy(path, context)) {
+            RecordFile.Extent began = file.store().extent();
+            try (Snapshot original = file.snapshot()) {
+                if (rebuilds || original.isOld()) {
+                    copy.catchUp(original, progress);
+                } else {
+                    copy.merge(original, progress);
+                }
+            }
+            for (int round = 0; round < CATCH_UPS; round++) {
+                catchUp(copy, file, progress);
+            }
+            synchronized (open.lock(partition)) {
+                if (open.get(partition) != file) {
+                    throw file.store().closed();
+                }
+                catchUp(copy, file, Progress.unpaced());
+                RecordFile.Extent ended = file.store().extent();
+                RecordFile.Extent copied = copy.finish(ended);
+                replace(partition, path, copied);
+                if (rebuilds) {
+                    toRebuild.remove(partition);
+                } else if (ended.equals(began)) {
+                    copies.put(partition, copied);
+                }
+            }
+        } finally {
+            Files.deleteIfExists(path);
+        }
+    }
+
+    private static void catchUp(FileCopy copy, RunFile file, Progress progress) {
+        try (Snapshot original = file.snapshot()) {
+            copy.catchUp(original, progress);
+        }
+    }
+
+    private void replace(int partition, Path copy, RecordFile.Extent copied) throws IOException {
+        long size = Files.size(copy);
+        // The old file stays open until it has lost its name, because the rename may take long.
+        context.disk().replace(copy, context.partitionFile(partition));
+        known.nameAdded();
+        known.compacted(partition, size, copied);
+        open.close(partition);
     }
 }

@@ -4,14 +4,16 @@ import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.DamageConfirmation;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
+import dev.gramme.storage.directory.StoreFailure;
 import dev.gramme.storage.record.RecordFile;
+import dev.gramme.storage.run.RunFile;
+import dev.gramme.storage.run.Snapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * Reads the partition files. Opens each when it is first needed, at its valid version, and has damaged ones replaced.
  */
 public final class PartitionFiles {
+    /** A query begins again so often when other threads close its file. */
+    private static final int MAX_REOPENINGS = 64;
+
     private final StorageContext context;
     private final Consumer<String> onDamage;
     private final OpenPartitionFiles open;
@@ -28,7 +33,7 @@ public final class PartitionFiles {
     private final PartitionQuarantine quarantine;
     private final PartitionWriter writer;
     private volatile IntPredicate hasPurged = partition -> false;
-    private volatile IntConsumer onMissingIndex = partition -> {};
+    private volatile Runnable onChange = () -> {};
 
     /**
      * @param extents by partition, the valid version of its file, as the last checkpoint left it. The log has
@@ -44,12 +49,8 @@ public final class PartitionFiles {
         this.context = context;
         this.onDamage = onDamage;
         this.known = new KnownFiles(context, extents, incomplete);
-        this.open = new OpenPartitionFiles(
-                context.settings(),
-                context.disk().maxOpenFiles(),
-                known,
-                partition -> onMissingIndex.accept(partition));
-        this.compaction = new PartitionCompaction(context, open, known);
+        this.open = new OpenPartitionFiles(context.settings(), context.disk().maxOpenFiles(), known, this::changed);
+        this.compaction = new PartitionCompaction(this, context, open, known);
         this.quarantine = new PartitionQuarantine(context, open, known, onDamage);
         this.writer = new PartitionWriter(this, context, open, known);
     }
@@ -75,9 +76,19 @@ public final class PartitionFiles {
         hasPurged = purged;
     }
 
-    /** Passes each partition whose file needs {@link PartitionWriter#extendIndex} to {@code listener}, from now on. */
-    public void onMissingIndex(IntConsumer listener) {
-        onMissingIndex = listener;
+    /** Calls {@code listener}, from now on, when a file was opened or has changed, so that a merge may be due. */
+    public void onChange(Runnable listener) {
+        onChange = listener;
+    }
+
+    void changed() {
+        onChange.run();
+    }
+
+    /** Whether the file certainly has no state for this one of the {@code RecordKeys}. It never waits. */
+    boolean isSurelyAbsent(int partition, byte[] record) {
+        RunFile file = open.get(partition);
+        return file != null && file.isSurelyAbsent(record);
     }
 
     /**
@@ -87,24 +98,31 @@ public final class PartitionFiles {
      * @throws StoreBrokenException once if the file is damaged: the next query finds a new one, with the intact
      *     records. If the file is unavailable, each time until it can be used
      */
-    public <T> @Nullable T query(int partition, Function<PartitionFile, @Nullable T> query) {
+    public <T> @Nullable T query(int partition, Function<Snapshot, @Nullable T> query) {
         DamageConfirmation confirmation = new DamageConfirmation();
-        for (int attempt = 1; ; attempt++) {
-            PartitionFile file = existing(partition);
+        int attempts = 0;
+        int reopenings = 0;
+        while (true) {
+            RunFile file = existing(partition);
             if (file == null) {
                 return null;
             }
-            try {
-                T answer = file.records().reading(() -> query.apply(file));
+            try (Snapshot snapshot = file.snapshot()) {
+                T answer = query.apply(snapshot);
                 if (context.unavailableFiles().areAny()) {
                     context.unavailableFiles().used(context.partitionFile(partition));
                 }
                 return answer;
             } catch (StoreBrokenException broken) {
+                if (open.get(partition) != file
+                        && StoreFailure.of(broken) == StoreFailure.UNAVAILABLE
+                        && reopenings++ < MAX_REOPENINGS) {
+                    continue;
+                }
                 if (confirmation.isConfirmedBy(broken) && quarantine.replaceDamaged(partition, file, broken)) {
                     throw broken;
                 }
-                if (attempt == DamageConfirmation.ATTEMPTS) {
+                if (++attempts == DamageConfirmation.ATTEMPTS) {
                     throw context.unavailableFiles().report(context.partitionFile(partition), broken);
                 }
                 open.close(partition, file);
@@ -131,8 +149,9 @@ public final class PartitionFiles {
     }
 
     /** The partition's file, opened; null if it has none. */
-    private @Nullable PartitionFile existing(int partition) {
-        PartitionFile file = open.get(partition);
+    @Nullable
+    RunFile existing(int partition) {
+        RunFile file = open.get(partition);
         // Without the lock: a checkpoint holds it while it writes the first file, and the memtable still has all of
         // that.
         if (file != null || !known.has(partition)) {
@@ -152,8 +171,8 @@ public final class PartitionFiles {
      *
      * @throws StoreBrokenException as {@link #query}
      */
-    PartitionFile openNow(int partition) {
-        PartitionFile file = open.get(partition);
+    RunFile openNow(int partition) {
+        RunFile file = open.get(partition);
         if (file != null) {
             return file;
         }
@@ -172,7 +191,7 @@ public final class PartitionFiles {
                 known.nameAdded();
             }
         }
-        if (least != null && !file.records().extent().equals(least)) {
+        if (least != null && !file.store().extent().equals(least)) {
             useOtherVersion(partition, file, least);
         }
         open.opened(partition, file);
@@ -180,12 +199,11 @@ public final class PartitionFiles {
     }
 
     /** The caller holds the partition's lock. */
-    private PartitionFile tryOpen(int partition, Path path, RecordFile.Extent version) {
+    private RunFile tryOpen(int partition, Path path, RecordFile.Extent version) {
         DamageConfirmation confirmation = new DamageConfirmation();
         for (int attempt = 1; ; attempt++) {
             try {
-                return PartitionFile.open(
-                        path, context.disk().storeName(path), version, open.partitions(), context.buffers());
+                return RunFile.open(path, version, context, (file, commit) -> writer.commit(partition, file, commit));
             } catch (StoreBrokenException broken) {
                 if (confirmation.isConfirmedBy(broken)) {
                     quarantine.replaceDamaged(partition, null, broken);
@@ -199,9 +217,9 @@ public final class PartitionFiles {
     }
 
     /** Continues with the version that the file has in place of {@code least}: a copy's, or an older one. */
-    private void useOtherVersion(int partition, PartitionFile file, RecordFile.Extent least) {
+    private void useOtherVersion(int partition, RunFile file, RecordFile.Extent least) {
         Path path = context.partitionFile(partition);
-        RecordFile.Extent found = file.records().extent();
+        RecordFile.Extent found = file.store().extent();
         if (found.isShorterThan(least)) {
             lostEnd(partition, path, file, least);
         }
@@ -213,9 +231,9 @@ public final class PartitionFiles {
      * The file is at an older state. The rest of it is used, unless that may have values whose tombstones were purged
      * since: other owners would take these back. If there are none, the rest is all that is left.
      */
-    private void lostEnd(int partition, Path path, PartitionFile file, RecordFile.Extent least) {
+    private void lostEnd(int partition, Path path, RunFile file, RecordFile.Extent least) {
         String what = "the file " + path + " has lost its end: it has "
-                + file.records().extent() + ", and should have at least " + least;
+                + file.store().extent() + ", and should have at least " + least;
         if (context.settings().replicas() > 1 && hasPurged.test(partition)) {
             file.abandon();
             StoreBrokenException broken = new StoreBrokenException(what);
@@ -224,7 +242,7 @@ public final class PartitionFiles {
         }
         try {
             known.recordLoss(
-                    partition, () -> known.committed(partition, file.records().extent()));
+                    partition, () -> known.committed(partition, file.store().extent()));
         } catch (StoreBrokenException notMarked) {
             file.abandon();
             throw notMarked;

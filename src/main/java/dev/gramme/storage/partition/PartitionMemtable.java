@@ -5,9 +5,11 @@ import dev.gramme.storage.memory.Cells;
 import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordKeys;
-import java.util.Map;
-import java.util.TreeMap;
+import dev.gramme.storage.run.StateHeader;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -120,6 +122,29 @@ public final class PartitionMemtable {
         countBytes();
     }
 
+    /**
+     * Sets a state, and notes which one the file has if the key is new here.
+     *
+     * @param seen the top layer when the caller read {@code replaced}
+     * @param revision of the file before that
+     * @param replaced the state that readers have seen so far; it returns null if that is not known
+     */
+    synchronized void set(
+            Key key, MemtableEntry entry, Layer seen, int revision, Supplier<@Nullable StateHeader> replaced) {
+        boolean isOfFile = top == seen && !seen.hidesFile() && KnownFiles.isSettled(revision);
+        top.states.put(RecordKeys.of(key), entry, revision, isOfFile ? replaced : () -> null);
+        countBytes();
+    }
+
+    /** See {@link RecentStates#freeze}. */
+    synchronized RecentStates.Frozen freeze(Layer layer) {
+        return layer.states.freeze();
+    }
+
+    synchronized void thaw(Layer layer) {
+        layer.states.thaw();
+    }
+
     /** Sets a state that is in the same log record as {@code drop}, and is undone with it. */
     synchronized void set(Drop drop, Key key, MemtableEntry entry) {
         set(key, entry);
@@ -191,13 +216,13 @@ public final class PartitionMemtable {
         drop.below = null;
     }
 
-    /** The newest states that {@code layer} hides and the file does not hold. */
-    synchronized Map<Key, MemtableEntry> statesBelow(Layer layer) {
-        Map<Key, MemtableEntry> found = new TreeMap<>();
+    /** The layers that {@code layer} hides and the file does not hold, the oldest first. */
+    synchronized List<Layer> layersBelow(Layer layer) {
+        List<Layer> found = new ArrayList<>();
         Drop drop = layer.drop;
         while (drop != null && drop.below != null) {
             Layer below = drop.below;
-            below.states.copy().forEach(found::putIfAbsent);
+            found.addFirst(below);
             // Below a drop that deletes the file there is nothing to keep.
             drop = below.drop != null && below.drop.quarantines ? below.drop : null;
         }

@@ -5,6 +5,7 @@ import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.Quarantine;
 import dev.gramme.storage.record.RecordFile;
 import dev.gramme.storage.record.StoreCopy;
+import dev.gramme.storage.run.RunFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -56,17 +57,14 @@ public final class PartitionQuarantine {
      * @throws StoreBrokenException if there is no space for the intact records. Then the file stays, and all but the
      *     damaged ones can be read
      */
-    boolean replaceDamaged(int partition, @Nullable PartitionFile file, StoreBrokenException broken) {
+    boolean replaceDamaged(int partition, @Nullable RunFile file, StoreBrokenException broken) {
         synchronized (open.lock(partition)) {
             if (open.get(partition) != file) {
                 return false;
             }
             RecordFile.Extent least = known.extent(partition);
             known.recordLoss(partition, () -> close(partition));
-            PartitionFile whole = replaceClosed(partition, least, broken);
-            if (whole != null) {
-                open.opened(partition, whole);
-            }
+            replaceClosed(partition, least, broken);
             return true;
         }
     }
@@ -76,15 +74,11 @@ public final class PartitionQuarantine {
         context.unavailableFiles().forget(context.partitionFile(partition));
     }
 
-    /**
-     * @param least how far the file went; null if that is not known
-     * @return the new file; null if nothing could be salvaged, so that there is none
-     */
-    private @Nullable PartitionFile replaceClosed(
-            int partition, RecordFile.@Nullable Extent least, StoreBrokenException broken) {
+    /** @param least how far the file went; null if that is not known */
+    private void replaceClosed(int partition, RecordFile.@Nullable Extent least, StoreBrokenException broken) {
         Path path = context.partitionFile(partition);
         Path copy = StoreCopy.of(path.resolveSibling(path.getFileName() + ".whole"));
-        PartitionFile whole = null;
+        RecordFile.Extent whole = null;
         if (least != null) {
             // The damaged file keeps its name meanwhile, and checkpoints note it as before. So a start after a crash
             // finds the damage again, and starts over.
@@ -95,20 +89,20 @@ public final class PartitionQuarantine {
             Path kept = whole == null ? quarantine.move(path) : quarantine.link(path);
             onDamage.accept(broken.getMessage() + " (the file is kept as " + kept + ")");
             if (whole != null) {
+                long size = Files.size(copy);
                 context.disk().replace(copy, path);
                 known.nameAdded();
-                known.committed(partition, whole.records().extent());
-                return whole;
+                known.compacted(partition, size, whole);
+                return;
             }
         } catch (IOException failure) {
             if (whole != null) {
-                whole.abandon();
+
                 salvage.delete(copy);
             }
             onDamage.accept(broken.getMessage() + " (and the file could not be quarantined: " + failure + ")");
         }
         known.forget(partition);
-        return null;
     }
 
     /**

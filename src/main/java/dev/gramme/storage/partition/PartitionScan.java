@@ -3,8 +3,11 @@ package dev.gramme.storage.partition;
 import dev.gramme.model.ring.Key;
 import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordCursor;
 import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.run.EntryCursor;
+import dev.gramme.storage.run.RunEntry;
+import dev.gramme.storage.run.Section;
+import dev.gramme.storage.run.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -14,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Reads one page of a partition in the order of keys, from its memtable and its file.
  *
  * <p>The scan first copies at most a page from the memtable. Then it walks over these entries and the file side by
- * side, so a page costs what it holds, however large the partition is. It does not read the file's state where the
- * memtable has a newer one, because a checkpoint may be replacing it.
+ * side, so a page costs what it holds, however large the partition is.
+ *
  * @param recent copied from the memtable
  * @param recentComplete whether the memtable has no further wanted keys
  * @param <P> the page
@@ -35,14 +38,16 @@ record PartitionScan<P>(
         /** @param entry may be a removal, which takes no room on the page */
         void add(Key key, MemtableEntry entry);
 
-        /** @param stored at the record of {@code key} */
-        void add(Key key, RecordCursor stored);
+        /** @param stored the newest entry of {@code key} in {@code file}, and no removal */
+        void add(Key key, RunEntry stored, Snapshot file);
 
         /** @param complete whether no wanted key follows */
         P build(boolean complete);
     }
 
     record Recent(Key key, MemtableEntry entry) {}
+
+    private record Stored(Key key, RunEntry entry) {}
 
     /** Copies a page of what follows {@code after} from the memtable. */
     static <P> PartitionScan<P> of(RecentStates memtable, @Nullable Key after, Supplier<PageBuilder<P>> newPage) {
@@ -68,10 +73,10 @@ record PartitionScan<P>(
     }
 
     @Override
-    public P with(@Nullable PartitionFile file) {
-        RecordCursor cursor = file == null ? null : file.records().cursor(first(after));
+    public P with(@Nullable Snapshot file) {
+        EntryCursor cursor = file == null ? EntryCursor.EMPTY : file.cursor(Section.STATES.key(first(after)), false);
         PageBuilder<P> page = newPage.get();
-        Key stored = next(cursor, page);
+        Stored stored = next(cursor, page);
         int taken = 0;
         while (taken < recent.size() || stored != null) {
             if (page.isFull()) {
@@ -81,8 +86,8 @@ record PartitionScan<P>(
             if (order <= 0) {
                 Recent next = recent.get(taken++);
                 page.add(next.key, next.entry);
-            } else if (stored != null && cursor != null) {
-                page.add(stored, cursor);
+            } else if (stored != null && file != null) {
+                page.add(stored.key, stored.entry, file);
             }
             stored = order >= 0 ? next(cursor, page) : stored;
         }
@@ -90,17 +95,24 @@ record PartitionScan<P>(
     }
 
     /** The file's next wanted key; null if there is none. */
-    private static @Nullable Key next(@Nullable RecordCursor cursor, PageBuilder<?> page) {
-        byte[] record = cursor == null ? null : cursor.next();
-        Key key = record == null ? null : RecordKeys.key(record);
-        return key == null || page.endsBefore(key) ? null : key;
+    private static @Nullable Stored next(EntryCursor cursor, PageBuilder<?> page) {
+        for (RunEntry entry = cursor.next(); entry != null; entry = cursor.next()) {
+            Key key = RecordKeys.key(entry.name());
+            if (page.endsBefore(key)) {
+                return null;
+            }
+            if (!entry.isRemoval()) {
+                return new Stored(key, entry);
+            }
+        }
+        return null;
     }
 
     /** Negative if the memtable's next key comes first, positive if the file's does, 0 if both are the same. */
-    private int order(int taken, @Nullable Key stored) {
+    private int order(int taken, @Nullable Stored stored) {
         if (stored == null) {
             return -1;
         }
-        return taken == recent.size() ? 1 : recent.get(taken).key().compareTo(stored);
+        return taken == recent.size() ? 1 : recent.get(taken).key().compareTo(stored.key);
     }
 }

@@ -1,12 +1,20 @@
 package dev.gramme.storage.partition;
 
+import dev.gramme.model.ring.Key;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.StoreFailure;
+import dev.gramme.storage.record.MemtableEntry;
+import dev.gramme.storage.run.Batch;
+import dev.gramme.storage.run.Changes;
+import dev.gramme.storage.run.RunFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 
 /**
  * Changes the partition files, and deletes them. Each change is committed and fsynced as a whole, or the file is closed
@@ -35,66 +43,76 @@ public final class PartitionWriter {
     }
 
     /**
-     * Lets {@code puts} write states to the partition's file, and fsyncs them.
+     * Writes a run to the partition's file, and fsyncs it.
      *
-     * @throws RuntimeException from MVStore, if that fails. Then none of them counts as stored, and the next call opens
-     *     the file again
+     * @param changes receives the file's {@linkplain KnownFiles#revision revision}
+     * @throws RuntimeException from MVStore, if that fails. Then none of the changes counts as stored, and the next
+     *     call opens the file again
      */
-    void write(int partition, Consumer<PartitionFile> puts) {
-        open.closeIfLarge(partition, change(partition, puts));
-        open.closeSurplus(partition);
+    void flush(int partition, IntFunction<Changes> changes) {
+        write(partition, (file, revision) -> file.flush(changes.apply(revision)));
     }
 
-    /** Adds about {@code bytes} of records to the index in the partition's file. Returns whether others are left. */
-    public boolean extendIndex(int partition, int bytes) {
-        boolean isWhole;
+    /**
+     * Replaces states in the partition's file, without the memtable or the log. They survive a crash once the
+     * checkpoint's mark is written. It fails as {@link #flush} does.
+     */
+    public void add(int partition, Map<Key, MemtableEntry> states) {
+        write(partition, (file, revision) -> {
+            file.flush(Batch.of(states));
+            known.changedUnseen(partition);
+        });
+    }
+
+    private void write(int partition, BiConsumer<RunFile, Integer> change) {
         synchronized (open.lock(partition)) {
-            isWhole = !known.has(partition)
-                    || files.openNow(partition).index().isWhole()
-                    || change(partition, file -> file.index().extend(bytes))
-                            .index()
-                            .isWhole();
+            RunFile file = files.openNow(partition);
+            closeOnFailure(partition, () -> known.revise(partition, revision -> change.accept(file, revision)));
         }
-        open.closeSurplus(partition);
-        return !isWhole;
+        if (!Thread.holdsLock(open.lock(partition))) {
+            open.closeSurplus(partition);
+        }
     }
 
-    /** Forgets the index in the partition's file, which does not match the records, so that it is built again. */
-    public void discardIndex(int partition) {
-        change(partition, file -> file.index().clear());
-    }
-
-    private PartitionFile change(int partition, Consumer<PartitionFile> change) {
+    /** Runs one commit of a flush or a merge, if {@code file} is still the partition's. */
+    void commit(int partition, RunFile file, Runnable commit) {
         synchronized (open.lock(partition)) {
-            PartitionFile file = files.openNow(partition);
-            boolean stored = false;
-            try {
-                change.accept(file);
-                context.marked().beforeCommit(partition, file.records());
-                known.committed(partition, file.commit());
+            if (open.get(partition) != file) {
+                throw file.store().closed();
+            }
+            closeOnFailure(partition, () -> {
+                context.marked().beforeCommit(partition, file.store());
+                commit.run();
+                known.committed(partition, file.store().extent());
                 open.opened(partition, file);
                 context.unavailableFiles().used(context.partitionFile(partition));
-                stored = true;
-                return file;
-            } catch (RuntimeException failure) {
-                if (StoreFailure.of(failure) == StoreFailure.UNWRITABLE && !Disk.isFull(failure)) {
-                    onFailedWrite.accept(context.partitionFile(partition) + " could not be written: " + failure);
-                }
-                throw failure;
-            } finally {
-                // Also when memory runs out: changes that were not committed must neither be read nor committed later.
-                if (!stored) {
-                    open.close(partition);
-                    known.notCommitted(partition);
-                }
+            });
+        }
+    }
+
+    private void closeOnFailure(int partition, Runnable change) {
+        boolean stored = false;
+        try {
+            change.run();
+            stored = true;
+        } catch (RuntimeException failure) {
+            if (StoreFailure.of(failure) == StoreFailure.UNWRITABLE && !Disk.isFull(failure)) {
+                onFailedWrite.accept(context.partitionFile(partition) + " could not be written: " + failure);
+            }
+            throw failure;
+        } finally {
+            // Also when memory runs out: changes that were not committed must neither be read nor committed later.
+            if (!stored) {
+                open.close(partition);
+                known.notCommitted(partition);
             }
         }
     }
 
     /** Fsyncs what is in the partition's file already. A failure is only reported, because the file can be read. */
-    void force(int partition, PartitionFile file) {
+    void force(int partition, RunFile file) {
         try {
-            file.records().force();
+            file.store().force();
         } catch (RuntimeException failure) {
             onFailedWrite.accept(context.partitionFile(partition) + " could not be fsynced: " + failure);
         }

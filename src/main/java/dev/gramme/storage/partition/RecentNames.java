@@ -49,9 +49,10 @@ final class RecentNames {
                 end = name;
                 return;
             }
-            MemtableEntry entry = memtable.get(next.value(), withStates ? PackedMap.WHOLE : MemtableEntry.HEADER_BYTES);
+            byte[] record = RecentStates.recordIn(next.value());
+            MemtableEntry entry = memtable.get(record, withStates ? PackedMap.WHOLE : MemtableEntry.HEADER_BYTES);
             if (entry != null && !withStates && entry.visibility() == Visibility.UNCERTAIN) {
-                entry = memtable.get(next.value(), PackedMap.WHOLE);
+                entry = memtable.get(record, PackedMap.WHOLE);
             }
             // Otherwise a checkpoint has just moved it to the file.
             if (entry != null) {

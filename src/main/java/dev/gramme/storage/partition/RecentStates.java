@@ -1,28 +1,69 @@
 package dev.gramme.storage.partition;
 
-import static dev.gramme.storage.memory.PackedMap.WHOLE;
-
-import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.Visibility;
 import dev.gramme.storage.memory.Cells;
 import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.record.IndexKeys;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordKeys;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import dev.gramme.storage.run.Changes;
+import dev.gramme.storage.run.StateHeader;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.concurrent.CancellationException;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The states and removals in one layer of a memtable, in the two orders of a partition's file. The memtable's lock
  * guards changes; any thread may read.
  *
- * @param byToken maps {@link RecordKeys} to the bytes of a {@link MemtableEntry}
- * @param keysByName maps the {@link IndexKeys} of keys without a sort key to their {@link RecordKeys}
- * @param recordsByName the same for keys with a sort key
+ * <p>Beside each name it notes which state the file had when the key entered the layer, and at which {@linkplain
+ * KnownFiles#revision revision}. While the file stays at that revision, a flush need not read the replaced state.
  */
-record RecentStates(PackedMap byToken, PackedMap keysByName, PackedMap recordsByName) {
+final class RecentStates {
+    /** The revision, and the digest, visibility and size of the replaced state. */
+    private static final int NOTE_BYTES = 15;
+    /** No settled revision is odd. */
+    private static final int NO_REVISION = 1;
+
+    private static final Visibility[] VISIBILITIES = Visibility.values();
+
+    private final Cells memory;
+    private final PackedMap byToken;
+    private final PackedMap keysByName;
+    private final PackedMap recordsByName;
+    private @Nullable Frozen frozen;
+    private volatile boolean isCleared;
+
     RecentStates(Cells memory) {
-        this(new PackedMap(memory), new PackedMap(memory), new PackedMap(memory));
+        this.memory = memory;
+        this.byToken = new PackedMap(memory);
+        this.keysByName = new PackedMap(memory);
+        this.recordsByName = new PackedMap(memory);
+    }
+
+    /** Maps {@link RecordKeys} to the bytes of a {@link MemtableEntry}. */
+    PackedMap byToken() {
+        return byToken;
+    }
+
+    /** Maps the {@link IndexKeys} of keys without a sort key to values for {@link #recordIn}. */
+    PackedMap keysByName() {
+        return keysByName;
+    }
+
+    /** The same for keys with a sort key. */
+    PackedMap recordsByName() {
+        return recordsByName;
+    }
+
+    /** Returns the one of the {@link RecordKeys} to which a name belongs. */
+    static byte[] recordIn(byte[] valueOfName) {
+        return Arrays.copyOfRange(valueOfName, NOTE_BYTES, valueOfName.length);
     }
 
     /** The memory that they take. */
@@ -37,18 +78,37 @@ record RecentStates(PackedMap byToken, PackedMap keysByName, PackedMap recordsBy
         return entry == null ? null : new MemtableEntry(entry);
     }
 
-    /** Copies them all, in the order of tokens. */
-    Map<Key, MemtableEntry> copy() {
-        Map<Key, MemtableEntry> copy = new LinkedHashMap<>();
-        byToken.entries(WHOLE)
-                .forEach(entry -> copy.put(RecordKeys.key(entry.key()), new MemtableEntry(entry.value())));
-        return copy;
+    void put(byte[] record, MemtableEntry entry) {
+        put(record, entry, NO_REVISION, () -> null);
     }
 
-    void put(byte[] record, MemtableEntry entry) {
-        if (byToken.put(record, entry.bytes())) {
-            namesOf(record).put(IndexKeys.ofRecord(record), record);
+    /** @param replaced asked if the key is new: the file's state at this revision, or null if that is not known */
+    void put(byte[] record, MemtableEntry entry, int revision, Supplier<@Nullable StateHeader> replaced) {
+        if (frozen != null) {
+            frozen.preserve(record);
         }
+        if (byToken.put(record, entry.bytes())) {
+            ByteBuffer value = ByteBuffer.allocate(NOTE_BYTES + record.length).put(NOTE_BYTES, record);
+            if (replaced.get() instanceof StateHeader known) {
+                value.putInt(revision)
+                        .putLong(known.digest())
+                        .put((byte) known.visibility().ordinal())
+                        .putShort((short) known.bytes());
+            } else {
+                value.putInt(NO_REVISION);
+            }
+            namesOf(record).put(IndexKeys.ofRecord(record), value.array());
+        }
+    }
+
+    /** The key's state in the file at this revision; null if that is not known. */
+    @Nullable
+    StateHeader replaced(byte[] record, int revision) {
+        byte[] bytes = namesOf(record).get(IndexKeys.ofRecord(record), NOTE_BYTES);
+        ByteBuffer note = bytes == null ? null : ByteBuffer.wrap(bytes);
+        return note != null && note.getInt() == revision && KnownFiles.isSettled(revision)
+                ? new StateHeader(note.getLong(), VISIBILITIES[note.get()], note.getShort())
+                : null;
     }
 
     /** Removes a key unless it was set again after that stamp of {@link #byToken}. */
@@ -58,7 +118,9 @@ record RecentStates(PackedMap byToken, PackedMap keysByName, PackedMap recordsBy
         }
     }
 
+    /** Discards the layer permanently. */
     void clear() {
+        isCleared = true;
         byToken.clear();
         keysByName.clear();
         recordsByName.clear();
@@ -66,5 +128,84 @@ record RecentStates(PackedMap byToken, PackedMap keysByName, PackedMap recordsBy
 
     private PackedMap namesOf(byte[] record) {
         return RecordKeys.hasSortKey(record) ? recordsByName : keysByName;
+    }
+
+    /** Keeps the present states for a flush, until {@link #thaw}. It copies only those that change meanwhile. */
+    Frozen freeze() {
+        frozen = new Frozen();
+        return frozen;
+    }
+
+    void thaw() {
+        if (frozen != null) {
+            frozen.overwritten.clear();
+            frozen = null;
+        }
+    }
+
+    /** The layer's states up to a stamp. */
+    final class Frozen {
+        private final long stamp = byToken.stamp();
+        private final boolean isEmpty = byToken.isEmpty();
+        private final PackedMap overwritten = new PackedMap(memory);
+
+        long stamp() {
+            return stamp;
+        }
+
+        /** @throws CancellationException if a drop has discarded the states, so that the file will lack them */
+        boolean needsFlush() {
+            if (isCleared) {
+                throw new CancellationException("the partition was dropped");
+            }
+            return !isEmpty;
+        }
+
+        private void preserve(byte[] record) {
+            byte[] entry = byToken.getUpTo(stamp, record, PackedMap.WHOLE);
+            if (entry != null) {
+                overwritten.put(record, entry);
+            }
+        }
+
+        /** @param revision of the file that receives the changes */
+        Changes changes(int revision) {
+            return new Changes() {
+                @Override
+                public Iterator<byte[]> byToken() {
+                    return map(byToken.entries(0), PackedMap.Entry::key);
+                }
+
+                @Override
+                public Iterator<byte[]> byName(boolean withSortKey) {
+                    PackedMap names = withSortKey ? recordsByName : keysByName;
+                    return map(names.entries(PackedMap.WHOLE), name -> recordIn(name.value()));
+                }
+
+                @Override
+                public @Nullable MemtableEntry get(byte[] record, int maxBytes) {
+                    byte[] entry = byToken.getUpTo(stamp, record, maxBytes);
+                    entry = entry == null ? overwritten.get(record, maxBytes) : entry;
+                    return entry == null ? null : new MemtableEntry(entry);
+                }
+
+                @Override
+                public @Nullable StateHeader replaced(byte[] record) {
+                    return RecentStates.this.replaced(record, revision);
+                }
+
+                @Override
+                public boolean isDiscarded() {
+                    return isCleared;
+                }
+            };
+        }
+
+        private static Iterator<byte[]> map(
+                Iterable<PackedMap.Entry> entries, Function<PackedMap.Entry, byte[]> record) {
+            return StreamSupport.stream(entries.spliterator(), false)
+                    .map(record)
+                    .iterator();
+        }
     }
 }

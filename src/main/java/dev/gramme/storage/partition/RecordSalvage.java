@@ -1,19 +1,16 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.model.ring.Key;
-import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.Disk;
-import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.ReadOnlyStoreFile;
-import dev.gramme.storage.record.RecordCursor;
 import dev.gramme.storage.record.RecordFile;
-import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.run.FileCopy;
+import dev.gramme.storage.run.IntactStates;
+import dev.gramme.storage.run.RunFile;
+import dev.gramme.storage.run.Snapshot;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -26,53 +23,43 @@ import org.jspecify.annotations.Nullable;
  */
 record RecordSalvage(StorageContext context, long maxNanos) {
     private static final System.Logger LOG = System.getLogger(RecordSalvage.class.getName());
-    /** Of states between two commits. */
-    private static final int BATCH_BYTES = 1 << 20;
+
     /** The partition's loop may wait meanwhile, and one that is stuck for 30 s fails the liveness probe. */
     static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /**
-     * Makes a new file at {@code copy} from the damaged one. The copy will replace the damaged file, so its error
-     * messages name that path.
+     * Makes a new file at {@code copy} from the damaged one.
      *
      * @param bytes that the copy will take, estimated
      * @param least how far the damaged file went
-     * @return null if nothing could be salvaged
+     * @return the new file's version; null if nothing could be salvaged
      * @throws StoreBrokenException if there is no room for the copy
      */
-    @Nullable
-    PartitionFile newFile(int partition, Path damaged, long bytes, RecordFile.Extent least, Path copy) {
-        PartitionFile file = null;
+    RecordFile.@Nullable Extent newFile(int partition, Path damaged, long bytes, RecordFile.Extent least, Path copy) {
+
         try (ReadOnlyStoreFile source = ReadOnlyStoreFile.open(damaged, least)) {
-            RecordFile records = RecordFile.openReadOnly(damaged, source, PartitionFile.STATES);
-            if (records == null || records.extent().isShorterThan(least)) {
+            RunFile file = RunFile.openReadOnly(damaged, source, context.partitions());
+            if (file == null || file.store().extent().isShorterThan(least)) {
                 throw new StoreBrokenException(
                         "it is at an older state, which may have values that were deleted since");
             }
-            // MVStore would add to the rest of an earlier attempt.
-            context.disk().delete(copy);
+
             // As for a compaction on a full disk: the log needs the rest.
             if (context.disk().usableBytes(damaged) - context.settings().minFreeBytes() / 2 < bytes) {
                 throw new IOException("no space left for a copy of " + bytes + " bytes");
             }
-            file = PartitionFile.open(
-                    damaged,
-                    context.disk().storeName(copy),
-                    RecordFile.Extent.UNKNOWN,
-                    context.partitions(),
-                    context.buffers());
-            file.records().countOnFrom(least);
-            copy(records, partition, file);
-            return file;
+            try (Snapshot states = file.snapshot();
+                    FileCopy intact = new FileCopy(copy, context)) {
+                copy(damaged, new IntactStates(states, partition, context.partitions()), intact);
+                return intact.finish(file.store().extent());
+            }
         } catch (IOException | RuntimeException failure) {
             LOG.log(
                     System.Logger.Level.WARNING,
                     "No records could be salvaged from {0}: {1}",
                     damaged,
                     failure.toString());
-            if (file != null) {
-                file.abandon();
-            }
+
             delete(copy);
             if (Disk.isFull(failure)) {
                 throw new StoreBrokenException(
@@ -94,54 +81,18 @@ record RecordSalvage(StorageContext context, long maxNanos) {
         }
     }
 
-    private void copy(RecordFile records, int partition, PartitionFile into) {
+    private void copy(Path damaged, IntactStates states, FileCopy into) {
         long endNanos = System.nanoTime() + maxNanos;
-        long copied = 0;
-        int leaf = 0;
-        for (; leaf < MerkleTree.LEAVES && System.nanoTime() - endNanos < 0; leaf++) {
-            for (Map.Entry<Key, MemtableEntry> whole :
-                    readLeaf(records, leaf, partition).entrySet()) {
-                into.put(whole.getKey(), whole.getValue());
-                copied += whole.getKey().sizeBytes() + whole.getValue().bytes().length;
-            }
-            if (copied >= BATCH_BYTES) {
-                into.commit();
-                copied = 0;
+        while (states.next(into::add)) {
+            if (System.nanoTime() - endNanos >= 0) {
+                LOG.log(
+                        System.Logger.Level.ERROR,
+                        "There was no time to salvage all of {0}: about {1}% of its records remain only in the quarantine,"
+                                + " unless another owner has them",
+                        damaged,
+                        states.percentLeft());
+                return;
             }
         }
-        into.commit();
-        if (leaf < MerkleTree.LEAVES) {
-            LOG.log(
-                    System.Logger.Level.ERROR,
-                    "There was no time to salvage all of {0}: about {1}% of its records remain only in the quarantine,"
-                            + " unless another owner has them",
-                    records.file(),
-                    100 - 100 * leaf / MerkleTree.LEAVES);
-        }
-    }
-
-    /** Returns a leaf's intact records. Those after a damaged one are lost, but the next leaf is read on its own. */
-    private Map<Key, MemtableEntry> readLeaf(RecordFile records, int leaf, int partition) {
-        int partitions = context.partitions();
-        Map<Key, MemtableEntry> whole = new TreeMap<>();
-        try {
-            Key first = Key.positionBefore(MerkleTree.firstTokenHigh(partition, leaf, partitions));
-            RecordCursor cursor = records.cursor(RecordKeys.of(first));
-            for (byte[] record = cursor.next(); record != null; record = cursor.next()) {
-                Key key = RecordKeys.key(record);
-                if (key.token().partition(partitions) != partition
-                        || MerkleTree.leafOf(key.token(), partitions) != leaf) {
-                    break;
-                }
-                MemtableEntry entry = MemtableEntry.of(cursor.state());
-                // A state that was altered in memory, before it was written, has a valid checksum.
-                if (entry.digest() == cursor.digest()) {
-                    whole.put(key, entry);
-                }
-            }
-        } catch (RuntimeException damaged) {
-            // From a record's checksum, or from MVStore.
-        }
-        return whole;
     }
 }

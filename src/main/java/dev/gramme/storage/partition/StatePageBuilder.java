@@ -6,7 +6,8 @@ import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.replica.ReplicaStore.Entry;
 import dev.gramme.protocol.replica.ReplicaStore.Page;
 import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordCursor;
+import dev.gramme.storage.run.RunEntry;
+import dev.gramme.storage.run.Snapshot;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -48,8 +49,8 @@ final class StatePageBuilder implements PartitionScan.PageBuilder<Page> {
     }
 
     @Override
-    public void add(Key key, RecordCursor stored) {
-        add(key, stored.state());
+    public void add(Key key, RunEntry stored, Snapshot file) {
+        add(key, file.state(stored));
     }
 
     private void add(Key key, VersionSet state) {

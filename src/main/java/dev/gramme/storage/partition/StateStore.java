@@ -20,6 +20,7 @@ import dev.gramme.storage.partition.PartitionMemtable.Layer;
 import dev.gramme.storage.partition.StateCache.Decoded;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.run.StateHeader;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -157,7 +158,11 @@ public final class StateStore implements ReplicaStore {
         if (top.hidesFile()) {
             return false;
         }
-        MemtableEntry newest = top.states().get(RecordKeys.of(key), PackedMap.WHOLE);
+        byte[] record = RecordKeys.of(key);
+        MemtableEntry newest = top.states().get(record, PackedMap.WHOLE);
+        if (newest == null && files.isSurelyAbsent(partition, record)) {
+            newest = MemtableEntry.of(null);
+        }
         return newest != null && cache.putEncoded(partition, key, newest);
     }
 
@@ -173,12 +178,15 @@ public final class StateStore implements ReplicaStore {
 
     @Override
     public VersionSet readUncached(int partition, Key key) {
-        return entry(partition, key).state();
+        return entry(partition, key, PackedMap.WHOLE).state();
     }
 
     @Override
     public @Nullable Fetched fetch(int partition, int generation, Key key, int maxBytes) {
-        MemtableEntry entry = entry(partition, key);
+        MemtableEntry entry = entry(partition, key, maxBytes);
+        if (!entry.isRemoval() && entry.bytes().length == MemtableEntry.HEADER_BYTES) {
+            return null;
+        }
         return new Fetched(entry.bytes().length, () -> {
             // In this order, the cache also forgets the state if another thread finds damage just now.
             StateCache cache = cache(partition);
@@ -188,12 +196,15 @@ public final class StateStore implements ReplicaStore {
         });
     }
 
-    /** Returns a removal if the key is absent. */
-    private MemtableEntry entry(int partition, Key key) {
+    /** Returns a removal if the key is absent, and only the header of a stored state above {@code maxBytes}. */
+    private MemtableEntry entry(int partition, Key key, int maxBytes) {
         byte[] record = RecordKeys.of(key);
         return read(partition, layer -> {
             MemtableEntry newest = layer.states().get(record, PackedMap.WHOLE);
-            return file -> newest != null ? newest : MemtableEntry.of(file == null ? null : file.read(record));
+            return file -> {
+                MemtableEntry found = newest == null && file != null ? file.entry(record, maxBytes) : newest;
+                return found == null ? MemtableEntry.of(null) : found;
+            };
         });
     }
 
@@ -238,7 +249,7 @@ public final class StateStore implements ReplicaStore {
             Layer top = memtable.top();
             MemtableEntry newest = top.states().get(record, MemtableEntry.HEADER_BYTES);
             if (newest == null && !top.hidesFile()) {
-                Long stored = files.query(partition, file -> file.records().digest(record));
+                Long stored = files.query(partition, file -> file.digest(record));
                 return stored == null ? 0 : stored;
             }
             if (newest != null || top == memtable.top()) {
@@ -270,8 +281,30 @@ public final class StateStore implements ReplicaStore {
     }
 
     @Override
+    public Candidates purgeCandidates(
+            int partition, @Nullable Key after, int maxBytes, int minEntryBytes, long wallMillis) {
+        return search(partition, memtable -> new PurgeSearch(memtable, after, maxBytes, minEntryBytes, wallMillis));
+    }
+
+    @Override
+    public KeyPage expiryCandidates(int partition, KeyRange range, int maxKeys, String attribute, long wallMillis) {
+        return search(partition, memtable -> new ExpirySearch(memtable, range, maxKeys, attribute, wallMillis));
+    }
+
+    /** Runs a read that looks at the memtable after the file, and repeats it if a flush has come in between. */
+    private <P> P search(int partition, Function<RecentStates, LayeredRead<P>> begin) {
+        while (true) {
+            int revision = files.known().revision(partition);
+            P found = read(partition, layer -> begin.apply(layer.states()));
+            if (revision == files.known().revision(partition)) {
+                return found;
+            }
+        }
+    }
+
+    @Override
     public BucketPage buckets(int partition, String after) {
-        return read(partition, layer -> new BucketSizeScan(layer.states(), after, memtables.length));
+        return read(partition, layer -> new BucketSizeScan(layer.states(), after));
     }
 
     /** @param begin copies what the read needs of the memtable */
@@ -338,11 +371,21 @@ public final class StateStore implements ReplicaStore {
         Key key = set.key();
         trees.beforeChange(partition, key, entry.digest());
         if (drop == null) {
-            memtables[partition].set(key, entry);
+            setInMemtable(partition, key, entry);
         } else {
             memtables[partition].set(drop, key, entry);
         }
         cache(partition).put(partition, key, set.state(), entry);
+    }
+
+    /** Tells the memtable which state the entry replaces, if the cache knows it. Then the flush need not read that. */
+    private void setInMemtable(int partition, Key key, MemtableEntry entry) {
+        Layer top = memtables[partition].top();
+        int revision = files.known().revision(partition);
+        memtables[partition].set(key, entry, top, revision, () -> {
+            Decoded cached = cache(partition).get(partition, key);
+            return cached == null ? null : StateHeader.ofSmall(cached.state(), cached.digest());
+        });
     }
 
     /**
@@ -356,7 +399,7 @@ public final class StateStore implements ReplicaStore {
             if (isUnchanged(partition, purged)) {
                 Key key = purged.key();
                 trees.beforeChange(partition, key, 0);
-                memtables[partition].set(key, MemtableEntry.of(null));
+                setInMemtable(partition, key, MemtableEntry.of(null));
                 cache(partition).remove(partition, key);
             }
         }

@@ -9,6 +9,8 @@ import dev.gramme.storage.memory.PackedMap;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.run.Snapshot;
+import dev.gramme.storage.run.StateHeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -78,9 +80,13 @@ public final class StoredMerkleTrees implements MerkleTrees {
         int losses = files.known().losses(partition);
         int undoneDrops = memtables[partition].undoneDrops();
         Layer top = memtables[partition].top();
-        // No checkpoint may run meanwhile: a state that it moves to the file would be counted neither there nor here.
-        MerkleTree tree =
-                files.exclusively(partition, () -> top.hidesFile() ? withoutFile(top) : withFile(partition, top));
+        MerkleTree tree;
+        int revision;
+        // Again if a flush has ended meanwhile: a state that it moved may be counted neither in the file nor here.
+        do {
+            revision = files.known().revision(partition);
+            tree = top.hidesFile() ? withoutFile(top) : withFile(partition, top, revision);
+        } while (revision != files.known().revision(partition));
         if (tree != null && top == memtables[partition].top()) {
             makeRoom(partition);
             loaded[partition] = new Loaded(keep(tree), losses, undoneDrops);
@@ -90,7 +96,13 @@ public final class StoredMerkleTrees implements MerkleTrees {
     @Override
     public boolean prefetch(int partition) {
         return !states.hidesFile(partition)
-                && files.exclusively(partition, () -> files.query(partition, PartitionFile::leaves)) != null;
+                && files.query(
+                                partition,
+                                file -> withChanges(
+                                        file,
+                                        memtables[partition].top(),
+                                        files.known().revision(partition)))
+                        != null;
     }
 
     private MerkleTree keep(MerkleTree built) {
@@ -128,15 +140,22 @@ public final class StoredMerkleTrees implements MerkleTrees {
         return tree;
     }
 
-    private @Nullable MerkleTree withFile(int partition, Layer top) {
+    private @Nullable MerkleTree withFile(int partition, Layer top, int revision) {
         if (!files.known().has(partition)) {
             return withoutFile(top);
         }
-        return files.query(partition, file -> {
-            MerkleTree tree = new MerkleTree(file.leaves());
-            addChanges(tree, top, key -> file.records().digest(key));
-            return tree;
-        });
+        return files.query(partition, file -> withChanges(file, top, revision));
+    }
+
+    private MerkleTree withChanges(Snapshot file, Layer top, int revision) {
+        MerkleTree tree = new MerkleTree(file.leaves());
+        addChanges(
+                tree,
+                top,
+                key -> top.states().replaced(key, revision) instanceof StateHeader known
+                        ? known.digest()
+                        : file.digest(key));
+        return tree;
     }
 
     private void addChanges(MerkleTree tree, Layer top, ToLongFunction<byte[]> digestInFile) {
@@ -147,10 +166,11 @@ public final class StoredMerkleTrees implements MerkleTrees {
     }
 
     private void change(MerkleTree tree, Key key, long before, long after) {
-        tree.replace(
-                MerkleTree.leafOf(key.token(), memtables.length),
-                LeafHashes.entry(key.token(), before),
-                LeafHashes.entry(key.token(), after));
+        tree.replace(MerkleTree.leafOf(key.token(), memtables.length), hash(key, before), hash(key, after));
+    }
+
+    private static long hash(Key key, long digest) {
+        return digest == 0 ? 0 : MerkleTree.entryHash(key.token(), digest);
     }
 
     /**

@@ -7,12 +7,15 @@
  * it is fsynced.
  *
  * <p><b>Merkle trees.</b> Records are stored in token order, each with the digest of its state. The leaves of the tree
- * over them are stored in the same file ({@link LeafHashes}) and are committed together with the records, so they are
+ * over them are stored in the same {@linkplain dev.gramme.storage.run runs} as the records, so they are
  * correct after any crash. {@link StoredMerkleTrees} combines them with the memtable, so that a tree covers exactly
  * what readers see.
  *
- * <p><b>Key index.</b> A second map in the same file finds the keys by bucket and name ({@link KeyIndex}). It changes
- * only when a key appears, is deleted or purged. A listing merges it with the memtable ({@link KeyPageScan}).
+ * <p><b>Key index.</b> Each run also has its keys in the order of bucket and name. A listing merges them with the
+ * memtable ({@link KeyPageScan}).
+ *
+ * <p><b>Merges.</b> {@link PartitionCompaction} merges a file's runs, or replaces the file by a copy. It shares the
+ * partition's lock with flushes, and takes it only for one commit at a time.
  *
  * <p><b>Dropping a partition.</b> One mutation hides everything at once
  * ({@link PartitionMemtable}). The file is deleted, or moved to the quarantine, by the

@@ -2,6 +2,7 @@ package dev.gramme.storage.record;
 
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.function.IntUnaryOperator;
 import java.util.zip.CRC32C;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.WriteBuffer;
@@ -13,12 +14,23 @@ import org.h2.mvstore.type.BasicDataType;
  * damaged key could hide others from a binary search.
  */
 public final class ByteArrayType extends BasicDataType<byte[]> {
-    public static final ByteArrayType BYTES = new ByteArrayType();
+    public static final ByteArrayType BYTES = new ByteArrayType(length -> length);
+    /** Keys that count as short, so that inner pages have many children however long the keys are. */
+    static final ByteArrayType PAGE_KEYS = new ByteArrayType(length -> 0);
+    /** Values that count as larger than a page, so that each gets a page of its own. */
+    static final ByteArrayType PAGES = new ByteArrayType(length -> length + (16 << 10));
 
     /** More keys than any page has, so that a damaged count can't allocate memory for a billion. */
     private static final int MAX_KEYS = 1 << 16;
     /** An array's header and the reference to it. */
     private static final int OVERHEAD_BYTES = 24;
+
+    private final IntUnaryOperator countedBytes;
+
+    /** @param countedBytes by its length, the size with which an array counts when MVStore splits pages */
+    private ByteArrayType(IntUnaryOperator countedBytes) {
+        this.countedBytes = countedBytes;
+    }
 
     @Override
     public int compare(byte[] a, byte[] b) {
@@ -27,7 +39,7 @@ public final class ByteArrayType extends BasicDataType<byte[]> {
 
     @Override
     public int getMemory(byte[] bytes) {
-        return OVERHEAD_BYTES + bytes.length;
+        return OVERHEAD_BYTES + countedBytes.applyAsInt(bytes.length);
     }
 
     @Override

@@ -25,6 +25,11 @@ public final class MarkedVersions {
         this.writer = writer;
     }
 
+    /** Writes the mark now, so that it names the last commit of each file. */
+    public void write() {
+        writer.run();
+    }
+
     /** The mark on the disk names these versions now. */
     public void written(SortedMap<Integer, RecordFile.Extent> versions) {
         marked = versions;
@@ -61,7 +66,9 @@ public final class MarkedVersions {
 
     private static boolean isUsable(RecordFile.@Nullable Extent version, RecordFile file) {
         if (version == null) {
-            return true;
+            // Another thread may be writing a mark that names any version so far, also of a file that this one
+            // replaced.
+            return !file.isCopy() && file.commits() < MOST_COMMITS;
         }
         long commits = file.extent().version() - version.version();
         return file.has(version) && commits >= 0 && commits < MOST_COMMITS;

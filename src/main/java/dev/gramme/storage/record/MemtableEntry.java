@@ -36,6 +36,13 @@ public record MemtableEntry(byte[] bytes) {
         return new MemtableEntry(out.toBytes().array());
     }
 
+    /** The size of the entry for a small state. */
+    public static int sizeOf(VersionSet state) {
+        ByteWriter out = SCRATCH.get().clear();
+        StateCodec.write(out, state);
+        return HEADER_BYTES + out.size();
+    }
+
     public boolean isRemoval() {
         return digest() == 0;
     }

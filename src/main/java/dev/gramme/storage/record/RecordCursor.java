@@ -1,7 +1,6 @@
 package dev.gramme.storage.record;
 
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import java.nio.file.Path;
 import java.util.function.BiFunction;
@@ -42,11 +41,5 @@ public final class RecordCursor {
     /** The digest of that state. */
     public long digest() {
         return RecordFormat.digest(file, records.getKey(), records.getValue());
-    }
-
-    /** The visibility of that state at all times; null if the record does not tell. */
-    @Nullable
-    public Visibility visibility() {
-        return RecordFormat.visibility(file, records.getKey(), records.getValue());
     }
 }

@@ -1,20 +1,24 @@
 package dev.gramme.storage.record;
 
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.Disk;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Iterator;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.h2.mvstore.FileStore;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.jspecify.annotations.Nullable;
 
-/** One MVStore file that maps keys to states. One thread writes, many may read meanwhile. */
+/**
+ * One MVStore file. One thread writes, many may read meanwhile. It has a B-tree that maps keys to states, for the hints
+ * and for partitions from before directory format 15, and any number of other maps.
+ */
 public final class RecordFile {
     /** States of this size and above are stored apart. */
     static final int LARGE_BYTES = 4 << 10;
@@ -29,7 +33,7 @@ public final class RecordFile {
     private final MVStore store;
     private final WriteBuffers buffers;
     private final RecordMap records;
-    private final SortedRecords sorted;
+
     /** The version of the file that this one has replaced; 0 if there was none. */
     private volatile int copiedVersion;
 
@@ -39,18 +43,8 @@ public final class RecordFile {
         this.buffers = buffers;
         LargeStates largeStates = new LargeStates(map("big"));
         this.records = new RecordMap(file, map(map), largeStates);
-        this.sorted = new SortedRecords(this, largeStates);
-        this.copiedVersion = store.getStoreVersion();
-    }
 
-    /**
-     * The record that a change has replaced.
-     *
-     * @param digest of its state; 0 if there was none
-     * @param visibility of its state; null if there was none, or if the record did not tell
-     */
-    public record Replaced(long digest, @Nullable Visibility visibility) {
-        static final Replaced NOTHING = new Replaced(0, null);
+        this.copiedVersion = store.getStoreVersion();
     }
 
     /**
@@ -58,7 +52,7 @@ public final class RecordFile {
      * is missing.
      *
      * @param version grows with each commit, and when the file is compacted
-     * @param records in the file
+     * @param records in the file's B-tree
      * @param block where in the file the version begins; 0 if that is not known
      */
     public record Extent(long version, long records, long block) {
@@ -86,9 +80,21 @@ public final class RecordFile {
      */
     public static RecordFile open(
             Path file, String name, Extent version, int cacheMegabytes, String map, WriteBuffers buffers) {
+        return open(file, name, version, cacheMegabytes, PAGE_BYTES, map, buffers);
+    }
+
+    /** @param pageBytes a larger page is split */
+    public static RecordFile open(
+            Path file,
+            String name,
+            Extent version,
+            int cacheMegabytes,
+            int pageBytes,
+            String map,
+            WriteBuffers buffers) {
         if (version.block() > 0) {
             try {
-                RecordFile opened = open(file, name, version.block(), cacheMegabytes, map, buffers);
+                RecordFile opened = open(file, name, version.block(), cacheMegabytes, pageBytes, map, buffers);
                 if (opened.extent().equals(version)) {
                     return opened;
                 }
@@ -97,14 +103,14 @@ public final class RecordFile {
                 // The block may belong to another version. If the file is damaged, this shows again.
             }
         }
-        return open(file, name, 0, cacheMegabytes, map, buffers);
+        return open(file, name, 0, cacheMegabytes, pageBytes, map, buffers);
     }
 
     private static RecordFile open(
-            Path file, String name, long block, int cacheMegabytes, String map, WriteBuffers buffers) {
+            Path file, String name, long block, int cacheMegabytes, int pageBytes, String map, WriteBuffers buffers) {
         MVStore store = null;
         try {
-            store = WritableStoreFile.open(name, block, cacheMegabytes, PAGE_BYTES, buffers);
+            store = WritableStoreFile.open(name, block, cacheMegabytes, pageBytes, buffers);
             store.setVersionsToKeep(0);
             return new RecordFile(file, store, map, buffers);
         } catch (RuntimeException | OutOfMemoryError damaged) {
@@ -136,15 +142,42 @@ public final class RecordFile {
      * the room of old pages unless a reader has registered.
      */
     public <T> @Nullable T reading(Supplier<@Nullable T> query) {
-        MVStore.TxCounter version = store.registerVersionUsage();
+        Runnable unpin = pin();
         try {
             return query.get();
         } finally {
-            store.deregisterVersionUsage(version);
+            unpin.run();
         }
     }
 
-    /** Sets how long MVStore keeps pages that nothing needs any more. For tests that need them to be overwritten. */
+    /** Protects the pages of the current version, until the result is run. */
+    public Runnable pin() {
+        MVStore.TxCounter version = store.registerVersionUsage();
+        return () -> store.deregisterVersionUsage(version);
+    }
+
+    /**
+     * Runs a read of the file's maps, and turns any failure into a {@link StoreBrokenException} that names the file.
+     */
+    public <T> T checked(Supplier<T> read) {
+        try {
+            return read.get();
+        } catch (StoreBrokenException named) {
+            throw named;
+        } catch (RuntimeException failure) {
+            // A store that is being closed fails in ways that look like damage.
+            throw store.isClosed()
+                    ? closed()
+                    : new StoreBrokenException("the file " + file + " can't be read: " + failure.getMessage(), failure);
+        }
+    }
+
+    /** The failure for a thread whose file another thread has closed. */
+    public StoreBrokenException closed() {
+        return new StoreBrokenException("the file " + file + " was closed", new ClosedChannelException());
+    }
+
+    /** Sets how long MVStore keeps pages that nothing needs any more. */
     public void keepOldPages(int millis) {
         store.setRetentionTime(millis);
     }
@@ -156,6 +189,23 @@ public final class RecordFile {
     /** The map of that name, which is created if it does not exist. */
     public MVMap<byte[], byte[]> map(String name) {
         return map(store, name);
+    }
+
+    /** The same for a map that has a page for each value. */
+    public MVMap<byte[], byte[]> pagedMap(String name) {
+        return store.openMap(
+                name,
+                new MVMap.Builder<byte[], byte[]>()
+                        .keyType(ByteArrayType.PAGE_KEYS)
+                        .valueType(ByteArrayType.PAGES));
+    }
+
+    public void removePagedMap(String name) {
+        store.removeMap(pagedMap(name));
+    }
+
+    public Set<String> mapNames() {
+        return store.getMapNames();
     }
 
     static MVMap<byte[], byte[]> map(MVStore store, String name) {
@@ -171,30 +221,14 @@ public final class RecordFile {
         return record == null ? null : decode(key, record);
     }
 
-    /** The digest of the key's state; 0 if there is none. */
-    public long digest(byte[] key) {
-        byte[] record = records.get(key);
-        return record == null ? 0 : RecordFormat.digest(file, key, record);
-    }
-
-    /** The visibility of the key's state at all times; null if there is no record. */
-    @Nullable
-    public Visibility visibility(byte[] key) {
-        byte[] record = records.get(key);
-        if (record == null) {
-            return null;
-        }
-        Visibility known = RecordFormat.visibility(file, key, record);
-        return known != null ? known : Visibility.of(decode(key, record));
-    }
-
-    private VersionSet decode(byte[] key, byte[] record) {
-        return RecordFormat.isHeader(record) ? sorted.behind(key, record) : records.decode(key, record);
+    /** Decodes a record in the {@link RecordFormat}. */
+    public VersionSet decode(byte[] key, byte[] record) {
+        return records.decode(key, record);
     }
 
     /** A cursor before the first key that is {@code first} or follows it. */
     public RecordCursor cursor(byte[] first) {
-        return new RecordCursor(file, records.cursor(first, false), this::decode);
+        return new RecordCursor(file, records.cursor(first), this::decode);
     }
 
     public boolean contains(byte[] key) {
@@ -206,22 +240,12 @@ public final class RecordFile {
         return records.entries().keyIterator(first);
     }
 
-    public SortedRecords sorted() {
-        return sorted;
-    }
-
     /**
      * Replaces the key's state, or removes the key if {@code entry} has none. The change stays in memory until
      * {@link #commit}.
      */
-    public Replaced put(byte[] key, MemtableEntry entry) {
-        return records.put(key, entry);
-    }
-
-    /** The same for a key with a sort key. */
-    public Replaced putSorted(byte[] key, MemtableEntry entry) {
-        sorted.put(IndexKeys.ofRecord(key), entry);
-        return records.replace(key, entry.isRemoval() ? null : RecordFormat.header(key, entry));
+    public void put(byte[] key, MemtableEntry entry) {
+        records.put(key, entry);
     }
 
     /**
@@ -240,6 +264,26 @@ public final class RecordFile {
     public void countOnFrom(Extent replaced) {
         copiedVersion = Math.toIntExact(replaced.version());
         store.setStoreVersion(copiedVersion);
+    }
+
+    /** How many commits this file has had, without those of the files that it has replaced. */
+    public long commits() {
+        return store.getCurrentVersion();
+    }
+
+    /** Lets an opening that knows no version find the last commit without a search. It fsyncs the file. */
+    public void pointHeaderAtLastCommit() {
+        ((WritableStoreFile) store.getFileStore()).pointHeaderAtLastChunk();
+    }
+
+    /** How many bytes were written to the file since it was opened. */
+    public long writtenBytes() {
+        return store.getFileStore() instanceof WritableStoreFile written ? written.writtenBytes() : 0;
+    }
+
+    /** Whether this file has replaced another one. */
+    boolean isCopy() {
+        return copiedVersion > 0;
     }
 
     public Extent extent() {
@@ -266,10 +310,10 @@ public final class RecordFile {
     /**
      * From now on, commits write over no page of this version, nor of later ones.
      *
-     * @param version null if all pages may go that the last commit does not use
+     * @param version null for all versions
      */
     void keepPagesOf(@Nullable Extent version) {
-        long since = version == null ? 0 : extent().version() + 1 - version.version();
+        long since = version == null ? Integer.MAX_VALUE : extent().version() + 1 - version.version();
         store.setVersionsToKeep(Math.toIntExact(since));
     }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * The bytes of a record: format (1 byte), kind (1), CRC32C over key, digest and state (4), the state's
  * {@linkplain dev.gramme.protocol.codec.StateDigest digest} (8), and then the state itself. A large state is stored
  * apart, and the record ends with its id (8) instead. A record that ends after the digest is a header: its state lies
- * among the {@link SortedRecords}.
+ * among the sorted records of an old partition file.
  *
  * <p>The lowest bit of the kind tells whether the state is stored apart. The others are the state's {@link Visibility},
  * counted from 1; they are 0 in records from before directory format 11.
@@ -46,18 +46,8 @@ public final class RecordFormat {
         return record(LARGE, key, entry, state, id);
     }
 
-    static byte[] header(byte[] key, MemtableEntry entry) {
-        return inline(key, entry, new byte[0]);
-    }
-
-    static boolean isHeader(byte[] record) {
+    public static boolean isHeader(byte[] record) {
         return record.length == HEADER_BYTES;
-    }
-
-    /** Whether both tell the same about the state. */
-    static boolean isHeaderOf(Path file, byte[] key, byte[] header, byte[] record) {
-        return digest(file, key, header) == digest(file, key, record)
-                && visibility(file, key, header) == visibility(file, key, record);
     }
 
     private static byte[] record(int large, byte[] key, MemtableEntry entry, byte[] state, byte[] rest) {
@@ -82,7 +72,7 @@ public final class RecordFormat {
      *
      * @throws StoreBrokenException if these bytes are no record
      */
-    static @Nullable Visibility visibility(Path file, byte[] key, byte[] record) {
+    public static @Nullable Visibility visibility(Path file, byte[] key, byte[] record) {
         checkFormat(file, key, record);
         int number = record[KIND_AT] >> 1;
         return number < 1 || number > VISIBILITIES.length ? null : VISIBILITIES[number - 1];
@@ -93,7 +83,7 @@ public final class RecordFormat {
      *
      * @throws StoreBrokenException if these bytes are no record
      */
-    static long digest(Path file, byte[] key, byte[] record) {
+    public static long digest(Path file, byte[] key, byte[] record) {
         checkFormat(file, key, record);
         return ByteBuffer.wrap(record).getLong(DIGEST_AT);
     }

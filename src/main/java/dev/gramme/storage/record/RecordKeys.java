@@ -32,6 +32,11 @@ public final class RecordKeys {
                 .array();
     }
 
+    /** The first 64 bits of the token in these bytes of {@link #of(Key)}. */
+    public static long token(byte[] bytes) {
+        return ByteBuffer.wrap(bytes).getLong();
+    }
+
     /** The first record key that can follow {@code key}. */
     public static byte[] after(Key key) {
         byte[] bytes = of(key);

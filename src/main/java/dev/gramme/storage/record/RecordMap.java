@@ -28,10 +28,10 @@ record RecordMap(Path file, MVMap<byte[], byte[]> entries, LargeStates largeStat
         return RecordFormat.decode(file, key, record, large);
     }
 
-    /** A cursor before {@code first}, or before the key that follows it in this direction. */
-    Cursor<byte[], byte[]> cursor(byte[] first, boolean backwards) {
+    /** A cursor before {@code first}, or before the key that follows it. */
+    Cursor<byte[], byte[]> cursor(byte[] first) {
         try {
-            return entries.cursor(first, null, backwards);
+            return entries.cursor(first);
         } catch (RuntimeException damaged) {
             throw unreadable(first, damaged);
         }
@@ -44,22 +44,13 @@ record RecordMap(Path file, MVMap<byte[], byte[]> entries, LargeStates largeStat
     }
 
     /** Replaces the key's state, or removes the key if {@code entry} has none. */
-    RecordFile.Replaced put(byte[] key, MemtableEntry entry) {
-        return replace(key, entry.isRemoval() ? null : encode(key, entry, entry.encodedState()));
-    }
-
-    /** @param record null to remove the key */
-    RecordFile.Replaced replace(byte[] key, byte @Nullable [] record) {
-        byte[] before = record == null ? entries.remove(key) : entries.put(key, record);
-        if (before == null) {
-            return RecordFile.Replaced.NOTHING;
-        }
-        byte[] id = RecordFormat.largeStateId(before);
+    void put(byte[] key, MemtableEntry entry) {
+        byte[] before =
+                entry.isRemoval() ? entries.remove(key) : entries.put(key, encode(key, entry, entry.encodedState()));
+        byte[] id = before == null ? null : RecordFormat.largeStateId(before);
         if (id != null) {
             largeStates.remove(id);
         }
-        return new RecordFile.Replaced(
-                RecordFormat.digest(file, key, before), RecordFormat.visibility(file, key, before));
     }
 
     private byte[] encode(byte[] key, MemtableEntry entry, byte[] state) {

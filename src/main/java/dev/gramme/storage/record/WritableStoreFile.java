@@ -8,6 +8,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.h2.mvstore.DataUtils;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.MVStoreException;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class WritableStoreFile extends StoreFile {
     private final WriteBuffers buffers;
     private volatile @Nullable MVStoreException unreadable;
+    private final AtomicLong writtenBytes = new AtomicLong();
 
     private WritableStoreFile(Map<String, Object> config, long block, FileChannel channel, WriteBuffers buffers) {
         super(config, block, channel);
@@ -36,7 +38,7 @@ final class WritableStoreFile extends StoreFile {
      * @param block where the version to open begins; 0 to let MVStore search for the newest
      * @param cacheMegabytes for pages; 0 for no cache
      * @param pageBytes a larger page is split
-     * @param buffers counts what is written to the file
+     * @param buffers counts what is read and written
      * @throws RuntimeException from H2 or the disk, if the store can't be opened; then the file is closed
      */
     static MVStore open(String name, long block, int cacheMegabytes, int pageBytes, WriteBuffers buffers) {
@@ -69,6 +71,14 @@ final class WritableStoreFile extends StoreFile {
             throw DataUtils.newMVStoreException(
                     DataUtils.ERROR_READING_FAILED, "Could not open file {0}", name, failure);
         }
+    }
+
+    long writtenBytes() {
+        return writtenBytes.get();
+    }
+
+    void pointHeaderAtLastChunk() {
+        writeCleanShutdown();
     }
 
     private void release(Throwable failure) {
@@ -105,12 +115,14 @@ final class WritableStoreFile extends StoreFile {
     protected void writeFully(SFChunk chunk, long offset, ByteBuffer source) {
         int length = source.remaining();
         buffers.wrote(length);
+        writtenBytes.addAndGet(length);
         setSize(Math.max(size(), offset + length));
         DataUtils.writeFully(channel, offset, source);
     }
 
     @Override
     public ByteBuffer readFully(SFChunk chunk, long offset, int length) {
+        buffers.read(length);
         try {
             return super.readFully(chunk, offset, length);
         } catch (MVStoreException failure) {

@@ -1,5 +1,6 @@
 /**
- * Files of checksummed records in H2's MVStore, for the partitions and for the hints.
+ * Files of checksummed records in H2's MVStore, for the hints and for the partitions of earlier releases. The package
+ * {@code run} keeps its maps in such a file too.
  *
  * <p><b>Checks.</b> MVStore has no page checksums, so each record has a CRC32C over its key, digest and state
  * ({@link RecordFormat}), and each page has one over its keys and one over its values ({@link ByteArrayType}).

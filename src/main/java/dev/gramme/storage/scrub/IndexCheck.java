@@ -1,40 +1,73 @@
 package dev.gramme.storage.scrub;
 
-import dev.gramme.model.ring.Key;
-import dev.gramme.model.version.Visibility;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.replica.StoreBrokenException;
-import dev.gramme.storage.partition.KeyIndex;
 import dev.gramme.storage.record.IndexKeys;
 import dev.gramme.storage.record.ReadOnlyStoreFile;
-import dev.gramme.storage.record.RecordFile;
 import dev.gramme.storage.record.RecordFormat;
 import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.run.EntryCursor;
+import dev.gramme.storage.run.RunEntry;
+import dev.gramme.storage.run.Section;
+import dev.gramme.storage.run.Snapshot;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the index of a partition's file from the disk, and compares it with the records: it must have as many entries,
- * and each must say what its record does.
+ * Reads the sections of a partition's file that follow its states, and compares the two orders of its keys.
  *
- * <p>Neighbours in the index are far apart among the records. Looking up every record of a large partition would read
- * its file many times over. So the check samples records evenly, reading about as many bytes for them as for the index
- * itself. In a small partition it checks all records.
+ * <p>Neighbours by name are far apart by token, so looking up every key would read the file many times over. The check
+ * therefore compares the first keys of each slice, in both directions.
  */
 final class IndexCheck {
-    /** Each slice may always read this much for comparisons. */
-    private static final int COMPARED_BYTES = 256 << 10;
-
+    private final Path path;
     private final int partitions;
+    private final Deque<Section> sectionsLeft = new ArrayDeque<>(EnumSet.range(Section.RECORDS, Section.BUCKETS));
+    /** Where the next slice begins in the first of these. */
     private byte[] next = {};
-    private boolean done;
+
+    private @Nullable String mismatch;
 
     /** @param partitions Q */
-    IndexCheck(int partitions) {
+    IndexCheck(Path path, int partitions) {
+        this.path = path;
         this.partitions = partitions;
     }
 
-    /** Whether the whole index was read. */
     boolean isDone() {
-        return done;
+        return sectionsLeft.isEmpty();
+    }
+
+    /**
+     * Checks an entry in token order.
+     *
+     * @param isSample whether to look it up by its name too
+     */
+    void checkState(Snapshot file, RunEntry entry, boolean isSample) {
+        if (isSample || !entry.isHeader()) {
+            checkDigest(file, entry);
+        }
+        if (isSample && !entry.isHeader() && !file.isOld()) {
+            compare(entry, file.find(Section.NAMES.key(IndexKeys.ofRecord(entry.name())), entry.name()));
+        }
+    }
+
+    private void checkDigest(Snapshot file, RunEntry entry) {
+        if (StateDigest.of(file.state(entry)) != entry.digest()) {
+            throw new StoreBrokenException("the file " + path + " has a state that does not match its digest at key "
+                    + RecordFormat.hex(entry.name()));
+        }
+    }
+
+    private void compare(RunEntry entry, @Nullable RunEntry other) {
+        if (other == null || other.visibility() != entry.visibility()) {
+            mismatch = "has an index that does not match its records at " + RecordFormat.hex(entry.name());
+        }
     }
 
     /**
@@ -44,43 +77,35 @@ final class IndexCheck {
      * @return what is wrong with the index; null if nothing is
      */
     @Nullable
-    String read(RecordFile file, ReadOnlyStoreFile bytes, long endBytes) {
-        KeyIndex index = KeyIndex.ofReadOnly(file);
-        if (index == null) {
-            done = true;
-            return null;
+    String read(Snapshot file, ReadOnlyStoreFile bytes, long endBytes) {
+        if (file.isOld()) {
+            // The conversion uses none of the others.
+            sectionsLeft.retainAll(Set.of(Section.RECORDS));
         }
-        long records = file.extent().records() - file.sorted().size();
-        if (index.size() != records) {
-            return "has " + records + " records, and " + index.size() + " in its index";
+        while (mismatch == null && !isDone() && readSection(sectionsLeft.element(), file, bytes, endBytes)) {
+            sectionsLeft.remove();
+            next = new byte[0];
         }
-        long compared = 0;
-        long start = bytes.bytesRead();
-        KeyIndex.Entries entries = index.entries(next);
-        for (byte[] key = entries.next(); key != null; key = entries.next()) {
-            long before = bytes.bytesRead();
-            if (before >= endBytes) {
-                next = key;
-                return null;
-            }
-            if (compared <= before - start - compared + COMPARED_BYTES) {
-                if (!isRight(key, entries.visibility(), file)) {
-                    return "has an index that does not match its records at " + RecordFormat.hex(key);
-                }
-                compared += bytes.bytesRead() - before;
-            }
-        }
-        done = true;
-        return null;
+        return mismatch;
     }
 
-    private boolean isRight(byte[] indexKey, Visibility indexed, RecordFile file) {
-        Key key;
-        try {
-            key = IndexKeys.key(indexKey, partitions);
-        } catch (StoreBrokenException malformed) {
-            return false;
+    /** Returns whether it has reached the section's end. */
+    private boolean readSection(Section section, Snapshot file, ReadOnlyStoreFile bytes, long endBytes) {
+        int samples = section == Section.RECORDS || section == Section.NAMES ? PartitionCheck.SAMPLES : 0;
+        EntryCursor entries = file.cursor(section.key(next), false);
+        for (RunEntry entry = entries.next(); entry != null; entry = entries.next()) {
+            if (!entry.isRemoval() && section == Section.RECORDS) {
+                checkDigest(file, entry);
+            }
+            if (!entry.isRemoval() && samples-- > 0) {
+                byte[] record = RecordKeys.of(IndexKeys.key(entry.name(), partitions));
+                compare(entry, file.find(Section.STATES.key(record), record));
+            }
+            if (bytes.bytesRead() >= endBytes) {
+                next = Bytes.of(entry.name()).next().array();
+                return false;
+            }
         }
-        return file.visibility(RecordKeys.of(key)) == indexed;
+        return true;
     }
 }

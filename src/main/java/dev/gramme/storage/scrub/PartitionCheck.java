@@ -2,18 +2,18 @@ package dev.gramme.storage.scrub;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.antientropy.MerkleTree;
-import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.directory.DamageConfirmation;
 import dev.gramme.storage.directory.StoreFailure;
-import dev.gramme.storage.partition.LeafHashes;
-import dev.gramme.storage.partition.PartitionFile;
 import dev.gramme.storage.partition.PartitionFiles;
 import dev.gramme.storage.record.ReadOnlyStoreFile;
-import dev.gramme.storage.record.RecordCursor;
 import dev.gramme.storage.record.RecordFile;
 import dev.gramme.storage.record.RecordFormat;
 import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.run.EntryCursor;
+import dev.gramme.storage.run.RunEntry;
+import dev.gramme.storage.run.RunFile;
+import dev.gramme.storage.run.Snapshot;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a partition's file from the disk. It checks the file's length, the checksum of each page and record, the digest
- * of each record against its state, and each leaf of the Merkle tree against its records. Then it compares the index
- * with the records ({@link IndexCheck}). A wrong index is rebuilt, and its file is not quarantined.
+ * of each record against its state, and each leaf of the Merkle tree against its records. Then it reads the other
+ * sections of the runs ({@link IndexCheck}). A wrong key index is rebuilt, and its file is not quarantined.
  *
  * <p>A slice consists of whole leaves, about {@link #SLICE_BYTES}. For each slice a second store is opened on the file
  * and closed again. Opening one reads up to half a megabyte, which does not count for the slice. Nothing commits to the
@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class PartitionCheck implements ScrubTask {
     static final int SLICE_BYTES = 2 << 20;
+    /** So many keys of each slice are also looked up in the other order, which takes a read for each. */
+    static final int SAMPLES = 16;
 
     private final PartitionFiles files;
     private final Path path;
@@ -47,7 +49,7 @@ final class PartitionCheck implements ScrubTask {
         this.path = path;
         this.partition = partition;
         this.partitions = partitions;
-        this.indexCheck = new IndexCheck(partitions);
+        this.indexCheck = new IndexCheck(path, partitions);
     }
 
     @Override
@@ -100,15 +102,20 @@ final class PartitionCheck implements ScrubTask {
     }
 
     private ScrubSlice read(ReadOnlyStoreFile bytes, RecordFile.@Nullable Extent least) {
-        RecordFile file = RecordFile.openReadOnly(path, bytes, PartitionFile.STATES);
-        if (least != null && (file == null || file.extent().isShorterThan(least))) {
-            throw broken("has lost its end: it has " + (file == null ? "nothing" : file.extent())
-                    + ", and should have at least " + least);
+        RunFile file = RunFile.openReadOnly(path, bytes, partitions);
+        if (least != null && (file == null || file.store().extent().isShorterThan(least))) {
+            throw broken("has lost its end: it has "
+                    + (file == null ? "nothing" : file.store().extent()) + ", and should have at least " + least);
         }
-        return file == null ? ScrubSlice.sound(0, bytes.bytesRead(), false) : read(file, bytes);
+        if (file == null) {
+            return ScrubSlice.sound(0, bytes.bytesRead(), false);
+        }
+        try (Snapshot snapshot = file.snapshot()) {
+            return read(snapshot, bytes);
+        }
     }
 
-    private ScrubSlice read(RecordFile file, ReadOnlyStoreFile bytes) {
+    private ScrubSlice read(Snapshot file, ReadOnlyStoreFile bytes) {
         long end = bytes.bytesRead() + SLICE_BYTES;
         long records = firstLeaf < MerkleTree.LEAVES ? readRecords(file, bytes, end) : 0;
         if (firstLeaf < MerkleTree.LEAVES) {
@@ -116,7 +123,7 @@ final class PartitionCheck implements ScrubTask {
         }
         String mismatch = indexCheck.read(file, bytes, end);
         if (mismatch != null) {
-            files.writer().discardIndex(partition);
+            files.compaction().requestRebuild(partition);
             String what = "the file " + path + " " + mismatch + "; its index is built again";
             return ScrubSlice.damaged(bytes.bytesRead(), ScrubFinding.now(path, -1, what));
         }
@@ -124,12 +131,13 @@ final class PartitionCheck implements ScrubTask {
     }
 
     /** Reads whole leaves, until {@code bytes} has read {@code endBytes}. Returns how many records they have. */
-    private long readRecords(RecordFile file, ReadOnlyStoreFile bytes, long endBytes) {
-        LeafSums sums = new LeafSums(LeafHashes.of(file, partitions), firstLeaf);
+    private long readRecords(Snapshot file, ReadOnlyStoreFile bytes, long endBytes) {
+        LeafSums sums = new LeafSums(file.leaves(), firstLeaf);
         Key first = Key.positionBefore(MerkleTree.firstTokenHigh(partition, firstLeaf, partitions));
-        RecordCursor cursor = file.cursor(RecordKeys.of(first));
+        EntryCursor cursor = file.statesWithFilterCheck(RecordKeys.of(first));
         long records = 0;
-        for (byte[] record = cursor.next(); record != null; record = cursor.next()) {
+        for (RunEntry entry = cursor.next(); entry != null; entry = cursor.next()) {
+            byte[] record = entry.name();
             Key key = RecordKeys.key(record);
             int leaf = MerkleTree.leafOf(key.token(), partitions);
             if (key.token().partition(partitions) != partition || leaf < sums.leaf) {
@@ -141,11 +149,11 @@ final class PartitionCheck implements ScrubTask {
                 firstLeaf = leaf;
                 return records;
             }
-            if (StateDigest.of(cursor.state()) != cursor.digest()) {
-                throw broken("has a state that does not match its digest at key " + RecordFormat.hex(record));
+            if (!entry.isRemoval()) {
+                indexCheck.checkState(file, entry, records < SAMPLES);
+                sums.add(MerkleTree.entryHash(key.token(), entry.digest()));
+                records++;
             }
-            sums.add(LeafHashes.entry(key.token(), cursor.digest()));
-            records++;
         }
         sums.advanceTo(MerkleTree.LEAVES);
         firstLeaf = MerkleTree.LEAVES;
@@ -162,8 +170,8 @@ final class PartitionCheck implements ScrubTask {
         private int leaf;
         private long sum;
 
-        LeafSums(LeafHashes leaves, int leaf) {
-            this.expected = leaves.copy();
+        LeafSums(long[] leaves, int leaf) {
+            this.expected = leaves;
             this.leaf = leaf;
         }
 

@@ -7,6 +7,7 @@ import dev.gramme.it.harness.Members;
 import dev.gramme.it.harness.Program;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.it.torture.Probes.Probe;
+import dev.gramme.storage.Fixture;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;
@@ -95,7 +96,7 @@ record ProcessFaults(Stage stage, Clients clients) {
     private void killDuringCompaction() throws IOException, InterruptedException {
         TestNode node = stage.anyNode();
         clients.setPolicy("ballast", "last-write-wins");
-        putBallast("x".repeat(BALLAST_BYTES));
+        putBallast(Fixture.noise(1, BALLAST_BYTES));
         node.stop();
         node.start().awaitReady();
         putBallast("x");

@@ -60,8 +60,12 @@ public final class Listing {
     }
 
     static NodeStorage open(Path directory, String node) {
-        return NodeStorage.open(StorageSettings.defaults(
-                directory, new NodeId(node), Release.CLUSTER, Release.PARTITIONS, Release.REPLICAS, 1));
+        return NodeStorage.open(settings(directory, node));
+    }
+
+    static StorageSettings settings(Path directory, String node) {
+        return StorageSettings.defaults(
+                directory, new NodeId(node), Release.CLUSTER, Release.PARTITIONS, Release.REPLICAS, 1);
     }
 
     static List<String> of(NodeStorage storage) {

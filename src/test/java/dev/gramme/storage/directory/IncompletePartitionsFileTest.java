@@ -25,10 +25,7 @@ import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.NodeStorage;
 import dev.gramme.storage.log.LogFormat;
-import dev.gramme.storage.partition.PartitionFile;
-import dev.gramme.storage.record.RecordFile;
 import dev.gramme.storage.record.RecordKeys;
-import dev.gramme.storage.record.WriteBuffers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -333,10 +330,7 @@ class IncompletePartitionsFileTest {
             assertEquals(Set.of(1), incomplete(storage));
         }
         Path kept = directory().resolve("quarantine").resolve("0001.mv");
-        PartitionFile file =
-                PartitionFile.open(kept, kept.toString(), RecordFile.Extent.UNKNOWN, PARTITIONS, new WriteBuffers());
-        assertEquals(state(7, "in memory"), file.read(RecordKeys.of(key(1))));
-        file.abandon();
+        assertEquals(state(7, "in memory"), Fixture.readFile(kept, file -> file.read(RecordKeys.of(key(1)))));
     }
 
     @Test

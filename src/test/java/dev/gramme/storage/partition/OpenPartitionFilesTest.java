@@ -16,6 +16,7 @@ import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordKeys;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -36,8 +37,8 @@ class OpenPartitionFilesTest {
                     new TreeMap<>(),
                     IncompletePartitionsFile.read(directory, PARTITIONS),
                     damage -> {});
-            files.writer().write(1, file -> file.put(key(1), MemtableEntry.of(state(1, "one"))));
-            files.writer().write(2, file -> file.put(key(2), MemtableEntry.of(state(2, "two"))));
+            files.writer().add(1, Map.of(key(1), MemtableEntry.of(state(1, "one"))));
+            files.writer().add(2, Map.of(key(2), MemtableEntry.of(state(2, "two"))));
             assertEquals(1, files.openCount());
             VersionSet read = files.exclusively(
                     2,

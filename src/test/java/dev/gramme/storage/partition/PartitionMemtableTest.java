@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.gramme.model.ring.Key;
 import dev.gramme.storage.memory.Cells;
 import dev.gramme.storage.record.MemtableEntry;
+import dev.gramme.storage.record.RecordKeys;
+import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -37,17 +40,16 @@ class PartitionMemtableTest {
         PartitionMemtable.Drop second = memtable.drop();
         memtable.set(key(3), entry(3));
         memtable.resolve(first, false);
-        assertEquals(Set.of(key(3)), memtable.top().states().copy().keySet());
+        assertEquals(Set.of(key(3)), keys(memtable));
         memtable.resolve(second, false);
-        assertEquals(
-                Set.of(key(1), key(2), key(3)), memtable.top().states().copy().keySet());
+        assertEquals(Set.of(key(1), key(2), key(3)), keys(memtable));
         assertFalse(memtable.top().hidesFile());
         PartitionMemtable.Drop third = memtable.drop();
         memtable.set(key(4), entry(4));
         PartitionMemtable.Drop fourth = memtable.drop();
         memtable.resolve(third, true);
         memtable.resolve(fourth, false);
-        assertEquals(Set.of(key(4)), memtable.top().states().copy().keySet());
+        assertEquals(Set.of(key(4)), keys(memtable));
         assertTrue(memtable.top().hidesFile());
         memtable.resolve(memtable.drop(), true);
         assertEquals(0, memory.usedBytes());
@@ -62,11 +64,17 @@ class PartitionMemtableTest {
         long stamp = memtable.top().states().byToken().stamp();
         memtable.set(key(2), entry(2));
         memtable.remove(memtable.top(), stamp);
-        assertEquals(Set.of(key(2)), memtable.top().states().copy().keySet());
+        assertEquals(Set.of(key(2)), keys(memtable));
         assertEquals(bytesOfOne, memtable.bytes());
     }
 
     private static MemtableEntry entry(int counter) {
         return MemtableEntry.of(state(counter, "v"));
+    }
+
+    private static Set<Key> keys(PartitionMemtable memtable) {
+        Set<Key> keys = new HashSet<>();
+        memtable.top().states().byToken().entries(0).forEach(entry -> keys.add(RecordKeys.key(entry.key())));
+        return keys;
     }
 }

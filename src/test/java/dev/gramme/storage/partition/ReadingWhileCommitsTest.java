@@ -18,6 +18,8 @@ import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordFile;
 import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.run.Progress;
+import dev.gramme.storage.run.Snapshot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,6 +50,7 @@ class ReadingWhileCommitsTest {
     private final AtomicBoolean isBetween = new AtomicBoolean();
     private final List<Key> keys = new ArrayList<>();
     private DataDirectory open;
+    private StorageContext context;
     private PartitionFiles files;
 
     @BeforeEach
@@ -57,25 +60,20 @@ class ReadingWhileCommitsTest {
         }
         open = DataDirectory.open(settings(directory), disk);
         files = stores(new TreeMap<>());
-        // Some pages of the first commit never change, so their room is never reused. Those of the second are.
+
         commit(1);
         commit(2);
         files.close();
         // Opened again, so that only the root page is in memory.
         files = stores(files.known().extents());
-        files.query(PARTITION, file -> {
-            file.records().keepOldPages(0);
-            return file;
-        });
+        files.existing(PARTITION);
         disk.reading = (name, place) -> isBetween.getAndSet(true) ? null : commitsBetween();
     }
 
     private PartitionFiles stores(SortedMap<Integer, RecordFile.Extent> extents) throws IOException {
+        context = new StorageContext(settings(directory), open, disk);
         return new PartitionFiles(
-                new StorageContext(settings(directory), open, disk),
-                extents,
-                IncompletePartitionsFile.read(directory, Fixture.PARTITIONS),
-                damage -> {});
+                context, extents, IncompletePartitionsFile.read(directory, Fixture.PARTITIONS), damage -> {});
     }
 
     @AfterEach
@@ -87,19 +85,21 @@ class ReadingWhileCommitsTest {
     }
 
     private static VersionSet stateOf(long commit) {
-        return state(commit, "x".repeat(200));
+        return state(commit, Fixture.noise(commit, 200));
     }
 
     private void commit(long number) {
         Map<Key, MemtableEntry> states = new LinkedHashMap<>();
         keys.forEach(key -> states.put(key, MemtableEntry.of(stateOf(number))));
-        files.writer().write(PARTITION, file -> states.forEach(file::put));
+        files.writer().add(PARTITION, states);
+        files.existing(PARTITION).merge(Progress.unpaced());
+        context.marked().written(files.known().extents());
     }
 
     /** Runs when the reader has the root page, and not yet the leaf page. */
     private @Nullable IOException commitsBetween() {
         CompletableFuture.runAsync(() -> {
-                    for (long number = 3; number <= 7; number++) {
+                    for (long number = 3; number <= 20; number++) {
                         commit(number);
                     }
                 })
@@ -107,7 +107,7 @@ class ReadingWhileCommitsTest {
         return null;
     }
 
-    private VersionSet read(PartitionFile file) {
+    private VersionSet read(Snapshot file) {
         return Objects.requireNonNull(file.read(RecordKeys.of(keys.get(RECORDS / 2))));
     }
 
@@ -118,7 +118,7 @@ class ReadingWhileCommitsTest {
 
     @Test
     void a_read_that_is_not_registered_finds_overwritten_pages() {
-        PartitionFile file = Objects.requireNonNull(files.query(PARTITION, unregistered -> unregistered));
+        Snapshot file = Objects.requireNonNull(files.query(PARTITION, unregistered -> unregistered));
         assertThrows(StoreBrokenException.class, () -> read(file));
     }
 }

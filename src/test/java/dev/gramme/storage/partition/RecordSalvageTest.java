@@ -2,14 +2,12 @@ package dev.gramme.storage.partition;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.gramme.model.ring.Key;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.Disk;
-import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordFile;
-import dev.gramme.storage.record.WriteBuffers;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,13 +19,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 class RecordSalvageTest {
     @Test
-    void records_that_there_was_no_time_for_are_reported(@TempDir Path directory) {
-        Path damaged = directory.resolve("damaged.mv");
-        PartitionFile file =
-                PartitionFile.open(damaged, damaged.toString(), RecordFile.Extent.UNKNOWN, 1, new WriteBuffers());
-        file.put(Key.of("b", "key"), MemtableEntry.of(Fixture.state(1, "v")));
-        RecordFile.Extent extent = file.commit();
-        file.abandon();
+    void records_that_there_was_no_time_for_are_reported(@TempDir Path directory) throws IOException {
+        Fixture.createComplete(directory.resolve("data"));
+        Path damaged = directory.resolve("data/partitions/0001.mv");
         List<String> lines = new CopyOnWriteArrayList<>();
         Handler ear = new Handler() {
             @Override
@@ -45,8 +39,7 @@ class RecordSalvageTest {
         log.addHandler(ear);
         try (DataDirectory data = DataDirectory.open(Fixture.settings(directory.resolve("data")), Disk.REAL)) {
             new RecordSalvage(new StorageContext(Fixture.settings(data.root()), data, Disk.REAL), 0)
-                    .newFile(0, damaged, 1, extent, directory.resolve("new.mv"))
-                    .abandon();
+                    .newFile(1, damaged, 1, RecordFile.Extent.UNKNOWN, directory.resolve("new.mv"));
         } finally {
             log.removeHandler(ear);
         }

@@ -1,16 +1,17 @@
 package dev.gramme.storage.record;
 
-import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.log.LogFormat;
-import dev.gramme.storage.partition.KeyIndex;
-import dev.gramme.storage.partition.LeafHashes;
-import dev.gramme.storage.partition.PartitionFile;
+import dev.gramme.storage.run.EntryCursor;
+import dev.gramme.storage.run.RunEntry;
+import dev.gramme.storage.run.RunFile;
+import dev.gramme.storage.run.Section;
+import dev.gramme.storage.run.Snapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
@@ -40,23 +41,14 @@ public final class FileContents {
     private static String ofPartition(Path path, int partitions, RecordFile.Extent version) throws IOException {
         StringBuilder said = new StringBuilder();
         try (ReadOnlyStoreFile bytes = ReadOnlyStoreFile.open(path, version)) {
-            RecordFile file = RecordFile.openReadOnly(path, bytes, PartitionFile.STATES);
+            RunFile file = RunFile.openReadOnly(path, bytes, partitions);
             if (file == null) {
                 return "nothing";
             }
-            LeafHashes leaves = LeafHashes.of(file, partitions);
-            said.append(file.extent()).append(Arrays.toString(leaves.copy()));
-            RecordCursor cursor = file.cursor(new byte[0]);
-            for (byte[] record = cursor.next(); record != null; record = cursor.next()) {
-                said.append(HexFormat.of().formatHex(record)).append(cursor.digest());
-                said.append(HexFormat.of()
-                        .formatHex(StateCodec.encode(cursor.state()).array()));
-            }
-            KeyIndex index = KeyIndex.ofReadOnly(file);
-            if (index != null) {
-                KeyIndex.Entries entries = index.entries(new byte[0]);
-                for (byte[] key = entries.next(); key != null; key = entries.next()) {
-                    said.append(HexFormat.of().formatHex(key)).append(entries.visibility());
+            said.append(file.store().extent());
+            try (Snapshot snapshot = file.snapshot()) {
+                for (Section section : Section.values()) {
+                    describe(snapshot, section, said);
                 }
             }
         } catch (StoreBrokenException | IllegalStateException damaged) {
@@ -66,6 +58,19 @@ public final class FileContents {
             said.append("unreadable: ").append(damaged);
         }
         return said.toString();
+    }
+
+    private static void describe(Snapshot file, Section section, StringBuilder said) {
+        HexFormat hex = HexFormat.of();
+        EntryCursor entries = section == Section.STATES
+                ? file.statesWithFilterCheck(new byte[0])
+                : file.cursor(section.start(), false);
+        for (RunEntry entry = entries.next(); entry != null; entry = entries.next()) {
+            said.append(hex.formatHex(entry.key())).append(entry.kind()).append(hex.formatHex(entry.value()));
+            if (section == Section.STATES) {
+                said.append(StateDigest.of(file.state(entry)));
+            }
+        }
     }
 
     /** The header, and the frames that follow it without a gap. Anything behind them is room, or was cut off. */

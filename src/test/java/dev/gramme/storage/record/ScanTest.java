@@ -192,7 +192,7 @@ class ScanTest {
             assertFalse(storage.store().holds(0));
             assertEquals(0, storage.storedBytes());
             for (int i = 0; i < 200; i++) {
-                persist(storage, set(number(i), state(i + 1, "x".repeat(10_000))));
+                persist(storage, set(number(i), state(i + 1, Fixture.noise(i, 10_000))));
             }
             assertTrue(storage.store().holds(0));
             assertFalse(storage.store().holds(1));

@@ -16,10 +16,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.gramme.model.request.KeyRange;
+import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.replica.IndexNotReadyException;
 import dev.gramme.storage.Fixture;
 import dev.gramme.storage.NodeStorage;
 import dev.gramme.storage.PersistCallback;
@@ -27,8 +27,8 @@ import dev.gramme.storage.directory.AtomicFile;
 import dev.gramme.storage.directory.LogSalt;
 import dev.gramme.storage.log.LogFormat;
 import dev.gramme.storage.log.LogRecovery;
+import dev.gramme.storage.partition.ForgedRuns;
 import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.record.RecordKeys;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -44,7 +44,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import org.h2.mvstore.MVMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -116,7 +116,7 @@ class ScrubTest {
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
             CompletableFuture<PersistCallback.Outcome> last = null;
             for (int number = 0; number < 4_000; number++) {
-                last = persist(storage, set(number, state(number + 1, "a value of ".repeat(100) + number)));
+                last = persist(storage, set(number, state(number + 1, Fixture.noise(number, 1_000))));
             }
             Fixture.await(last);
             assertTrue(storage.checkpoint());
@@ -220,8 +220,8 @@ class ScrubTest {
         }
         MemtableEntry entry = MemtableEntry.of(state);
         entry.bytes()[new String(entry.bytes(), StandardCharsets.ISO_8859_1).indexOf("value")] ^= 4;
-        Fixture.changeFile(partitionFile(1), file -> file.put(RecordKeys.of(Fixture.key(1)), entry));
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
+            Fixture.partitionFiles(storage).writer().add(1, Map.of(key(1), entry));
             assertEquals(1, scrubbed(storage).findingCount());
             assertEquals(VersionSet.EMPTY, read(storage, 1));
             assertEquals(of(other), read(storage, other));
@@ -259,38 +259,26 @@ class ScrubTest {
     }
 
     @Test
-    void an_index_that_does_not_match_the_records_is_found_and_built_again() throws IOException {
+    void an_index_that_does_not_match_the_records_is_found_and_built_again() {
+        Key first = IntStream.range(KEYS, 2 * KEYS)
+                .mapToObj(i -> key(1 + i * PARTITIONS))
+                .min(Key::compareTo)
+                .orElseThrow();
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
             fill(storage, 0, KEYS);
         }
-        Fixture.changeFile(partitionFile(1), file -> {
-            MVMap<byte[], byte[]> index = file.map("keys-1");
-            byte[] first = index.firstKey();
-            byte[] forged = first.clone();
-            forged[forged.length - 3]++;
-            index.put(forged, index.remove(first));
-        });
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
-            int before = listed(storage, 1).size();
+            ForgedRuns.addWithoutName(Fixture.partitionFiles(storage), 1, first, of(1));
+            assertFalse(listed(storage, 1).contains(first.name()));
             ScrubStatus status = scrubbed(storage);
             assertEquals(1, status.findingCount(), status.toString());
             assertTrue(status.lastFindings().getFirst().description().contains("built again"), status.toString());
             assertEquals(List.of(), storage.status().damage());
-            await(() -> isIndexed(storage, 1), "the index is not built");
-            assertEquals(KEYS / PARTITIONS, before);
+            await(() -> listed(storage, 1).contains(first.name()), "the index is not built");
             for (int number = 1; number < KEYS; number += PARTITIONS) {
                 assertTrue(listed(storage, 1).contains(key(number).name()), "key " + number);
             }
             assertEquals(1, scrubbed(storage).findingCount());
-        }
-    }
-
-    private static boolean isIndexed(NodeStorage storage, int partition) {
-        try {
-            listed(storage, partition);
-            return true;
-        } catch (IndexNotReadyException notYet) {
-            return false;
         }
     }
 

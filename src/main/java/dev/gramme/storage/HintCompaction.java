@@ -1,0 +1,62 @@
+package dev.gramme.storage;
+
+import dev.gramme.storage.hint.HintFile;
+import dev.gramme.storage.log.LogWriter;
+import dev.gramme.storage.partition.PartitionCompaction;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Reclaims the space of obsolete pages in the hint file, between checkpoints. A copy costs as much as several
+ * checkpoints, so the threshold is higher while clients write, unless the disk is nearly full. The log's spare files
+ * are also deleted when clients are quiet.
+ */
+final class HintCompaction {
+    private static final System.Logger LOG = System.getLogger(HintCompaction.class.getName());
+    private static final double TIMES_WHEN_BUSY = 4;
+    private static final double TIMES_WHEN_QUIET_OR_SHORT = 1.25;
+    private static final int RETRY_MILLIS = 60_000;
+
+    private final PartitionCompaction partitions;
+    private final HintFile hints;
+    private final LogWriter log;
+    private final CheckpointPace pace;
+    private long notBeforeNanos = System.nanoTime();
+
+    HintCompaction(StateAndHintStores stores, LogWriter log, CheckpointPace pace) {
+        this.partitions = stores.partitionFiles().compaction();
+        this.hints = stores.hintFile();
+        this.log = log;
+        this.pace = pace;
+    }
+
+    void runIfDue(boolean isQuiet) {
+        if (System.nanoTime() - notBeforeNanos < 0) {
+            return;
+        }
+        if (isQuiet && !log.deleteSpares()) {
+            waitBeforeRetry();
+        }
+        try {
+            compact(isQuiet || partitions.isShortOfSpace() ? TIMES_WHEN_QUIET_OR_SHORT : TIMES_WHEN_BUSY);
+        } catch (IOException | RuntimeException | Error failure) {
+            // If the file is damaged, its next reader reports it. Checkpoints must go on after any failure.
+            LOG.log(System.Logger.Level.WARNING, "The hints could not be compacted: {0}", failure.toString());
+            waitBeforeRetry();
+        }
+    }
+
+    /** Compacts the file if it is {@code times} as large as its live data. */
+    void compact(double times) throws IOException {
+        boolean wasFull = log.isFull();
+        if (hints.isWorthCompacting(times)
+                && hints.liveBytes() <= partitions.room(wasFull)
+                && !hints.compact(bytes -> pace.restInCompaction(bytes) && (wasFull || !log.isFull()))) {
+            waitBeforeRetry();
+        }
+    }
+
+    private void waitBeforeRetry() {
+        notBeforeNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS);
+    }
+}

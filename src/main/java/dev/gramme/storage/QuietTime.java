@@ -1,0 +1,32 @@
+package dev.gramme.storage;
+
+import dev.gramme.storage.log.LogWriter;
+import java.util.concurrent.TimeUnit;
+
+/** Measures for how long clients have written next to nothing. Ask it regularly, from one thread. */
+final class QuietTime {
+    /** Clients count as quiet while they write less than this. */
+    private static final int QUIET_BYTES = 256 << 10;
+
+    private final LogWriter log;
+    private long busyNanos = System.nanoTime();
+    private long loggedBytes;
+
+    QuietTime(LogWriter log) {
+        this.log = log;
+    }
+
+    long millis() {
+        long now = System.nanoTime();
+        long logged = log.loggedBytes();
+        if (logged - loggedBytes > QUIET_BYTES) {
+            loggedBytes = logged;
+            busyNanos = now;
+        }
+        return TimeUnit.NANOSECONDS.toMillis(now - busyNanos);
+    }
+
+    boolean isQuiet() {
+        return millis() >= StorageSettings.QUIET_MILLIS;
+    }
+}

@@ -1,0 +1,39 @@
+package dev.gramme.storage.partition;
+
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.KeyRange;
+import dev.gramme.storage.memory.PackedMap;
+import dev.gramme.storage.record.IndexKeys;
+import dev.gramme.storage.run.Deadlines;
+import dev.gramme.storage.run.Section;
+import dev.gramme.storage.run.Snapshot;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Lists a page of a table's items whose attribute has a time up to {@code wallMillis}. It reads no stored item. */
+record ExpirySearch(RecentStates memtable, KeyRange range, int maxKeys, String attribute, long wallMillis)
+        implements LayeredRead<KeyPage> {
+    @Override
+    public KeyPage with(@Nullable Snapshot file) {
+        String bucket = range.bucket();
+        byte[] first = IndexKeys.of(bucket, range.start());
+        DueKeys due = new DueKeys(
+                first,
+                IndexKeys.prefix(bucket, range.prefix()),
+                maxKeys,
+                Deadlines.causeOf(bucket, attribute),
+                wallMillis);
+        due.searchFile(file, Section.ITEM_TIMES);
+        for (PackedMap names : List.of(memtable.keysByName(), memtable.recordsByName())) {
+            due.searchMemtable(
+                    names.entries(first, false, PackedMap.WHOLE),
+                    name -> memtable.get(RecentStates.recordIn(name.value()), PackedMap.WHOLE),
+                    state -> Deadlines.ofItem(bucket, state));
+        }
+        List<KeyPage.ListedKey> listed = due.keys().stream()
+                .map(key -> new KeyPage.ListedKey(IndexKeys.name(key), false))
+                .toList();
+        byte[] last = due.last();
+        return new KeyPage(listed, last == null ? null : IndexKeys.name(last));
+    }
+}

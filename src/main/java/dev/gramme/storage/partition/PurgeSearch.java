@@ -1,0 +1,61 @@
+package dev.gramme.storage.partition;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.model.version.Visibility;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.storage.memory.PackedMap;
+import dev.gramme.storage.record.MemtableEntry;
+import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.run.Deadlines;
+import dev.gramme.storage.run.Section;
+import dev.gramme.storage.run.Snapshot;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a page of the keys that were deleted, or had expired, by {@code wallMillis}. It reads no other states. */
+record PurgeSearch(RecentStates memtable, @Nullable Key after, int maxBytes, int minEntryBytes, long wallMillis)
+        implements LayeredRead<ReplicaStore.Candidates> {
+    @Override
+    public ReplicaStore.Candidates with(@Nullable Snapshot file) {
+        byte[] first = after == null ? new byte[0] : RecordKeys.after(after);
+        DueKeys due =
+                new DueKeys(first, new byte[0], Math.max(1, maxBytes / minEntryBytes), Deadlines.PURGE, wallMillis);
+        due.searchFile(file, Section.PURGE_TIMES);
+        due.searchMemtable(
+                memtable.byToken().entries(first, false, MemtableEntry.HEADER_BYTES),
+                this::unlessVisible,
+                Deadlines::ofPurge);
+
+        List<ReplicaStore.Entry> entries = new ArrayList<>();
+        long bytes = 0;
+        for (byte[] record : due.keys()) {
+            Key key = RecordKeys.key(record);
+            VersionSet state = read(record, file);
+            entries.add(new ReplicaStore.Entry(key, state));
+            bytes += key.sizeBytes() + StateCodec.sizeHint(state);
+            if (bytes >= maxBytes) {
+                return new ReplicaStore.Candidates(entries, key);
+            }
+        }
+        byte[] last = due.last();
+        return new ReplicaStore.Candidates(entries, last == null ? null : RecordKeys.key(last));
+    }
+
+    private @Nullable MemtableEntry unlessVisible(PackedMap.Entry header) {
+        return new MemtableEntry(header.value()).visibility() == Visibility.VISIBLE
+                ? null
+                : memtable.get(header.key(), PackedMap.WHOLE);
+    }
+
+    private VersionSet read(byte[] record, @Nullable Snapshot file) {
+        MemtableEntry newest = memtable.get(record, PackedMap.WHOLE);
+        if (newest != null) {
+            return newest.state();
+        }
+        return Objects.requireNonNullElse(file == null ? null : file.read(record), VersionSet.EMPTY);
+    }
+}

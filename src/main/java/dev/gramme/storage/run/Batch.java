@@ -1,0 +1,56 @@
+package dev.gramme.storage.run;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.storage.record.IndexKeys;
+import dev.gramme.storage.record.MemtableEntry;
+import dev.gramme.storage.record.RecordKeys;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Changes that reach a file without a memtable. Not thread-safe. */
+public final class Batch implements Changes {
+    /** About the memory of an entry's objects. */
+    private static final int ENTRY_BYTES = 160;
+
+    private final SortedMap<byte[], MemtableEntry> byToken = new TreeMap<>(Arrays::compareUnsigned);
+    private final SortedMap<byte[], byte[]> byName = new TreeMap<>(Arrays::compareUnsigned);
+    private long bytes;
+
+    public static Batch of(Map<Key, MemtableEntry> states) {
+        Batch batch = new Batch();
+        states.forEach((key, entry) -> batch.put(RecordKeys.of(key), entry));
+        return batch;
+    }
+
+    void put(byte[] record, MemtableEntry entry) {
+        byToken.put(record, entry);
+        byName.put(IndexKeys.ofRecord(record), record);
+        bytes += ENTRY_BYTES + 2L * record.length + entry.bytes().length;
+    }
+
+    /** The memory that the batch takes. */
+    long bytes() {
+        return bytes;
+    }
+
+    @Override
+    public Iterator<byte[]> byToken() {
+        return byToken.keySet().iterator();
+    }
+
+    @Override
+    public Iterator<byte[]> byName(boolean withSortKey) {
+        return byName.values().stream()
+                .filter(record -> RecordKeys.hasSortKey(record) == withSortKey)
+                .iterator();
+    }
+
+    @Override
+    public @Nullable MemtableEntry get(byte[] record, int maxBytes) {
+        return byToken.get(record);
+    }
+}

@@ -1,0 +1,93 @@
+package dev.gramme.storage.run;
+
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.version.Bytes;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import org.h2.mvstore.DataUtils;
+
+/**
+ * The entries of a run in one range of keys. Each is a key, a kind (1 byte) and a value; key and value follow their
+ * lengths. The block ends with the start of the next block and the length of that (4 bytes), so a reader notices if a
+ * block is missing. Its checksum is that of its MVStore page.
+ */
+final class Block {
+    private static final RunEntry.Kind[] KINDS = RunEntry.Kind.values();
+
+    private final byte[] start;
+    private final byte[] end;
+    private final ByteBuffer entries;
+
+    Block(byte[] start, byte[] packed) {
+        this.start = start;
+        this.entries = Compression.unpack(packed);
+        int lengthAt = entries.limit() - Integer.BYTES;
+        entries.limit(lengthAt - entries.getInt(lengthAt));
+        this.end = Arrays.copyOfRange(entries.array(), entries.limit(), lengthAt);
+    }
+
+    static void write(ByteWriter out, RunEntry entry) {
+        out.bytes(Bytes.of(entry.key())).u8(entry.kind().ordinal()).bytes(Bytes.of(entry.value()));
+    }
+
+    static void writeEnd(ByteWriter out, byte[] end) {
+        out.raw(end, 0, end.length).int32(end.length);
+    }
+
+    /** The lowest key of the range, under which the block is stored. */
+    byte[] start() {
+        return start;
+    }
+
+    /** The first key above the range. */
+    byte[] end() {
+        return end;
+    }
+
+    boolean covers(byte[] key) {
+        return Arrays.compareUnsigned(start, key) <= 0 && Arrays.compareUnsigned(key, end) < 0;
+    }
+
+    /** Returns the entries from {@code first} on. It copies none of the others. */
+    EntryCursor from(byte[] first) {
+        ByteBuffer in = entries.duplicate();
+        byte[] bytes = in.array();
+        return () -> {
+            while (in.hasRemaining()) {
+                int keyStart = skipField(in);
+                int keyEnd = in.position();
+                RunEntry.Kind kind = KINDS[in.get()];
+                int valueStart = skipField(in);
+                if (Arrays.compareUnsigned(bytes, keyStart, keyEnd, first, 0, first.length) >= 0) {
+                    return new RunEntry(
+                            Arrays.copyOfRange(bytes, keyStart, keyEnd),
+                            kind,
+                            Arrays.copyOfRange(bytes, valueStart, in.position()));
+                }
+            }
+            return null;
+        };
+    }
+
+    /** Returns the entries below {@code key}, the highest first. */
+    EntryCursor below(byte[] key) {
+        Deque<RunEntry> lower = new ArrayDeque<>();
+        EntryCursor all = from(start);
+        for (RunEntry next = all.next();
+                next != null && Arrays.compareUnsigned(next.key(), key) < 0;
+                next = all.next()) {
+            lower.push(next);
+        }
+        return lower::poll;
+    }
+
+    /** Skips a length and as many bytes. Returns where these begin. */
+    private static int skipField(ByteBuffer in) {
+        int length = DataUtils.readVarInt(in);
+        int start = in.position();
+        in.position(start + length);
+        return start;
+    }
+}

@@ -1,0 +1,182 @@
+package dev.gramme.storage.run;
+
+import dev.gramme.storage.record.RecordFile;
+import dev.gramme.storage.record.RecordFormat;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Predicate;
+import org.h2.mvstore.Cursor;
+import org.h2.mvstore.RootReference;
+import org.jspecify.annotations.Nullable;
+
+/** A run in an MVStore map of its own: its blocks under their starts, then its filters, and then its summary. */
+final class BlockRun implements Run {
+    static final String MAP_PREFIX = "run-";
+    /** Above the keys of all sections. */
+    static final byte[] END_OF_BLOCKS = {0x7E};
+
+    static final byte[] SUMMARY = {0x7F};
+
+    private final RecordFile store;
+    private final long id;
+    /** A merge empties the map while older snapshots still read from this root. */
+    private final RootReference<byte[], byte[]> root;
+
+    private final RunSummary summary;
+    private final FilterCache cache;
+    private final AtomicLongArray filterHandles;
+
+    /** @param filterHandles of those first filters that are in the cache already */
+    BlockRun(RecordFile store, long id, FilterCache cache, long... filterHandles) {
+        this.store = store;
+        this.id = id;
+        this.cache = cache;
+        this.root = store.pagedMap(mapName(id)).flushAndGetRoot();
+        this.summary = RunSummary.decode(page(SUMMARY));
+        this.filterHandles = new AtomicLongArray(Arrays.copyOf(filterHandles, summary.filterStarts().length));
+    }
+
+    static String mapName(long id) {
+        return MAP_PREFIX + id;
+    }
+
+    static byte[] keyOfFilter(int filter) {
+        return ByteBuffer.allocate(1 + Integer.BYTES)
+                .put(END_OF_BLOCKS)
+                .putInt(filter)
+                .array();
+    }
+
+    long id() {
+        return id;
+    }
+
+    RunSummary summary() {
+        return summary;
+    }
+
+    @Override
+    public boolean has(Section section) {
+        return (summary.sections() & 1 << section.ordinal()) != 0;
+    }
+
+    @Override
+    public boolean mayBeDue(int cause, long wallMillis) {
+        Long earliest = summary.earliest().get(Deadlines.groupOf(cause));
+        return earliest != null && earliest <= wallMillis;
+    }
+
+    /** Never reads the file. */
+    FilterCache.Answer askCachedFilter(long token) {
+        int filter = summary.filterOf(token);
+        return filter < 0 ? FilterCache.Answer.ABSENT : cache.ask(filterHandles.get(filter), token);
+    }
+
+    @Override
+    public boolean mayContain(long token) {
+        FilterCache.Answer answer = askCachedFilter(token);
+        if (answer != FilterCache.Answer.NOT_CACHED) {
+            return answer == FilterCache.Answer.MAYBE;
+        }
+        int filter = summary.filterOf(token);
+        byte[] bits = page(keyOfFilter(filter));
+        filterHandles.set(filter, cache.add(bits));
+        return BloomFilter.mayContain(bits, 0, bits.length, token);
+    }
+
+    private byte[] page(byte[] key) {
+        return store.checked(() -> {
+            byte[] page = root.root.map.get(root.root, key);
+            if (page == null) {
+                throw lacks(key);
+            }
+            return page;
+        });
+    }
+
+    private IllegalStateException lacks(byte[] key) {
+        return new IllegalStateException("run " + id + " lacks its page for key " + RecordFormat.hex(key));
+    }
+
+    @Override
+    public @Nullable RunEntry find(byte[] key) {
+        RunEntry entry = has(Section.of(key)) ? blockOf(key).from(key).next() : null;
+        return entry != null && Arrays.equals(entry.key(), key) ? entry : null;
+    }
+
+    private Block blockOf(byte[] key) {
+        return nextBlock(pages(key, true), key, block -> block.covers(key));
+    }
+
+    private Cursor<byte[], byte[]> pages(byte[] from, boolean backwards) {
+        return store.checked(() -> new Cursor<>(root, from, null, backwards));
+    }
+
+    private Block nextBlock(Cursor<byte[], byte[]> pages, byte[] key, Predicate<Block> isExpected) {
+        return store.checked(() -> {
+            byte[] start = pages.hasNext() ? pages.next() : END_OF_BLOCKS;
+            Block block = start[0] == key[0] ? new Block(start, pages.getValue()) : null;
+            if (block == null || !isExpected.test(block)) {
+                throw lacks(key);
+            }
+            return block;
+        });
+    }
+
+    @Override
+    public EntryCursor cursor(byte[] from, boolean backwards) {
+        if (!has(Section.of(from))) {
+            return EntryCursor.EMPTY;
+        }
+        return backwards ? new Backwards(from) : new Forwards(from);
+    }
+
+    private final class Forwards implements EntryCursor {
+        private Block block;
+        private EntryCursor entries;
+        private @Nullable Cursor<byte[], byte[]> following;
+
+        Forwards(byte[] from) {
+            block = blockOf(from);
+            entries = block.from(from);
+        }
+
+        @Override
+        public @Nullable RunEntry next() {
+            RunEntry next = entries.next();
+            byte[] end = block.end();
+            if (next != null || end[0] != block.start()[0]) {
+                return next;
+            }
+            following = following == null ? pages(end, false) : following;
+            block = nextBlock(following, end, found -> Arrays.equals(found.start(), end));
+            entries = block.from(end);
+            return entries.next();
+        }
+    }
+
+    private final class Backwards implements EntryCursor {
+        private final Cursor<byte[], byte[]> preceding;
+        private Block block;
+        private EntryCursor entries;
+
+        Backwards(byte[] from) {
+            preceding = pages(from, true);
+            block = nextBlock(preceding, from, found -> found.covers(from));
+            entries = block.below(from);
+        }
+
+        @Override
+        public @Nullable RunEntry next() {
+            RunEntry next = entries.next();
+            byte[] start = block.start();
+            if (next != null || Arrays.equals(start, Section.of(start).start())) {
+                return next;
+            }
+            block = nextBlock(preceding, start, found -> Arrays.equals(found.end(), start));
+            entries = block.below(start);
+            return entries.next();
+        }
+    }
+}

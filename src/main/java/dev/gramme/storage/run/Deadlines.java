@@ -1,0 +1,88 @@
+package dev.gramme.storage.run;
+
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.item.ItemExpiry;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Version;
+import dev.gramme.model.version.VersionSet;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes the times from which a key may be purged, or a table's item may have expired, so that the searches for such
+ * keys read no others. Each time (8 bytes, in milliseconds since the epoch) follows a number for its cause (4 bytes).
+ *
+ * <p>A table may choose any attribute as its time to live at any moment. So an item has a deadline for each attribute
+ * that looks like a time.
+ */
+public final class Deadlines {
+    /** The cause of the time at which all versions of a key are deleted or have expired. */
+    public static final int PURGE = 0;
+
+    /** Due at any time, for any cause. */
+    static final byte[] UNKNOWN = {};
+
+    /** A run remembers its earliest deadline for so many groups of causes. Purges have a group of their own. */
+    private static final int GROUPS = 64;
+
+    private Deadlines() {}
+
+    /** The cause of the time in an item's attribute. */
+    public static int causeOf(String bucket, String attribute) {
+        return (bucket + '/' + attribute).hashCode() | 1;
+    }
+
+    /** Returns null if the key has a value that never expires. */
+    public static byte @Nullable [] ofPurge(VersionSet state) {
+        long latest = 0;
+        for (Version sibling : state.siblings()) {
+            Content content = sibling.content();
+            if (!content.tombstone() && content.expiresMillis() == 0) {
+                return null;
+            }
+            latest = Math.max(latest, Math.max(content.expiresMillis(), HybridLogicalClock.millis(sibling.time())));
+        }
+        return state.siblings().isEmpty() ? null : ofPurge(latest);
+    }
+
+    static byte[] ofPurge(long millis) {
+        return new ByteWriter(16).int32(PURGE).int64(millis).toBytes().array();
+    }
+
+    /** Returns null if no attribute looks like a time. */
+    public static byte @Nullable [] ofItem(String bucket, VersionSet state) {
+        ByteWriter out = new ByteWriter(32);
+        try {
+            ItemExpiry.possibleTimes(bucket, state)
+                    .forEach((attribute, millis) ->
+                            out.int32(causeOf(bucket, attribute)).int64(millis));
+        } catch (RuntimeException noItem) {
+            // Readers can't decode this value either, and it must not keep its neighbours from being flushed.
+            return null;
+        }
+        return out.size() == 0 ? null : out.toBytes().array();
+    }
+
+    public static boolean isDue(byte[] deadlines, int cause, long wallMillis) {
+        for (ByteBuffer in = ByteBuffer.wrap(deadlines); in.hasRemaining(); ) {
+            boolean isOfCause = in.getInt() == cause;
+            if (in.getLong() <= wallMillis && isOfCause) {
+                return true;
+            }
+        }
+        return deadlines.length == 0;
+    }
+
+    static int groupOf(int cause) {
+        return cause == PURGE ? 0 : 1 + Math.floorMod(cause, GROUPS - 1);
+    }
+
+    /** @param earliest by {@linkplain #groupOf group} */
+    static void lower(Map<Integer, Long> earliest, byte[] deadlines) {
+        for (ByteBuffer in = ByteBuffer.wrap(deadlines); in.hasRemaining(); ) {
+            earliest.merge(groupOf(in.getInt()), in.getLong(), Math::min);
+        }
+    }
+}

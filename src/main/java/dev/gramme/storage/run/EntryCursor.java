@@ -1,0 +1,26 @@
+package dev.gramme.storage.run;
+
+import java.util.Iterator;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Walks over the entries of one {@link Section}, in the order of their keys or against it. */
+@FunctionalInterface
+public interface EntryCursor {
+    EntryCursor EMPTY = () -> null;
+
+    /** The next entry; null at the end. */
+    @Nullable
+    RunEntry next();
+
+    /** @param entry returns null for the items to leave out */
+    static <T> EntryCursor of(Iterator<T> items, Function<T, @Nullable RunEntry> entry) {
+        return () -> {
+            RunEntry next = null;
+            while (next == null && items.hasNext()) {
+                next = entry.apply(items.next());
+            }
+            return next;
+        };
+    }
+}

@@ -1,0 +1,98 @@
+package dev.gramme.storage.run;
+
+import dev.gramme.storage.StorageContext;
+import dev.gramme.storage.record.MemtableEntry;
+import dev.gramme.storage.record.RecordFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A new file that is to replace a partition's file. Closing an unfinished one deletes it. Not thread-safe.
+ */
+public final class FileCopy implements AutoCloseable {
+    private static final int BATCH_BYTES = 2 << 20;
+
+    /** The versions of an unfinished copy are negative, so that none can be mistaken for a version of the original. */
+    private static final RecordFile.Extent UNFINISHED = new RecordFile.Extent(Integer.MIN_VALUE, 0, 0);
+
+    private final Path path;
+    private final RunFile copy;
+    private Batch batch = new Batch();
+    /** How many of the original's runs the copy has, from the oldest on. */
+    private int copiedRuns;
+
+    private boolean isFinished;
+
+    public FileCopy(Path path, StorageContext context) throws IOException {
+        this.path = path;
+        // MVStore would add to the rest of an earlier attempt.
+        Files.deleteIfExists(path);
+        this.copy = RunFile.open(path, RecordFile.Extent.UNKNOWN, context, RunFile.Guard.NONE);
+        copy.store().countOnFrom(UNFINISHED);
+    }
+
+    /** Fills the empty copy with the large values and the merged runs of a file that is not old. */
+    public void merge(Snapshot original, Progress progress) {
+        Manifest manifest = original.manifest();
+        original.values().copy(manifest.nextValueId(), copy, progress);
+        Merge.write(manifest.runs(), List.of(), copy, progress).finish((empty, run) -> manifest.withRuns(run));
+        copiedRuns = manifest.runs().size();
+    }
+
+    /**
+     * Writes the states of the runs that the copy lacks, as flushes would. So it derives all other sections anew. The
+     * original may be flushed between two calls, but not merged.
+     */
+    public void catchUp(Snapshot original, Progress progress) {
+        List<Run> lacking = original.runs().subList(0, original.runs().size() - copiedRuns);
+        EntryCursor entries = MergingCursor.over(lacking, Section.STATES.start(), false);
+        for (RunEntry entry = entries.next(); entry != null; entry = entries.next()) {
+            MemtableEntry state = original.encoded(entry);
+            if (add(entry.name(), state)) {
+                copy.merge(progress);
+            }
+            progress.advance(entry.key().length + state.bytes().length);
+        }
+        flush();
+        copiedRuns = original.runs().size();
+    }
+
+    /** Adds a state. Returns whether that has completed a run. */
+    public boolean add(byte[] record, MemtableEntry state) {
+        batch.put(record, state);
+        boolean isFull = batch.bytes() >= BATCH_BYTES;
+        if (isFull) {
+            flush();
+        }
+        return isFull;
+    }
+
+    private void flush() {
+        if (batch.bytes() > 0) {
+            copy.flush(batch);
+            batch = new Batch();
+        }
+    }
+
+    /** Completes and fsyncs the copy. Returns its version, which is later than {@code original}. */
+    public RecordFile.Extent finish(RecordFile.Extent original) {
+        flush();
+        copy.store().countOnFrom(original);
+        copy.commit(manifest -> manifest);
+        copy.store().pointHeaderAtLastCommit();
+        RecordFile.Extent extent = copy.store().extent();
+        isFinished = true;
+        copy.abandon();
+        return extent;
+    }
+
+    @Override
+    public void close() throws IOException {
+        copy.abandon();
+        if (!isFinished) {
+            Files.deleteIfExists(path);
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package dev.gramme.storage.run;
+
+/**
+ * The figures by which a file is chosen for a merge or a copy.
+ *
+ * @param neededBytes the estimated size of a copy
+ * @param valueBytes the share of that which large values take
+ * @param dueRuns how many runs the next merge takes; 0 if none is due
+ * @param dueDepth how many of them overlap, on average
+ * @param dueBytes their size
+ * @param isOld whether the file still has the B-tree of an earlier release
+ */
+public record FileShape(
+        long neededBytes, long valueBytes, int runs, int dueRuns, int dueDepth, long dueBytes, boolean isOld) {
+    public static final FileShape UNKNOWN = new FileShape(0, 0, 0, 0, 0, 0, false);
+}

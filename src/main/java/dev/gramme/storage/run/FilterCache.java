@@ -1,0 +1,80 @@
+package dev.gramme.storage.run;
+
+import java.util.concurrent.locks.StampedLock;
+
+/**
+ * Keeps the Bloom filters of all runs in a ring of large arrays, so that the garbage collector has no objects to trace.
+ * A new filter overwrites the oldest ones, which are read again when they are needed. Thread-safe.
+ */
+public final class FilterCache {
+    /** The handle of no filter. */
+    static final long NONE = 0;
+
+    private static final int MAX_ARRAY_BYTES = 1 << 20;
+    private static final int LENGTH_BITS = 12;
+
+    enum Answer {
+        ABSENT,
+        MAYBE,
+        NOT_CACHED
+    }
+
+    private final StampedLock lock = new StampedLock();
+    private final int arrayBytes;
+    private final byte[][] arrays;
+    /** Positions only grow. The ring holds those just below this one. */
+    private long end;
+
+    /** @param capacityBytes allocated as they are needed */
+    public FilterCache(long capacityBytes) {
+        this.arrayBytes = Math.clamp(capacityBytes, BloomFilter.MAX_BYTES, MAX_ARRAY_BYTES);
+        this.arrays = new byte[Math.clamp(capacityBytes / arrayBytes, 1, Integer.MAX_VALUE)][0];
+    }
+
+    /** Returns a handle, which consists of the filter's position and length. */
+    long add(byte[] filter) {
+        long stamp = lock.writeLock();
+        try {
+            long left = arrayBytes - end % arrayBytes;
+            long position = left < filter.length ? end + left : end;
+            int array = arrayOf(position);
+            if (arrays[array].length == 0) {
+                arrays[array] = new byte[arrayBytes];
+            }
+            System.arraycopy(filter, 0, arrays[array], (int) (position % arrayBytes), filter.length);
+            end = position + filter.length;
+            return position << LENGTH_BITS | filter.length;
+        } finally {
+            lock.unlockWrite(stamp);
+        }
+    }
+
+    Answer ask(long handle, long token) {
+        long stamp = lock.tryOptimisticRead();
+        Answer answer = probe(handle, token);
+        if (lock.validate(stamp)) {
+            return answer;
+        }
+        stamp = lock.readLock();
+        try {
+            return probe(handle, token);
+        } finally {
+            lock.unlockRead(stamp);
+        }
+    }
+
+    private Answer probe(long handle, long token) {
+        long position = handle >>> LENGTH_BITS;
+        if (handle == NONE || end - position > (long) arrays.length * arrayBytes) {
+            return Answer.NOT_CACHED;
+        }
+        int length = (int) (handle & (1 << LENGTH_BITS) - 1);
+        return BloomFilter.mayContain(arrays[arrayOf(position)], (int) (position % arrayBytes), length, token)
+                ? Answer.MAYBE
+                : Answer.ABSENT;
+    }
+
+    private int arrayOf(long position) {
+        return (int) (position / arrayBytes % arrays.length);
+    }
+}

@@ -1,0 +1,210 @@
+package dev.gramme.storage.run;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Visibility;
+import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.storage.record.IndexKeys;
+import dev.gramme.storage.record.MemtableEntry;
+import dev.gramme.storage.record.RecordKeys;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
+import java.util.function.BiFunction;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes changes as a file's newest run, section by section. It holds one state at a time, and the pages of one piece.
+ *
+ * <p>The run's sums are differences from what the file has. So a change that is flushed again after a replay of the log
+ * adds nothing to them.
+ */
+final class Flush {
+    private static final int WHOLE = Integer.MAX_VALUE;
+
+    private final RunFile file;
+    private final Snapshot before;
+    private final Changes changes;
+
+    private final long[] leaves = new long[MerkleTree.LEAVES];
+    private final SortedMap<byte[], long[]> buckets = new TreeMap<>(Arrays::compareUnsigned);
+    private long addedWeight;
+    private boolean hasPurgeTimes;
+    private boolean hasItems;
+
+    private final PendingPages values;
+    private final Compression compression = new Compression();
+    private final LongStream.Builder replacedValues = LongStream.builder();
+    private long nextValueId;
+    private long valueBytes;
+
+    Flush(RunFile file, Snapshot before, Changes changes) {
+        this.file = file;
+        this.before = before;
+        this.changes = changes;
+        this.values = LargeValues.writer(file);
+        this.nextValueId = before.manifest().nextValueId();
+        this.valueBytes = before.manifest().valueBytes();
+    }
+
+    /** @throws CancellationException if the changes were discarded meanwhile */
+    void run() {
+        RunWriter run = new RunWriter(file);
+        run.addAll(entries(
+                changes.byToken(),
+                (record, header) -> RecordKeys.hasSortKey(record) ? header(record, header) : state(record)));
+        run.addAll(entries(changes.byName(true), (record, header) -> state(record)));
+        run.addAll(entries(changes.byName(false), this::name));
+        if (hasPurgeTimes) {
+            run.addAll(entries(changes.byToken(), this::purgeTime));
+        }
+        if (hasItems) {
+            run.addAll(new MergingCursor(
+                    List.of(
+                            entries(changes.byName(false), this::itemTimes),
+                            entries(changes.byName(true), this::itemTimes)),
+                    false));
+        }
+        buckets.forEach((bucket, sums) -> run.add(RunEntry.plain(Section.BUCKETS.key(bucket), Sums.encode(sums))));
+        run.add(RunEntry.plain(Section.LEAVES.start(), Sums.encode(leaves)));
+        if (changes.isDiscarded()) {
+            throw discarded();
+        }
+        values.commit();
+        run.finish((manifest, newest) -> {
+            replacedValues.build().forEach(before.values()::remove);
+            List<BlockRun> runs =
+                    Stream.concat(newest.stream(), manifest.runs().stream()).toList();
+            return new Manifest(runs, manifest.liveWeight() + addedWeight, nextValueId, valueBytes);
+        });
+    }
+
+    /** @param entry makes a section's entry from a key and the header of its change; null if it needs none */
+    private EntryCursor entries(Iterator<byte[]> records, BiFunction<byte[], MemtableEntry, @Nullable RunEntry> entry) {
+        return EntryCursor.of(records, record -> {
+            MemtableEntry header = changes.get(record, MemtableEntry.HEADER_BYTES);
+            RunEntry made = header == null ? null : entry.apply(record, header);
+            return made != null && made.isRemoval() && !Merge.mayHide(made, before.runs()) ? null : made;
+        });
+    }
+
+    private MemtableEntry whole(byte[] record) {
+        MemtableEntry whole = changes.get(record, WHOLE);
+        if (whole == null) {
+            throw discarded();
+        }
+        return whole;
+    }
+
+    private static CancellationException discarded() {
+        return new CancellationException("the partition was dropped");
+    }
+
+    private static RunEntry header(byte[] record, MemtableEntry change) {
+        byte[] key = Section.STATES.key(record);
+        return change.isRemoval()
+                ? RunEntry.removal(key, record)
+                : RunEntry.plain(key, Arrays.copyOf(change.bytes(), MemtableEntry.HEADER_BYTES));
+    }
+
+    private RunEntry state(byte[] record) {
+        byte[] key = Section.keyOfState(record);
+        StateHeader known = changes.replaced(record);
+        RunEntry stored = known == null ? before.find(key, record) : null;
+        StateHeader replaced = known == null ? StateHeader.of(stored) : known;
+        List<LargeValues.Reference> unused =
+                new ArrayList<>(stored == null ? List.of() : SplitState.references(stored));
+
+        MemtableEntry change = whole(record);
+        RunEntry entry = change.isRemoval()
+                ? RunEntry.removal(key, record)
+                : SplitState.entry(key, change, value -> keepOrStore(value, unused));
+        for (LargeValues.Reference reference : unused) {
+            replacedValues.add(reference.id());
+            valueBytes -= reference.storedBytes();
+        }
+
+        addedWeight += entry.isRemoval() ? 0 : entry.weight();
+        if (replaced.digest() != 0) {
+            addedWeight -= stored == null ? key.length + replaced.bytes() : stored.weight();
+        }
+        Key decoded = RecordKeys.key(record);
+        count(decoded, replaced, -1);
+        count(decoded, StateHeader.of(entry), 1);
+        return entry;
+    }
+
+    /** @param unused the values of the replaced state. One that is kept leaves this list */
+    private LargeValues.Reference keepOrStore(Bytes value, List<LargeValues.Reference> unused) {
+        int checksum = LargeValues.checksum(value);
+        for (int i = 0; i < unused.size(); i++) {
+            if (unused.get(i).checksum() == checksum
+                    && before.values().read(unused.get(i)).equals(value)) {
+                return unused.remove(i);
+            }
+        }
+        byte[] packed = compression.pack(value.array(), value.size());
+        values.add(LargeValues.key(nextValueId), packed);
+        valueBytes += packed.length;
+        return new LargeValues.Reference(nextValueId++, checksum, packed.length);
+    }
+
+    /** @param sign 1 for a state that comes, -1 for one that goes */
+    private void count(Key key, StateHeader state, int sign) {
+        if (state.digest() == 0) {
+            return;
+        }
+        leaves[MerkleTree.leafOf(key.token(), file.partitions())] +=
+                sign * MerkleTree.entryHash(key.token(), state.digest());
+        if (state.visibility() != Visibility.HIDDEN) {
+            long[] sums = buckets.computeIfAbsent(Bytes.utf8(key.bucket()).array(), first -> new long[2]);
+            sums[0] += sign;
+            sums[1] += (long) sign * state.bytes();
+        }
+        hasPurgeTimes |= state.visibility() != Visibility.VISIBLE;
+        hasItems |= key.bucket().startsWith(TableBuckets.PREFIX);
+    }
+
+    private @Nullable RunEntry name(byte[] record, MemtableEntry change) {
+        byte[] key = Section.NAMES.key(IndexKeys.ofRecord(record));
+        if (change.isRemoval()) {
+            return RunEntry.removal(key, record);
+        }
+        return keepsVisibility(record, change)
+                ? null
+                : RunEntry.plain(key, new byte[] {(byte) change.visibility().ordinal()});
+    }
+
+    private boolean keepsVisibility(byte[] record, MemtableEntry change) {
+        StateHeader replaced = changes.replaced(record);
+        return replaced != null && replaced.digest() != 0 && replaced.visibility() == change.visibility();
+    }
+
+    private @Nullable RunEntry purgeTime(byte[] record, MemtableEntry change) {
+        byte[] key = Section.PURGE_TIMES.key(record);
+        if (change.visibility() == Visibility.VISIBLE) {
+            return keepsVisibility(record, change) ? null : RunEntry.removal(key, record);
+        }
+        byte[] deadline = Deadlines.ofPurge(whole(record).state());
+        return deadline == null ? RunEntry.removal(key, record) : RunEntry.plain(key, deadline);
+    }
+
+    private @Nullable RunEntry itemTimes(byte[] record, MemtableEntry change) {
+        String bucket = RecordKeys.bucket(record);
+        if (!bucket.startsWith(TableBuckets.PREFIX)) {
+            return null;
+        }
+        byte[] key = Section.ITEM_TIMES.key(IndexKeys.ofRecord(record));
+        byte[] deadlines = change.visibility() == Visibility.HIDDEN
+                ? null
+                : Deadlines.ofItem(bucket, whole(record).state());
+        return deadlines == null ? RunEntry.removal(key, record) : RunEntry.plain(key, deadlines);
+    }
+}

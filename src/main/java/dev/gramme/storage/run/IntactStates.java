@@ -1,0 +1,107 @@
+package dev.gramme.storage.run;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.ring.Token;
+import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.storage.record.MemtableEntry;
+import dev.gramme.storage.record.RecordKeys;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Walks over the states of a damaged file that are certainly the newest of their keys. It leaves out each key that a
+ * damaged part of a newer run may have, because the older state may have been overwritten or deleted there.
+ */
+public final class IntactStates {
+    private final Snapshot file;
+    private final int partition;
+    private final int partitions;
+    private final List<ReadableEntries> sources;
+    private final MergingCursor merged;
+
+    /** @param partitions Q */
+    public IntactStates(Snapshot file, int partition, int partitions) {
+        this.file = file;
+        this.partition = partition;
+        this.partitions = partitions;
+        this.sources = file.runs().stream().map(ReadableEntries::new).toList();
+        this.merged = new MergingCursor(List.copyOf(sources), false);
+    }
+
+    /** Passes the next key to {@code intact} if its state is intact. Returns false at the end. */
+    public boolean next(BiConsumer<byte[], MemtableEntry> intact) {
+        RunEntry entry = merged.next();
+        if (entry != null && newestState(entry) instanceof MemtableEntry state) {
+            intact.accept(entry.name(), state);
+        }
+        return entry != null;
+    }
+
+    /** Estimates which share of the keys is still to come. */
+    public int percentLeft() {
+        int leaf = sources.stream().mapToInt(source -> source.leaf).min().orElse(MerkleTree.LEAVES);
+        return 100 - 100 * leaf / MerkleTree.LEAVES;
+    }
+
+    private @Nullable MemtableEntry newestState(RunEntry readable) {
+        try {
+            RunEntry newest = newest(readable);
+            MemtableEntry state = newest.isRemoval() ? null : MemtableEntry.of(file.state(newest));
+            boolean belongsHere = RecordKeys.key(newest.name()).token().partition(partitions) == partition;
+            // A state that was altered in memory, before it was written, has a valid checksum.
+            return state != null && state.digest() == newest.digest() && belongsHere ? state : null;
+        } catch (StoreBrokenException unknown) {
+            return null;
+        }
+    }
+
+    private RunEntry newest(RunEntry readable) {
+        for (ReadableEntries newer : sources.subList(0, merged.source())) {
+            if (newer.hasSkipped
+                    && newer.run.mayContain(readable.token())
+                    && newer.run.find(readable.key()) instanceof RunEntry skipped) {
+                return skipped;
+            }
+        }
+        return readable;
+    }
+
+    /** The entries of one run. After damage it continues with the next leaf of the Merkle tree. */
+    private final class ReadableEntries implements EntryCursor {
+        private final Run run;
+        private @Nullable EntryCursor entries;
+        private int leaf;
+        private boolean hasSkipped;
+
+        ReadableEntries(Run run) {
+            this.run = run;
+        }
+
+        @Override
+        public @Nullable RunEntry next() {
+            for (; leaf < MerkleTree.LEAVES; leaf++) {
+                try {
+                    return read();
+                } catch (StoreBrokenException damaged) {
+                    hasSkipped = true;
+                    entries = null;
+                }
+            }
+            return null;
+        }
+
+        private @Nullable RunEntry read() {
+            if (entries == null) {
+                Key first = Key.positionBefore(MerkleTree.firstTokenHigh(partition, leaf, partitions));
+                entries = run.cursor(Section.STATES.key(RecordKeys.of(first)), false);
+            }
+            RunEntry next = entries.next();
+            leaf = next == null
+                    ? MerkleTree.LEAVES
+                    : Math.max(leaf, MerkleTree.leafOf(new Token(next.token(), 0), partitions));
+            return next;
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package dev.gramme.storage.run;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Hashes;
+import dev.gramme.storage.record.RecordFile;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import org.h2.mvstore.Cursor;
+import org.h2.mvstore.MVMap;
+import org.h2.mvstore.RootReference;
+
+/**
+ * The values that a version of a file keeps outside its runs, so that merges don't copy them. Each belongs to the
+ * newest state of one key, and is removed by the flush that replaces it.
+ *
+ * <p>MVStore rewrites the page behind which a key is inserted. So the keys descend as the ids grow, and each new one
+ * follows the empty entry {@link #FIRST}. That entry also keeps large values out of the root, which stays in memory.
+ */
+final class LargeValues {
+    static final int MIN_BYTES = 16 << 10;
+
+    private static final String MAP = "values";
+
+    private static final byte[] FIRST = new byte[Long.BYTES];
+
+    /** @param checksum of the value before compression */
+    record Reference(long id, int checksum, int storedBytes) {
+        void write(ByteWriter out) {
+            out.varint(id).int32(checksum).count(storedBytes);
+        }
+
+        static Reference read(ByteReader in) {
+            return new Reference(in.varint("an id"), in.int32("a checksum"), in.count("a size", Integer.MAX_VALUE));
+        }
+    }
+
+    private final RecordFile store;
+    private final MVMap<byte[], byte[]> map;
+    private final RootReference<byte[], byte[]> root;
+
+    /** The values that the store has now. */
+    LargeValues(RecordFile store) {
+        this.store = store;
+        this.map = store.pagedMap(MAP);
+        this.root = map.flushAndGetRoot();
+    }
+
+    static byte[] key(long id) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(Long.MAX_VALUE - id).array();
+    }
+
+    static int checksum(Bytes value) {
+        return Hashes.crc32c(value.array(), value.size());
+    }
+
+    /** Returns a writer for further values, whose ids must ascend. */
+    static PendingPages writer(RunFile file) {
+        return new PendingPages(file, MAP, map -> map.putIfAbsent(FIRST, new byte[0]));
+    }
+
+    Bytes read(Reference reference) {
+        return store.checked(() -> {
+            ByteBuffer bytes = Compression.unpack(packed(reference));
+            Bytes value = Bytes.of(
+                    bytes.position() == 0
+                            ? bytes.array()
+                            : Arrays.copyOfRange(bytes.array(), bytes.position(), bytes.limit()));
+            if (checksum(value) != reference.checksum) {
+                throw new IllegalStateException("the large value " + reference.id + " fails its checksum");
+            }
+            return value;
+        });
+    }
+
+    private byte[] packed(Reference reference) {
+        byte[] packed = map.get(root.root, key(reference.id));
+        if (packed == null) {
+            throw new IllegalStateException("the large value " + reference.id + " is missing");
+        }
+        return packed;
+    }
+
+    /** Copies the values with ids below {@code nextId} to another file. */
+    void copy(long nextId, RunFile target, Progress progress) {
+        PendingPages pages = writer(target);
+        Cursor<byte[], byte[]> values = store.checked(() -> new Cursor<>(root, null, key(nextId - 1), true));
+        while (nextId > 0 && store.checked(values::hasNext)) {
+            pages.add(values.next(), values.getValue());
+            progress.advance(values.getValue().length);
+        }
+        pages.commit();
+    }
+
+    /** Removes a value from the store's next version. */
+    void remove(long id) {
+        map.remove(key(id));
+    }
+
+    /** Removes the values that an interrupted flush has left. Their ids have no gaps. */
+    void removeFrom(long firstId) {
+        long id = firstId;
+        while (map.remove(key(id)) != null) {
+            id++;
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package dev.gramme.storage.run;
+
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/** Decides which runs of a file to merge. They are always adjacent in age, because the newest entry must win. */
+public final class MergePolicy {
+    /** So many runs of one tier make a run of the next. More would save writes, and slow down scans. */
+    public static final int TIER_RUNS = 8;
+
+    /** A tier reaches down to this fraction of its largest run. */
+    private static final int TIER_SPAN = 4;
+    /** All runs below this size are of one tier. */
+    private static final int SMALL_RUN_BYTES = 32 << 10;
+    /** A merge holds a block of each input in memory. */
+    private static final int MAX_INPUTS = 64;
+    /** A smaller gain is not worth a merge. */
+    private static final int MIN_GAIN_BYTES = 256 << 10;
+    /** Passing a removal marker and the entry beneath it takes about as long as merging so many bytes. */
+    private static final int REMOVAL_COST_BYTES = 128;
+
+    private MergePolicy() {}
+
+    /** Whether half of the runs' contents is obsolete, or removal markers have cost scans as much as a merge would. */
+    static boolean mustMergeAll(Manifest manifest, long passedRemovals) {
+        long bytes = manifest.runBytes();
+        long obsolete = bytes - manifest.liveRunBytes();
+        boolean isWorthwhile = obsolete > Math.max(bytes / 2, MIN_GAIN_BYTES)
+                || passedRemovals * REMOVAL_COST_BYTES > Math.max(bytes, MIN_GAIN_BYTES);
+        return isWorthwhile && manifest.runs().size() > 1 && manifest.runs().size() <= MAX_INPUTS;
+    }
+
+    /**
+     * Returns the runs of the lowest tier that is full; none if there is no such tier. Small runs that lie between
+     * larger ones count among their tier.
+     *
+     * @param runs the newest first
+     */
+    static <R> List<R> fullTier(List<R> runs, ToLongFunction<R> bytes) {
+        List<R> due = List.of();
+        for (int end = runs.size(); end > 0; ) {
+            long largest = runs.subList(0, end).stream().mapToLong(bytes).max().orElseThrow();
+            int start = 0;
+            while (largest > SMALL_RUN_BYTES && bytes.applyAsLong(runs.get(start)) < largest / TIER_SPAN) {
+                start++;
+            }
+            if (end - start >= TIER_RUNS) {
+                due = runs.subList(Math.max(start, end - MAX_INPUTS), end);
+            }
+            end = start;
+        }
+        return due;
+    }
+
+    /** How many of the runs cover a token, on average over their range. */
+    static int depth(List<BlockRun> runs) {
+        double covered = 0;
+        long lowest = Long.MAX_VALUE;
+        long highest = 0;
+        for (BlockRun run : runs) {
+            if (run.has(Section.STATES)) {
+                // Halved, because tokens are unsigned.
+                long first = run.summary().filterStarts()[0] >>> 1;
+                long last = run.summary().lastToken() >>> 1;
+                covered += last - first;
+                lowest = Math.min(lowest, first);
+                highest = Math.max(highest, last);
+            }
+        }
+        return highest <= lowest ? runs.size() : (int) Math.ceil(covered / (highest - lowest));
+    }
+}

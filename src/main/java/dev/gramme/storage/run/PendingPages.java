@@ -1,0 +1,66 @@
+package dev.gramme.storage.run;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.h2.mvstore.MVMap;
+
+/**
+ * Collects pages for one map, and commits them in pieces. That bounds the memory of a writer. It also keeps the pages
+ * of different maps in different chunks, and MVStore reuses a chunk only when all its pages are obsolete.
+ */
+final class PendingPages {
+    /** With MVStore's own pages, a piece still fits into its write buffer of 1 MiB. */
+    static final int PIECE_BYTES = 960 << 10;
+
+    /** A page's header, its checksums, and its entries in its parent and in its chunk's table of contents. */
+    private static final int PAGE_OVERHEAD_BYTES = 48;
+
+    private final RunFile file;
+    private final String map;
+    private final Consumer<MVMap<byte[], byte[]>> prepare;
+    private final List<Map.Entry<byte[], byte[]>> pages = new ArrayList<>();
+    private long pendingBytes;
+    private long totalBytes;
+
+    /** @param prepare receives the map before each piece */
+    PendingPages(RunFile file, String map, Consumer<MVMap<byte[], byte[]>> prepare) {
+        this.prepare = prepare;
+        this.file = file;
+        this.map = map;
+    }
+
+    void add(byte[] key, byte[] value) {
+        long bytes = PAGE_OVERHEAD_BYTES + 2L * key.length + value.length;
+        if (pendingBytes + bytes > PIECE_BYTES) {
+            commit();
+        }
+        pages.add(Map.entry(key, value));
+        pendingBytes += bytes;
+        totalBytes += bytes;
+    }
+
+    /** About how much of the file all pages take. */
+    long totalBytes() {
+        return totalBytes;
+    }
+
+    void commit() {
+        if (!pages.isEmpty()) {
+            file.commit(manifest -> {
+                put();
+                return manifest;
+            });
+        }
+    }
+
+    /** Puts the pages into their map. Call this only within {@link RunFile#commit}. */
+    void put() {
+        MVMap<byte[], byte[]> target = file.store().pagedMap(map);
+        prepare.accept(target);
+        pages.forEach(page -> target.put(page.getKey(), page.getValue()));
+        pages.clear();
+        pendingBytes = 0;
+    }
+}

@@ -1,0 +1,32 @@
+package dev.gramme.storage.run;
+
+import dev.gramme.storage.record.StoreCopy;
+import java.util.concurrent.CancellationException;
+
+/** Lets a merge or a copy pause or end after each megabyte. Not thread-safe. */
+public final class Progress {
+    private static final int STEP_BYTES = 1 << 20;
+
+    private final StoreCopy.Pace pace;
+    private long bytes;
+
+    public Progress(StoreCopy.Pace pace) {
+        this.pace = pace;
+    }
+
+    public static Progress unpaced() {
+        return new Progress(bytes -> true);
+    }
+
+    /** @throws CancellationException if the work must end */
+    void advance(long more) {
+        bytes += more;
+        if (bytes >= STEP_BYTES) {
+            long done = bytes;
+            bytes = 0;
+            if (!pace.goesOn(done)) {
+                throw new CancellationException("the node stops, or its disk is full");
+            }
+        }
+    }
+}

@@ -1,0 +1,205 @@
+package dev.gramme.storage.run;
+
+import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.storage.StorageContext;
+import dev.gramme.storage.record.ReadOnlyStoreFile;
+import dev.gramme.storage.record.RecordFile;
+import dev.gramme.storage.record.RecordKeys;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The MVStore file of one partition. Readers use {@linkplain #snapshot snapshots}. One flush and one merge may write at
+ * the same time, if the {@link Guard} lets them commit in turn. After a failure of either, the file must be abandoned.
+ */
+public final class RunFile {
+    /** Surrounds each commit. */
+    @FunctionalInterface
+    public interface Guard {
+        /** For a file that only one thread knows, and that a crash may destroy. */
+        Guard NONE = (file, commit) -> commit.run();
+
+        void around(RunFile file, Runnable commit);
+    }
+
+    /** The size of MVStore's inner pages. */
+    private static final int PAGE_BYTES = 4 << 10;
+    /** Enough for a reader that goes through the runs in token order. */
+    private static final int READ_ONLY_FILTER_BYTES = 256 << 10;
+
+    private final RecordFile store;
+    private final int partitions;
+    private final FilterCache filters;
+    private final Guard guard;
+    private final @Nullable OldTree oldTree;
+    private final AtomicLong lastRunId;
+    /** The removal markers that scans have passed since all runs were last merged. */
+    private final LongAdder passedRemovals = new LongAdder();
+
+    private volatile Snapshot current;
+    private boolean mayHaveOrphans = true;
+
+    private RunFile(RecordFile store, int partitions, FilterCache filters, Guard guard) {
+        if (store.extent().version() < 0) {
+            throw new IllegalStateException("it has lost its end, and is at a version from before it was complete");
+        }
+        this.store = store;
+        this.partitions = partitions;
+        this.filters = filters;
+        this.guard = guard;
+        this.oldTree = store.extent().records() == 0 ? null : new OldTree(store, partitions);
+        Manifest manifest = Manifest.read(store, filters);
+        this.lastRunId = new AtomicLong(
+                manifest.runs().stream().mapToLong(BlockRun::id).max().orElse(0));
+        this.current = new Snapshot(store, manifest, oldTree, passedRemovals);
+        // Snapshots and the checkpoint's mark protect the pages that are still needed.
+        store.keepOldPages(0);
+    }
+
+    /** Opens the file as {@link RecordFile#open} does. */
+    public static RunFile open(Path path, RecordFile.Extent version, StorageContext context, Guard guard) {
+        RecordFile store = RecordFile.open(
+                path, context.disk().storeName(path), version, 0, PAGE_BYTES, OldTree.STATES, context.buffers());
+        return of(store, context.partitions(), context.filters(), guard);
+    }
+
+    /**
+     * Opens the file as {@link RecordFile#openReadOnly} does.
+     *
+     * @param partitions Q
+     */
+    public static @Nullable RunFile openReadOnly(Path path, ReadOnlyStoreFile bytes, int partitions) {
+        RecordFile store = RecordFile.openReadOnly(path, bytes, OldTree.STATES);
+        return store == null ? null : of(store, partitions, new FilterCache(READ_ONLY_FILTER_BYTES), Guard.NONE);
+    }
+
+    private static RunFile of(RecordFile store, int partitions, FilterCache filters, Guard guard) {
+        try {
+            return new RunFile(store, partitions, filters, guard);
+        } catch (RuntimeException | OutOfMemoryError damaged) {
+            store.abandon();
+            throw damaged instanceof StoreBrokenException broken
+                    ? broken
+                    : new StoreBrokenException(
+                            "the file " + store.file() + " can't be opened: " + damaged.getMessage(), damaged);
+        }
+    }
+
+    /** The underlying file, for its size and its version. */
+    public RecordFile store() {
+        return store;
+    }
+
+    int partitions() {
+        return partitions;
+    }
+
+    FilterCache filters() {
+        return filters;
+    }
+
+    long newRunId() {
+        return lastRunId.incrementAndGet();
+    }
+
+    /** The contents after the last commit. The caller must close it. */
+    public Snapshot snapshot() {
+        Snapshot snapshot = current;
+        while (!snapshot.retain()) {
+            snapshot = current;
+        }
+        return snapshot;
+    }
+
+    /** Whether the cached filters show that the file has no state for this one of the {@link RecordKeys}. */
+    public boolean isSurelyAbsent(byte[] record) {
+        long token = RecordKeys.token(record);
+        for (BlockRun run : current.manifest().runs()) {
+            if (run.askCachedFilter(token) != FilterCache.Answer.ABSENT) {
+                return false;
+            }
+        }
+        return oldTree == null;
+    }
+
+    /** Describes the file without reading it. */
+    public FileShape shape() {
+        Manifest manifest = current.manifest();
+        List<BlockRun> due = dueRuns(manifest);
+        long neededBytes = oldTree == null ? manifest.liveRunBytes() + manifest.valueBytes() : store.liveBytes();
+        return new FileShape(
+                neededBytes,
+                manifest.valueBytes(),
+                manifest.runs().size(),
+                due.size(),
+                MergePolicy.depth(due),
+                Manifest.bytesOf(due),
+                oldTree != null);
+    }
+
+    /** Whether scans have passed removal markers, which can make a merge due without a commit. */
+    public boolean hasPassedRemovals() {
+        return passedRemovals.sum() > 0;
+    }
+
+    private List<BlockRun> dueRuns(Manifest manifest) {
+        return oldTree == null && MergePolicy.mustMergeAll(manifest, passedRemovals.sum())
+                ? manifest.runs()
+                : MergePolicy.fullTier(manifest.runs(), run -> run.summary().storedBytes());
+    }
+
+    /** Writes the changes as the newest run, and fsyncs it. */
+    public void flush(Changes changes) {
+        try (Snapshot before = snapshot()) {
+            new Flush(this, before, changes).run();
+        }
+    }
+
+    /** Merges the runs that the {@link MergePolicy} names, if there are any. */
+    public void merge(Progress progress) {
+        try (Snapshot before = snapshot()) {
+            List<BlockRun> inputs = dueRuns(before.manifest());
+            if (inputs.size() == before.runs().size()) {
+                passedRemovals.reset();
+            }
+            if (!inputs.isEmpty()) {
+                Merge.inPlace(this, before, inputs, progress);
+            }
+        }
+    }
+
+    /** Lets {@code change} write to the store's maps, commits that with the manifest that it returns, and fsyncs. */
+    void commit(UnaryOperator<Manifest> change) {
+        guard.around(this, () -> {
+            Snapshot before = current;
+            if (mayHaveOrphans) {
+                removeOrphans(before);
+                mayHaveOrphans = false;
+            }
+            Manifest manifest = change.apply(before.manifest());
+            manifest.write(store);
+            store.commit();
+            current = new Snapshot(store, manifest, oldTree, passedRemovals);
+            before.close();
+        });
+    }
+
+    private void removeOrphans(Snapshot valid) {
+        Set<String> orphans = new TreeSet<>(store.mapNames());
+        orphans.removeIf(name -> !name.startsWith(BlockRun.MAP_PREFIX));
+        valid.manifest().runs().forEach(run -> orphans.remove(BlockRun.mapName(run.id())));
+        orphans.forEach(store::removePagedMap);
+        valid.values().removeFrom(valid.manifest().nextValueId());
+    }
+
+    /** Closes the file without what was not committed. Its readers fail. */
+    public void abandon() {
+        store.abandon();
+    }
+}

@@ -1,0 +1,72 @@
+package dev.gramme.storage.run;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.version.Bytes;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The part of a run that stays in memory.
+ *
+ * @param sections a bit for each {@link Section} with entries
+ * @param storedBytes about how much of the file the run takes
+ * @param weight the sum of {@link RunEntry#weight}
+ * @param filterStarts the lowest token of each filter
+ * @param lastToken the highest token of the last filter
+ * @param earliest the earliest of the {@link Deadlines}, by group
+ */
+@SuppressWarnings("ArrayRecordComponent")
+record RunSummary(
+        int sections, long storedBytes, long weight, long[] filterStarts, long lastToken, Map<Integer, Long> earliest) {
+    RunSummary {
+        earliest = Map.copyOf(earliest);
+    }
+
+    byte[] encode() {
+        ByteWriter out = new ByteWriter(64)
+                .int32(sections)
+                .varint(storedBytes)
+                .varint(weight)
+                .count(filterStarts.length);
+        Arrays.stream(filterStarts).forEach(out::int64);
+        out.int64(lastToken);
+        new TreeMap<>(earliest).forEach((group, millis) -> out.u8(group).int64(millis));
+        return out.toBytes().array();
+    }
+
+    static RunSummary decode(byte[] bytes) {
+        ByteReader in = new ByteReader(Bytes.of(bytes));
+        int sections = in.int32("sections");
+        long storedBytes = in.varint("a size");
+        long weight = in.varint("a weight");
+        long[] filterStarts = new long[in.items("filters", Long.BYTES)];
+        Arrays.setAll(filterStarts, filter -> in.int64("a token"));
+        long lastToken = in.int64("a token");
+        Map<Integer, Long> earliest = new HashMap<>();
+        while (in.remaining() > 0) {
+            earliest.put(in.u8("a group"), in.int64("a deadline"));
+        }
+        return new RunSummary(sections, storedBytes, weight, filterStarts, lastToken, earliest);
+    }
+
+    /** The number of the filter that covers the token; -1 if the token lies outside the run. */
+    int filterOf(long token) {
+        if (Long.compareUnsigned(token, lastToken) > 0) {
+            return -1;
+        }
+        int low = 0;
+        int high = filterStarts.length;
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (Long.compareUnsigned(filterStarts[middle], token) <= 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low - 1;
+    }
+}

@@ -1,0 +1,133 @@
+package dev.gramme.storage.run;
+
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.storage.record.RecordFormat;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.stream.LongStream;
+
+/** Writes a new run. It counts only once a manifest names it. Not thread-safe. */
+final class RunWriter {
+    /** A block ends when it has this size before compression. A larger entry gets a block of its own. */
+    private static final int BLOCK_BYTES = 8 << 10;
+
+    private final RunFile file;
+    private final long id;
+    private final PendingPages pages;
+    private final Compression compression = new Compression();
+
+    private final ByteWriter block = new ByteWriter(2 * BLOCK_BYTES);
+    private byte[] blockStart = {};
+    private byte[] lastKey = {};
+
+    private final long[] tokens = new long[BloomFilter.MAX_TOKENS];
+    private int tokenCount;
+    private long lastToken;
+    private final LongStream.Builder filterStarts = LongStream.builder();
+    private final LongStream.Builder filterHandles = LongStream.builder();
+    private int filters;
+
+    private final Map<Integer, Long> earliest = new HashMap<>();
+    private int sections;
+    private long weight;
+
+    RunWriter(RunFile file) {
+        this.file = file;
+        this.id = file.newRunId();
+        this.pages = new PendingPages(file, BlockRun.mapName(id), map -> {});
+    }
+
+    void addAll(EntryCursor entries) {
+        for (RunEntry entry = entries.next(); entry != null; entry = entries.next()) {
+            add(entry);
+        }
+    }
+
+    /** @param entry its key is above all earlier ones */
+    void add(RunEntry entry) {
+        Section section = entry.section();
+        if (section.isSummed() && entry.value().length == 0) {
+            return;
+        }
+        if (Arrays.compareUnsigned(lastKey, entry.key()) >= 0) {
+            throw new IllegalArgumentException("the key " + RecordFormat.hex(entry.key()) + " is out of order");
+        }
+        int shared = Arrays.mismatch(lastKey, entry.key());
+        if (shared == 0) {
+            endBlock(section.start());
+            compression.forgetFailures();
+            sections |= 1 << section.ordinal();
+        } else if (block.size() >= BLOCK_BYTES || entry.bytes() >= BLOCK_BYTES) {
+            // The shortest key that separates the two.
+            endBlock(Arrays.copyOf(entry.key(), shared + 1));
+        }
+        Block.write(block, entry);
+        lastKey = entry.key();
+        weight += entry.weight();
+        if (section == Section.STATES) {
+            addToken(entry.token());
+        } else if (!entry.isRemoval() && (section == Section.PURGE_TIMES || section == Section.ITEM_TIMES)) {
+            Deadlines.lower(earliest, entry.value());
+        }
+    }
+
+    private void endBlock(byte[] nextStart) {
+        if (block.size() > 0) {
+            Block.writeEnd(block, nextStart);
+            pages.add(blockStart, compression.pack(block.array(), block.size()));
+            block.clear();
+        }
+        blockStart = nextStart;
+    }
+
+    private void addToken(long token) {
+        if (tokenCount > 0 && token == lastToken) {
+            return;
+        }
+        if (tokenCount == tokens.length) {
+            endFilter();
+        }
+        tokens[tokenCount++] = token;
+        lastToken = token;
+    }
+
+    private void endFilter() {
+        if (tokenCount > 0) {
+            byte[] filter = BloomFilter.of(tokens, tokenCount);
+            pages.add(BlockRun.keyOfFilter(filters++), filter);
+            filterStarts.add(tokens[0]);
+            filterHandles.add(file.filters().add(filter));
+            tokenCount = 0;
+        }
+    }
+
+    /**
+     * Commits the rest of the run together with a new manifest.
+     *
+     * @param change receives the current manifest and the run, or an empty list if the run has no entries
+     */
+    void finish(BiFunction<Manifest, List<BlockRun>, Manifest> change) {
+        if (sections == 0) {
+            file.commit(manifest -> change.apply(manifest, List.of()));
+            return;
+        }
+        endBlock(BlockRun.END_OF_BLOCKS);
+        endFilter();
+        RunSummary summary = new RunSummary(
+                sections, pages.totalBytes(), weight, filterStarts.build().toArray(), lastToken, earliest);
+        pages.add(BlockRun.SUMMARY, summary.encode());
+        file.commit(manifest -> {
+            pages.put();
+            return change.apply(
+                    manifest,
+                    List.of(new BlockRun(
+                            file.store(),
+                            id,
+                            file.filters(),
+                            filterHandles.build().toArray())));
+        });
+    }
+}

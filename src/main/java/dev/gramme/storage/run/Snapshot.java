@@ -1,0 +1,219 @@
+package dev.gramme.storage.run;
+
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.request.BucketPage;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.antientropy.MerkleTree;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.storage.record.MemtableEntry;
+import dev.gramme.storage.record.RecordFile;
+import dev.gramme.storage.record.RecordFormat;
+import dev.gramme.storage.record.RecordKeys;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The contents of a {@link RunFile} after one commit. Later commits overwrite none of its pages until it is closed. Any
+ * number of threads may read it at once, without a lock. Reads throw a {@link StoreBrokenException} at damage.
+ *
+ * <p>A parameter {@code record} is one of the {@link RecordKeys}.
+ */
+public final class Snapshot implements AutoCloseable {
+    private final RecordFile store;
+    private final Manifest manifest;
+    private final @Nullable OldTree oldTree;
+    private final List<Run> runs;
+    private final LargeValues values;
+    private final LongAdder passedRemovals;
+    private final Runnable unpin;
+    /** The file is one of them, until its next commit. */
+    private final AtomicInteger users = new AtomicInteger(1);
+
+    Snapshot(RecordFile store, Manifest manifest, @Nullable OldTree oldTree, LongAdder passedRemovals) {
+        this.store = store;
+        this.manifest = manifest;
+        this.oldTree = oldTree;
+        this.runs = Stream.<Run>concat(manifest.runs().stream(), Stream.ofNullable(oldTree))
+                .toList();
+        this.values = new LargeValues(store);
+        this.passedRemovals = passedRemovals;
+        this.unpin = store.pin();
+    }
+
+    /** Adds a user. Returns false if the last one has gone. */
+    boolean retain() {
+        return users.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
+    }
+
+    @Override
+    public void close() {
+        if (users.decrementAndGet() == 0) {
+            unpin.run();
+        }
+    }
+
+    Manifest manifest() {
+        return manifest;
+    }
+
+    /** The newest first. */
+    List<Run> runs() {
+        return runs;
+    }
+
+    LargeValues values() {
+        return values;
+    }
+
+    /** Whether the file still has the B-tree of an earlier release. */
+    public boolean isOld() {
+        return oldTree != null;
+    }
+
+    /** The key's state; null if there is none. */
+    public @Nullable VersionSet read(byte[] record) {
+        RunEntry entry = find(Section.keyOfState(record), record);
+        return entry == null ? null : state(entry);
+    }
+
+    /** The key's encoded state, or only its header if it is larger than {@code maxBytes}; null if there is none. */
+    public @Nullable MemtableEntry entry(byte[] record, int maxBytes) {
+        RunEntry entry = find(Section.keyOfState(record), record);
+        if (entry == null) {
+            return null;
+        }
+        MemtableEntry whole = entry.stateBytes() > maxBytes ? null : encoded(entry);
+        // An old record does not tell the size of a large state.
+        return whole != null && whole.bytes().length <= maxBytes
+                ? whole
+                : new MemtableEntry(Arrays.copyOf(entry.value(), MemtableEntry.HEADER_BYTES));
+    }
+
+    /** The digest of the key's state; 0 if there is none. */
+    public long digest(byte[] record) {
+        RunEntry entry = find(Section.STATES.key(record), record);
+        return entry == null ? 0 : entry.digest();
+    }
+
+    /** The newest entry with this key, which belongs to {@code record}; null if there is none, or if it was removed. */
+    public @Nullable RunEntry find(byte[] key, byte[] record) {
+        long token = RecordKeys.token(record);
+        for (Run run : runs) {
+            RunEntry entry = run.mayContain(token) ? run.find(key) : null;
+            if (entry != null) {
+                return entry.isRemoval() ? null : entry;
+            }
+        }
+        return null;
+    }
+
+    /** Decodes the state of a key's newest entry in the states or the records. That of a removal is empty. */
+    public VersionSet state(RunEntry entry) {
+        RunEntry whole = behind(entry);
+        return store.checked(() -> switch (whole.kind()) {
+            case REMOVAL -> VersionSet.EMPTY;
+            case PLAIN -> new MemtableEntry(whole.value()).state();
+            case SPLIT -> SplitState.join(whole.value(), values);
+            case OLD -> Objects.requireNonNull(oldTree).state(whole);
+        });
+    }
+
+    /** As {@link #state}. The stored digest stays, so that the scrub still finds a state that does not match it. */
+    MemtableEntry encoded(RunEntry entry) {
+        RunEntry whole = behind(entry);
+        return switch (whole.kind()) {
+            case REMOVAL -> MemtableEntry.of(null);
+            case PLAIN -> new MemtableEntry(whole.value());
+            case SPLIT, OLD -> {
+                VersionSet state = state(whole);
+                ByteWriter out = new ByteWriter(MemtableEntry.HEADER_BYTES + StateCodec.sizeHint(state));
+                StateCodec.write(out.raw(whole.value(), 0, MemtableEntry.HEADER_BYTES), state);
+                yield new MemtableEntry(out.toBytes().array());
+            }
+        };
+    }
+
+    private RunEntry behind(RunEntry entry) {
+        if (!entry.isHeader()) {
+            return entry;
+        }
+        byte[] record = entry.name();
+        RunEntry whole = find(Section.keyOfState(record), record);
+        if (whole == null || whole.digest() != entry.digest()) {
+            throw new StoreBrokenException(
+                    "the file " + store.file() + " lacks the state of the key " + RecordFormat.hex(record));
+        }
+        return whole;
+    }
+
+    /**
+     * Walks over the newest entries from a key upwards, or over those below it downwards, to the end of that key's
+     * section. It returns removal markers too, so that the caller can stop among them.
+     *
+     * @throws dev.gramme.protocol.replica.IndexNotReadyException for the names in a file from before format 11
+     */
+    public EntryCursor cursor(byte[] from, boolean backwards) {
+        EntryCursor merged = MergingCursor.over(runs, from, backwards);
+        return () -> {
+            RunEntry next = merged.next();
+            if (next != null && next.isRemoval()) {
+                passedRemovals.increment();
+            }
+            return next;
+        };
+    }
+
+    /** As {@link #cursor} over the states. It also checks that each run's filters let all its keys pass. */
+    public EntryCursor statesWithFilterCheck(byte[] firstRecord) {
+        List<EntryCursor> cursors = new ArrayList<>();
+        for (Run run : runs) {
+            EntryCursor entries = run.cursor(Section.STATES.key(firstRecord), false);
+            cursors.add(() -> {
+                RunEntry next = entries.next();
+                if (next != null && !run.mayContain(next.token())) {
+                    throw new StoreBrokenException("the file " + store.file() + " has a filter that hides the key "
+                            + RecordFormat.hex(next.name()));
+                }
+                return next;
+            });
+        }
+        return new MergingCursor(cursors, false);
+    }
+
+    /** False if none of the {@link Deadlines} with this cause has come. It reads nothing. */
+    public boolean mayBeDue(int cause, long wallMillis) {
+        return runs.stream().anyMatch(run -> run.mayBeDue(cause, wallMillis));
+    }
+
+    /** The leaves of the Merkle tree over the states. */
+    public long[] leaves() {
+        long[] leaves = new long[MerkleTree.LEAVES];
+        for (Run run : runs) {
+            if (run.cursor(Section.LEAVES.start(), false).next() instanceof RunEntry sums) {
+                Sums.addTo(leaves, sums.value());
+            }
+        }
+        return leaves;
+    }
+
+    /** Returns at most {@code limit} buckets that follow {@code after}, with the keys that have a value. */
+    public List<BucketPage.BucketSize> buckets(String after, int limit) {
+        List<BucketPage.BucketSize> buckets = new ArrayList<>();
+        EntryCursor entries =
+                cursor(Section.BUCKETS.key(Bytes.utf8(after).next().array()), false);
+        while (buckets.size() < limit && entries.next() instanceof RunEntry entry) {
+            long[] sums = Sums.addTo(new long[2], entry.value());
+            buckets.add(new BucketPage.BucketSize(
+                    Bytes.of(entry.name()).text(), Math.max(0, sums[0]), Math.max(0, sums[1])));
+        }
+        return buckets;
+    }
+}

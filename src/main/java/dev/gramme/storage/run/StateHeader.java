@@ -1,0 +1,35 @@
+package dev.gramme.storage.run;
+
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.model.version.Visibility;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.storage.record.MemtableEntry;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * All that a flush must know of the state that it replaces, unless that has large values.
+ *
+ * @param digest 0 if there is no state
+ * @param bytes the size as a {@link MemtableEntry}
+ */
+public record StateHeader(long digest, Visibility visibility, int bytes) {
+    public static final StateHeader ABSENT = new StateHeader(0, Visibility.HIDDEN, 0);
+
+    /** Returns null for a state that may have large values. */
+    public static @Nullable StateHeader ofSmall(VersionSet state, long digest) {
+        if (digest == 0) {
+            return ABSENT;
+        }
+        if (StateCodec.sizeHint(state) >= LargeValues.MIN_BYTES) {
+            return null;
+        }
+        int bytes = MemtableEntry.sizeOf(state);
+        return bytes < LargeValues.MIN_BYTES ? new StateHeader(digest, Visibility.of(state), bytes) : null;
+    }
+
+    static StateHeader of(@Nullable RunEntry entry) {
+        return entry == null || entry.isRemoval()
+                ? ABSENT
+                : new StateHeader(entry.digest(), entry.visibility(), entry.stateBytes());
+    }
+}

@@ -1,0 +1,45 @@
+package dev.gramme.storage.run;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.protocol.antientropy.MerkleTree;
+
+/**
+ * Encodes the amounts that a run adds to an array of numbers: the array's length, and the index and amount of each
+ * number that changes. A run that changes nothing has no bytes.
+ */
+final class Sums {
+    private Sums() {}
+
+    static byte[] encode(long... amounts) {
+        ByteWriter out = new ByteWriter(32).count(amounts.length);
+        int empty = out.size();
+        for (int i = 0; i < amounts.length; i++) {
+            if (amounts[i] != 0) {
+                out.count(i).int64(amounts[i]);
+            }
+        }
+        return out.size() == empty ? new byte[0] : out.toBytes().array();
+    }
+
+    /** Adds the amounts to {@code sums}, and returns that. */
+    static long[] addTo(long[] sums, byte[] encoded) {
+        if (encoded.length > 0) {
+            ByteReader in = new ByteReader(Bytes.of(encoded));
+            in.count("sums", sums.length);
+            while (in.remaining() > 0) {
+                sums[in.count("an index", sums.length - 1)] += in.int64("an amount");
+            }
+        }
+        return sums;
+    }
+
+    static byte[] add(byte[] one, byte[] other) {
+        if (one.length == 0) {
+            return other;
+        }
+        long[] sums = new long[new ByteReader(Bytes.of(one)).count("sums", MerkleTree.LEAVES)];
+        return encode(addTo(addTo(sums, one), other));
+    }
+}

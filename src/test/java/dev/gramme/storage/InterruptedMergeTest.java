@@ -1,0 +1,159 @@
+package dev.gramme.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.storage.record.ReadOnlyStoreFile;
+import dev.gramme.storage.run.MergePolicy;
+import dev.gramme.storage.run.RunFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Faults between the pieces of flushes, merges and copies lose nothing, and bring nothing back. */
+class InterruptedMergeTest {
+    private static final int KEYS = 240;
+
+    @TempDir
+    private Path directory;
+
+    enum Work {
+        FLUSH,
+        MERGE,
+        COPY
+    }
+
+    /** Makes a full tier of runs and a memtable, each of several pieces, which overwrite and purge older keys. */
+    private ModelledStorage filled() {
+        ModelledStorage node = new ModelledStorage(directory, 1, 1 << 20);
+        for (int run = 0; run < MergePolicy.TIER_RUNS; run++) {
+            write(node, 50);
+            node.flush();
+        }
+        write(node, 200);
+        node.sync();
+        return node;
+    }
+
+    private static void write(ModelledStorage node, int count) {
+        for (int i = 0; i < count; i++) {
+            Key key = ModelledStorage.key(node.random.nextInt(KEYS));
+            if (i % 10 == 0) {
+                node.purge(key);
+            } else {
+                node.put(key, node.noise(i % 10 == 1 ? 20_000 : 14_000));
+            }
+        }
+    }
+
+    private static boolean succeeds(Work work, ModelledStorage node) {
+        try {
+            if (work == Work.FLUSH) {
+                return node.storage.checkpoint();
+            }
+            node.merge(work == Work.COPY, () -> {});
+            return true;
+        } catch (IOException | RuntimeException failure) {
+            assertThat(node.disk.left.get() < 0 || node.disk.free.get() == 0)
+                    .as("%s", failure)
+                    .isTrue();
+            return false;
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void the_power_may_fail_at_any_write_or_fsync(Work work) throws IOException {
+        try (ModelledStorage node = filled()) {
+            int operations = 0;
+            for (boolean isDone = false; !isDone; operations++) {
+                node.disk.left.set(operations);
+                isDone = succeeds(work, node);
+                node.failPower();
+                node.check();
+            }
+            assertThat(operations).isGreaterThan(5);
+            assertThat(node.scrub()).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void the_disk_may_fill_at_any_piece_and_unfinished_runs_are_removed(Work work) throws IOException {
+        try (ModelledStorage node = filled()) {
+            int attempts = 0;
+            for (boolean isDone = false; !isDone; attempts++) {
+                node.disk.free.set(attempts * 400_000L);
+                isDone = succeeds(work, node);
+                node.disk.free.set(Long.MAX_VALUE);
+                node.storage.engine.stores.context().marked().write();
+                node.check();
+            }
+            assertThat(attempts).isGreaterThan(3);
+            assertThat(node.storage.status().logFailure()).isEmpty();
+            assertThat(Fixture.files(node.file().getParent(), "")).containsExactly(node.file());
+            try (ReadOnlyStoreFile bytes = ReadOnlyStoreFile.open(
+                    node.file(), Fixture.partitionFiles(node.storage).known().extent(0))) {
+                RunFile file = RunFile.openReadOnly(node.file(), bytes, 1);
+                assertThat(file.store().mapNames())
+                        .filteredOn(name -> name.startsWith("run-"))
+                        .hasSize(file.shape().runs());
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void flushes_reads_and_scrubs_continue_during_a_merge(boolean isCopy) throws IOException {
+        try (ModelledStorage node = filled()) {
+            node.flush();
+            AtomicInteger pauses = new AtomicInteger();
+            node.merge(isCopy, () -> {
+                write(node, 20);
+                node.flush();
+                node.check();
+                assertThat(node.scrub()).isZero();
+                pauses.incrementAndGet();
+            });
+            assertThat(pauses).hasValueGreaterThan(1);
+            node.check();
+            node.failPower();
+            node.check();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_partition_that_is_dropped_during_a_merge_does_not_come_back(boolean isCopy) throws IOException {
+        try (ModelledStorage node = filled()) {
+            node.merge(isCopy, () -> {
+                Fixture.persistNow(node.storage, new Mutation.DropPartition(0));
+                node.model.clear();
+                node.put(ModelledStorage.key(1), node.noise(10));
+                node.flush();
+            });
+            assertThat(node.model).hasSize(1);
+            node.check();
+            node.failPower();
+            node.check();
+        }
+    }
+
+    @Test
+    void a_failed_fsync_in_a_merge_stops_the_node() throws IOException {
+        try (ModelledStorage node = filled()) {
+            node.disk.storesFail = true;
+            assertThrows(RuntimeException.class, () -> node.merge(false, () -> {}));
+            assertThat(node.storage.status().logFailure()).contains("0000.mv");
+            node.failPower();
+            node.check();
+        }
+    }
+}

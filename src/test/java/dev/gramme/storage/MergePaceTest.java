@@ -1,0 +1,20 @@
+package dev.gramme.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MergePaceTest {
+    @ParameterizedTest
+    @CsvSource({"8, 0", "24, 0", "28, 10", "44, 50", "64, 90"})
+    void the_log_pauses_longer_as_more_runs_wait_but_never_all_the_time(int runs, int percent) {
+        MergePace pace = new MergePace();
+        pace.setWaitingRuns(runs);
+
+        assertThat(LongStream.range(0, 100).map(TimeUnit.MILLISECONDS::toNanos).filter(pace::holdsLogBack))
+                .hasSize(percent);
+    }
+}
