@@ -19,6 +19,7 @@ import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.Renewal;
+import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
@@ -490,6 +491,15 @@ public class MemoryNode
                                 ? forced
                                 : switch (command) {
                                     case ListCommand.Keys keys -> keys(keys, partition);
+                                    case ListCommand.ExpiredItems items ->
+                                        keys(
+                                                new ListCommand.Keys(
+                                                        items.partition(),
+                                                        items.range(),
+                                                        items.limit(),
+                                                        false,
+                                                        RequestOptions.DEFAULT),
+                                                partition);
                                     case ListCommand.Buckets buckets ->
                                         new ListOutcome.Buckets(StatePages.buckets(partition, buckets.after()));
                                     case ListCommand.Dots dots ->

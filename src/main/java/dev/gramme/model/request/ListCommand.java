@@ -18,6 +18,15 @@ public sealed interface ListCommand {
     record Dots(int partition) implements ListCommand {}
 
     /**
+     * Lists the items of a table that may have expired, without their values. This node's replica alone answers, so the
+     * list may be outdated.
+     *
+     * @param attribute holds an item's time to live
+     */
+    record ExpiredItems(int partition, KeyRange range, int limit, String attribute, long wallMillis)
+            implements ListCommand {}
+
+    /**
      * Lists keys of one bucket.
      *
      * @param limit the most keys in the page, at least 1

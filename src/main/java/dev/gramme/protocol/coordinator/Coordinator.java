@@ -68,6 +68,7 @@ public final class Coordinator {
     public void list(long client, ListCommand command, EventContext event) {
         switch (command) {
             case ListCommand.Page page -> ListOperation.start(client, page, event, context);
+            case ListCommand.ExpiredItems items -> context.local().listExpired(client, items, event);
             case ListCommand.Dots dots -> DotsOperation.start(client, dots, event, context);
         }
     }

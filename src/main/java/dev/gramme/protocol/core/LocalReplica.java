@@ -1,6 +1,7 @@
 package dev.gramme.protocol.core;
 
 import dev.gramme.model.request.ClientWrite;
+import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -25,6 +26,9 @@ public interface LocalReplica {
 
     /** Passes a page of a listing to {@code then}, as another node would get it: at once, or in a later event. */
     void list(ListRequest request, EventContext event, BiConsumer<ListReply, EventContext> then);
+
+    /** Answers the client's command: at once, or in a later event. */
+    void listExpired(long client, ListCommand.ExpiredItems command, EventContext event);
 
     /**
      * Fixes the time of a client's put, and with it the expiry. The node that the client asked does this once, so that

@@ -101,7 +101,7 @@ record LocalPurgeStore(
         reads.readPage(
                 partition,
                 ReadLane.BACKGROUND,
-                () -> store.scan(partition, after, null, maxBytes, MIN_ENTRY_BYTES),
+                () -> store.purgeCandidates(partition, after, maxBytes, MIN_ENTRY_BYTES, wallMillis - ageMillis),
                 event,
                 (scanned, at) -> {
                     Page page = purgeable(scanned, wallMillis, ageMillis);
@@ -113,12 +113,10 @@ record LocalPurgeStore(
                 at -> purgeableKeys(partition, after, maxBytes, ageMillis, at, then));
     }
 
-    private @Nullable Page purgeable(Supplier<ReplicaStore.Page> scanned, long wallMillis, long ageMillis) {
+    private @Nullable Page purgeable(Supplier<ReplicaStore.Candidates> scanned, long wallMillis, long ageMillis) {
         try {
-            ReplicaStore.Page page = scanned.get();
-            boolean isLast = page.complete() || page.entries().isEmpty();
-            Key last = isLast ? null : page.entries().getLast().key();
-            return purgeable(page.entries(), last, wallMillis, ageMillis);
+            ReplicaStore.Candidates page = scanned.get();
+            return purgeable(page.entries(), page.last(), wallMillis, ageMillis);
         } catch (StoreBrokenException e) {
             // The store itself reports what is broken.
             return null;

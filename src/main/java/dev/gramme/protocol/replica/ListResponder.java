@@ -1,5 +1,9 @@
 package dev.gramme.protocol.replica;
 
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.KeyPage;
+import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
@@ -63,6 +67,33 @@ final class ListResponder {
                         then);
             case ListRequest.Dots last ->
                 then.accept(replyOrRefusal(request, () -> knownDots(last, event.now())), event);
+        }
+    }
+
+    void answer(long client, ListCommand.ExpiredItems command, EventContext event) {
+        int partition = command.partition();
+        event.out()
+                .reads()
+                .readPage(
+                        partition,
+                        ReadLane.BACKGROUND,
+                        () -> store.expiryCandidates(
+                                partition, command.range(), command.limit(), command.attribute(), command.wallMillis()),
+                        event,
+                        (page, at) -> at.out().listDone(client, namesIn(page)),
+                        at -> answer(client, command, at));
+    }
+
+    private static ListOutcome namesIn(Supplier<KeyPage> read) {
+        try {
+            KeyPage page = read.get();
+            return new ListOutcome.Keys(
+                    page.keys().stream()
+                            .map(key -> new ListOutcome.Entry(key.name(), null))
+                            .toList(),
+                    page.last());
+        } catch (IndexNotReadyException | StoreBrokenException unreadable) {
+            return new ListOutcome.Failed(Failure.UNAVAILABLE, String.valueOf(unreadable.getMessage()));
         }
     }
 

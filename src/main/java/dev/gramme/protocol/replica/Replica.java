@@ -2,6 +2,7 @@ package dev.gramme.protocol.replica;
 
 import dev.gramme.model.request.ClientWrite;
 import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.Renewal;
 import dev.gramme.model.request.SharedChange;
@@ -223,6 +224,11 @@ public final class Replica implements LocalReplica {
     @Override
     public void list(ListRequest request, EventContext event, BiConsumer<ListReply, EventContext> then) {
         listResponder.answer(request, event, then);
+    }
+
+    @Override
+    public void listExpired(long client, ListCommand.ExpiredItems command, EventContext event) {
+        listResponder.answer(client, command, event);
     }
 
     /**

@@ -8,6 +8,7 @@ import dev.gramme.model.item.ItemExpiry;
 import dev.gramme.model.item.ItemStep;
 import dev.gramme.model.item.ItemWrite;
 import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
@@ -29,6 +30,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -82,7 +84,7 @@ final class ExpiryScan {
             BucketProperties bucket = node.catalogue().get(buckets.next().bucket());
             Table table = expiringTableIn(bucket);
             if (bucket != null && table != null) {
-                new TableScan(bucket, table).nextPartition();
+                client.after(0, now -> new TableScan(bucket, table, now).nextPartition());
                 return;
             }
         }
@@ -134,7 +136,11 @@ final class ExpiryScan {
         private final String attribute;
         private final Iterator<Integer> partitionsLeft = partitions.iterator();
 
-        TableScan(BucketProperties bucket, Table table) {
+        /** The time of the last listing. */
+        private long wallMillis;
+
+        TableScan(BucketProperties bucket, Table table, Now now) {
+            this.wallMillis = now.wallMillis();
             this.bucket = bucket;
             this.table = table;
             this.attribute = Objects.requireNonNull(table.timeToLive());
@@ -149,36 +155,53 @@ final class ExpiryScan {
         }
 
         private void list(int partition, KeyRange range) {
-            RequestOptions options = ItemRouting.consistent(table, view.get());
-            client.list(new ListCommand.Keys(partition, range, PAGE_ITEMS, true, options), (outcome, now) -> {
-                if (outcome instanceof ListOutcome.Keys page) {
-                    reads += 1 + page.entries().size();
-                    FullName last = page.last();
-                    Runnable nextPage = last == null ? this::nextPartition : () -> list(partition, range.behind(last));
-                    confirmAndRemove(removalsFor(page, now), nextPage);
+            client.list(
+                    new ListCommand.ExpiredItems(partition, range, PAGE_ITEMS, attribute, wallMillis),
+                    (outcome, now) -> {
+                        wallMillis = now.wallMillis();
+                        if (outcome instanceof ListOutcome.Keys page) {
+                            FullName last = page.last();
+                            reads += 1 + (last == null ? page.entries().size() : PAGE_ITEMS);
+                            Runnable nextPage =
+                                    last == null ? this::nextPartition : () -> list(partition, range.behind(last));
+                            read(page.entries().iterator(), new ArrayList<>(), nextPage);
+                        } else {
+                            nextPartition();
+                        }
+                    });
+        }
+
+        /** Reads the listed items from their owners, and collects the removals of those that have expired. */
+        private void read(Iterator<ListOutcome.Entry> listed, List<ItemCall> removals, Runnable nextPage) {
+            if (!listed.hasNext()) {
+                confirmAndRemove(removals, nextPage);
+                return;
+            }
+            Key key = Key.of(
+                    bucket.bucket(), listed.next().name(), view.get().ring().partitions());
+            client.get(new GetCommand(key, ItemRouting.consistent(table, view.get())), (outcome, now) -> {
+                if (outcome instanceof GetOutcome.Read found) {
+                    removalOf(key, found).ifPresent(removals::add);
+                    read(listed, removals, nextPage);
                 } else {
-                    nextPartition();
+                    // The partition's other keys have the same owners, and each would wait for its timeout.
+                    confirmAndRemove(removals, this::nextPartition);
                 }
             });
         }
 
-        private List<ItemCall> removalsFor(ListOutcome.Keys page, Now now) {
-            Condition expired = ItemExpiry.condition(attribute, now.wallMillis());
+        private Optional<ItemCall> removalOf(Key key, GetOutcome.Read found) {
+            Condition expired = ItemExpiry.condition(attribute, wallMillis);
+            Item item = table.itemIn(found.latestValue());
+            if (item == null || !expired.holdsFor(item)) {
+                return Optional.empty();
+            }
             // One serves all items, because a search comes to each key only once.
             Bytes idempotencyKey = ItemExpiry.marked(
                     Bytes.of(Arrays.copyOf(Bytes.utf8(id).sha256().array(), 16)));
-            List<ItemCall> removals = new ArrayList<>();
-            for (ListOutcome.Entry entry : page.entries()) {
-                Item item = table.itemIn(Objects.requireNonNull(entry.value()).latestValue());
-                if (item != null && expired.holdsFor(item)) {
-                    Key key = Key.of(
-                            bucket.bucket(), entry.name(), view.get().ring().partitions());
-                    ItemWrite delete = new ItemWrite(
-                            table, item.only(table.key().names()), true, null, expired, ItemWrite.Shown.NOTHING);
-                    removals.add(new ItemCall(key, delete, idempotencyKey, false));
-                }
-            }
-            return removals;
+            ItemWrite delete =
+                    new ItemWrite(table, item.only(table.key().names()), true, null, expired, ItemWrite.Shown.NOTHING);
+            return Optional.of(new ItemCall(key, delete, idempotencyKey, false));
         }
 
         private void confirmAndRemove(List<ItemCall> removals, Runnable nextPage) {

@@ -4,8 +4,9 @@
  *
  * <h2>Expiry</h2>
  *
- * <p>A node lists the partitions of which it is the first owner that is up ({@link ExpiryScan}). Two rules keep it from
- * removing an item that should stay:
+ * <p>A node searches the partitions of which it is the first owner that is up ({@link ExpiryScan}). Its own replica
+ * lists the items that are due, so an item that it lacks expires only after a repair. Two rules keep it from removing
+ * an item that should stay:
  *
  * <ol>
  *   <li>The listing may be outdated, so each removal is conditional ({@link dev.gramme.model.item.ItemExpiry}). An

@@ -6,7 +6,7 @@ import dev.gramme.protocol.core.EventContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds keys to purge by reading all data of the partitions that one loop leads, page by page. It pauses between pages
+ * Finds keys to purge by searching the partitions that one loop leads, page by page. It pauses between pages
  * unless there is much to purge, and between passes. {@link PurgeRounds} leads the rounds. Not thread-safe.
  */
 final class PurgePass {

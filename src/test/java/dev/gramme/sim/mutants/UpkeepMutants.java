@@ -83,8 +83,16 @@ final class UpkeepMutants {
             return new ForwardingClient(client) {
                 @Override
                 public void list(ListCommand command, BiConsumer<ListOutcome, Now> then) {
+                    ListCommand early = command instanceof ListCommand.ExpiredItems items
+                            ? new ListCommand.ExpiredItems(
+                                    items.partition(),
+                                    items.range(),
+                                    items.limit(),
+                                    items.attribute(),
+                                    items.wallMillis() + 300_000)
+                            : command;
                     client.list(
-                            command,
+                            early,
                             (outcome, now) -> then.accept(outcome, new Now(now.nanos(), now.wallMillis() + 300_000)));
                 }
             };
