@@ -17,9 +17,13 @@ import io.vertx.core.json.JsonObject;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.net.URL;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -252,6 +256,44 @@ class EverydayClientsTest {
             Answer answer = http.read();
             assertEquals(413, answer.status());
             assertTrue(answer.isProblem("body-too-large"), answer::text);
+        }
+    }
+
+    @Test
+    void an_upgrade_to_http_2_is_ignored_if_it_would_lose_a_part_of_the_request() throws IOException {
+        String upgrade =
+                " HTTP/1.1\r\nHost: node\r\nConnection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\nHTTP2-Settings: AAMAAABk\r\n";
+        Map<String, Integer> statusByRest = Map.of(
+                "Content-Length: 1000000\r\n\r\n" + "x".repeat(1_000_000),
+                204,
+                "Transfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\n",
+                204,
+                "Content-Length: 1\r\nExpect: 100-continue\r\n\r\n",
+                100,
+                "Content-Length: 0\r\nGramme-Meta-A: 1\r\nGramme-Meta-A: 2\r\n\r\n",
+                204,
+                "Content-Length: 0\r\n\r\n",
+                101);
+        for (Map.Entry<String, Integer> each : statusByRest.entrySet()) {
+            try (RawHttp http = new RawHttp(server)) {
+                http.write("PUT " + KEY + upgrade + each.getKey());
+                assertEquals(each.getValue(), http.read().status());
+            }
+        }
+    }
+
+    @Test
+    void http_2_takes_headers_as_large_as_http_1_does() throws Exception {
+        put(KEY, "value");
+        try (HttpClient http = HttpClient.newHttpClient()) {
+            HttpRequest.Builder get = HttpRequest.newBuilder(server.toURI().resolve(KEY));
+            http.send(get.build(), HttpResponse.BodyHandlers.discarding());
+
+            HttpResponse<String> answer =
+                    http.send(get.header("X-Token", "x".repeat(30_000)).build(), HttpResponse.BodyHandlers.ofString());
+
+            assertEquals(HttpClient.Version.HTTP_2, answer.version());
+            assertEquals("value", answer.body());
         }
     }
 }
