@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,9 @@ final class Utf8 {
     /** The advice in error messages about the encoding. */
     static final String REMEDY = "Set LC_ALL=C.UTF-8, or another UTF-8 locale that 'locale -a' lists";
 
+    /** The commands whose arguments are keys and values. */
+    private static final Set<String> WITH_KEYS = Set.of("get", "put", "update", "delete", "ls", "explain");
+
     private Utf8() {}
 
     /**
@@ -36,8 +40,8 @@ final class Utf8 {
         for (String argument : decoded) {
             exact &= argument.indexOf('\ufffd') < 0;
         }
-        // A native executable also takes words such as -Xmx1g and -Da=b for itself that follow "--".
-        boolean isWhole = !OwnExecutable.isNative() || !List.of(decoded).contains("--");
+        // A native executable also takes words such as -Xmx1g and -Da=b for itself, wherever they stand.
+        boolean isWhole = !OwnExecutable.isNative() || startOfData(List.of(decoded)) < 0;
         byte @Nullable [] commandLine = Files.isReadable(COMMAND_LINE) ? Files.readAllBytes(COMMAND_LINE) : null;
         return exact && (isWhole || commandLine == null) ? decoded : arguments(decoded, commandLine);
     }
@@ -49,10 +53,11 @@ final class Utf8 {
     static String[] arguments(String[] decoded, byte @Nullable [] commandLine) throws IOException {
         List<String> words = commandLine == null ? List.of() : words(commandLine);
         List<String> given = new ArrayList<>(List.of(decoded));
-        int end = given.indexOf("--");
-        if (end >= 0 && words.contains("--")) {
+        int end = startOfData(given);
+        int endInWords = end < 0 ? -1 : words.indexOf(given.get(end));
+        if (endInWords >= 0) {
             given.subList(end, given.size()).clear();
-            given.addAll(words.subList(words.indexOf("--"), words.size()));
+            given.addAll(words.subList(endInWords, words.size()));
         }
         String[] exact = new String[given.size()];
         int at = words.size();
@@ -65,6 +70,11 @@ final class Utf8 {
             exact[i] = at < 0 ? ascii(given.get(i)) : decode(words.get(at).getBytes(StandardCharsets.ISO_8859_1));
         }
         return exact;
+    }
+
+    /** Returns the index of the word behind which nothing is an option of the virtual machine, or -1. */
+    private static int startOfData(List<String> arguments) {
+        return !arguments.isEmpty() && WITH_KEYS.contains(arguments.getFirst()) ? 0 : arguments.indexOf("--");
     }
 
     /** Splits the command line. Each character of a word stands for one byte. */

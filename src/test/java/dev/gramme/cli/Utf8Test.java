@@ -16,7 +16,7 @@ class Utf8Test {
 
         assertThat(Utf8.arguments(garbled, line("java", "-jar", "g.jar", "put", "b", "café", "why?")))
                 .containsExactly("put", "b", "café", "why?");
-        assertThat(Utf8.arguments(garbled, line("gramme", "put", "-Xmx1g", "b", "cafè", "why?")))
+        assertThat(Utf8.arguments(garbled, line("gramme", "-Xmx1g", "put", "b", "cafè", "why?")))
                 .containsExactly("put", "b", "cafè", "why?");
         assertThat(Utf8.arguments(new String[] {"get", "", "??"}, line("java", "-jar", "g.jar", "get", "", "é")))
                 .containsExactly("get", "", "é");
@@ -82,5 +82,19 @@ class Utf8Test {
                         new String[] {"get", "--", "b", "caf??"},
                         line("java", "-jar", "g.jar", "get", "--", "b", "café")))
                 .containsExactly("get", "--", "b", "café");
+    }
+
+    @Test
+    void a_word_that_the_native_runtime_has_taken_comes_back_and_gets_the_advice_to_write_two_dashes()
+            throws IOException {
+        String[] arguments =
+                Utf8.arguments(new String[] {"put", "b", "k"}, line("gramme", "-Xmx512m", "put", "b", "k", "-Xmx1g"));
+
+        assertThat(arguments).containsExactly("put", "b", "k", "-Xmx1g");
+        assertThat(Terminal.run(arguments).err()).contains("write -- before");
+        assertThat(Utf8.arguments(new String[] {"ls", "b"}, line("gramme", "ls", "b", "-Da=b")))
+                .endsWith("-Da=b");
+        assertThat(Utf8.arguments(new String[] {"server"}, line("gramme", "server", "-Xmx1g")))
+                .containsExactly("server");
     }
 }

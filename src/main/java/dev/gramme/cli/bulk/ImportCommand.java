@@ -8,6 +8,7 @@ import dev.gramme.cli.ProgressLine;
 import dev.gramme.cli.RequestFlags;
 import dev.gramme.cli.Units;
 import dev.gramme.cli.bulk.RecordWrite.OtherValues;
+import dev.gramme.cli.input.AmbiguousQuotesException;
 import dev.gramme.cli.input.ImportRecord;
 import dev.gramme.cli.input.Input;
 import dev.gramme.cli.input.InputLayout;
@@ -328,7 +329,7 @@ public final class ImportCommand extends ClientCommand {
     private static @Nullable ImportRecord next(ValidRecords records) throws IOException {
         try {
             return records.next();
-        } catch (WrongEncodingException | SortKeyChecks.NoRecordsException e) {
+        } catch (WrongEncodingException | AmbiguousQuotesException | SortKeyChecks.NoRecordsException e) {
             throw e;
         } catch (IOException reportedLater) {
             return null;

@@ -5,6 +5,7 @@ import dev.gramme.cli.input.InputFormat;
 import dev.gramme.cli.input.InputLayout;
 import dev.gramme.cli.input.KeyFields;
 import dev.gramme.cli.input.Omissions;
+import dev.gramme.cli.input.Quotes;
 import dev.gramme.cli.input.RecordReader;
 import dev.gramme.cli.input.Text;
 import java.io.IOException;
@@ -32,6 +33,13 @@ final class InputFormatFlags {
             description =
                     "Character between the columns of a table, \\t for a tab (default: detected from the first rows).")
     private @Nullable String delimiter;
+
+    @Option(
+            names = "--quotes",
+            paramLabel = "KIND",
+            description = "Meaning of double quotes in a table: 'double' if they enclose cells, 'none' if they are part"
+                    + " of the text (default: 'auto', which is 'double' but stops where that is doubtful).")
+    private Quotes quotes = Quotes.AUTO;
 
     @Option(
             names = "--header",
@@ -110,6 +118,7 @@ final class InputFormatFlags {
         return new InputLayout.Options(
                 inputFormat,
                 delimiter == null ? null : character(delimiter),
+                quotes,
                 header,
                 emptyValues,
                 sortColumn,
@@ -139,6 +148,8 @@ final class InputFormatFlags {
         // Left out if not given, so that an import that an older version began can be continued.
         String sorting = sortColumn == null && sortAs == null ? "" : " " + sortColumn + " " + sortAs;
         String fields = keyField == null ? "" : " " + keyField + " " + sortField;
-        return inputFormat + " " + delimiter + " " + header + " " + encoding + " " + emptyValues + sorting + fields;
+        String quoting = quotes == Quotes.AUTO ? "" : " " + quotes;
+        return inputFormat + " " + delimiter + " " + header + " " + encoding + " " + emptyValues + sorting + fields
+                + quoting;
     }
 }

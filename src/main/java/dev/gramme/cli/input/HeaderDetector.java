@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param header the number of lines above the first record; null to detect it
  */
 record HeaderDetector(
-        String name, KeyFields fields, @Nullable Integer header) {
+        String name, KeyFields fields, @Nullable Integer header, Quotes quotes) {
     /** A row that may be the header, among the rows that this delimiter gives. */
     private record Candidate(char delimiter, List<Row> rows, Row row) {}
 
@@ -31,7 +31,7 @@ record HeaderDetector(
                 .chars()
                 .mapToObj(delimiter -> (char) delimiter)
                 .flatMap(delimiter -> {
-                    List<Row> rows = TableLayoutDetector.rows(text, delimiter, above);
+                    List<Row> rows = TableLayoutDetector.rows(text, delimiter, quotes, above);
                     return rows.stream()
                             .filter(row ->
                                     (header == null || row.line() <= above + header) && row.indexOf(fields.key()) >= 0)

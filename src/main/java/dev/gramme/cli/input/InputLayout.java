@@ -37,6 +37,7 @@ public record InputLayout(
     public record Options(
             @Nullable InputFormat inputFormat,
             @Nullable Character delimiter,
+            Quotes quotes,
             @Nullable Integer header,
             boolean emptyValues,
             @Nullable String sortColumn,
@@ -45,13 +46,14 @@ public record InputLayout(
         private Options withNamedSortColumn(Text text) {
             boolean isOpen = sortColumn == null && fields == null && (header == null || header > 0);
             return isOpen && TableLayoutDetector.namesSortColumn(text, delimiter)
-                    ? new Options(inputFormat, delimiter, header, emptyValues, "sort", null)
+                    ? new Options(inputFormat, delimiter, quotes, header, emptyValues, "sort", null)
                     : this;
         }
     }
 
     /** @throws IOException if the text can be read in two ways; the message names the flag that decides */
     public static InputLayout of(Text text, String name, Options given) throws IOException {
+        TableItems.refuseIon(text);
         InputFormat inputFormat = given.inputFormat() != null ? given.inputFormat() : InputFormat.of(name);
         boolean json = beginsLikeJson(text.head());
         Options options =
@@ -103,7 +105,8 @@ public record InputLayout(
                 : options.fields()::ofObject;
         return switch (inputFormat) {
             case LINES -> new Lines(text.reader()).asKeys(skipped);
-            case CSV, TSV -> new TableRecords(new TableRows(text.reader(), delimiter), this, options, omissions);
+            case CSV, TSV ->
+                new TableRecords(new TableRows(text.reader(), delimiter, options.quotes()), this, options, omissions);
             case JSON -> new ExportedRecords(new JsonRecords(text.reader(), source, objects));
             case JSONL -> new ExportedRecords(new Lines(text.reader()).asJson(objects));
         };

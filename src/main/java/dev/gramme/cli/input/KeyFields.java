@@ -7,9 +7,14 @@ import com.fasterxml.jackson.core.JsonToken;
 import dev.gramme.model.text.Printable;
 import java.io.IOException;
 import java.io.StringWriter;
+import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,12 +62,14 @@ public record KeyFields(String key, @Nullable String sort) {
         return record(find(value, key, line), sort == null ? "" : find(value, sort, line), value, line);
     }
 
-    private ImportRecord record(String name, String sortKey, String value, long line) throws BadRecordException {
+    private ImportRecord record(String name, String sortKey, String value, long line) throws IOException {
         if (name.isEmpty() || (sort != null && sortKey.isEmpty())) {
             throw new BadRecordException(
                     line,
-                    (name.isEmpty() ? "the key '" + key : "the sort key '" + sort) + "' is missing or empty"
-                            + (value.matches("(?s)\\{\"Items?\":.*") ? ". " + JsonKeyValue.DYNAMODB : ""));
+                    (name.isEmpty() ? "the key '" + key : "the sort key '" + sort) + "' is missing or empty. "
+                            + (name.isEmpty()
+                                    ? MissingField.advice(value, key, "--key-field")
+                                    : MissingField.advice(value, String.valueOf(sort), "--sort-field")));
         }
         return ImportRecord.of(
                 line,
@@ -120,6 +127,9 @@ public record KeyFields(String key, @Nullable String sort) {
         if (type == null || !type.startsWith("$")) {
             return null;
         }
+        if (type.equals("$binary") || type.equals("$type")) {
+            return binary(parser);
+        }
         parser.nextToken();
         String text = scalar(parser);
         if (text == null || parser.nextToken() != JsonToken.END_OBJECT) {
@@ -127,5 +137,28 @@ public record KeyFields(String key, @Nullable String sort) {
         }
         boolean isMillis = type.equals("$date") && text.matches("-?[0-9]{1,18}");
         return isMillis ? Instant.ofEpochMilli(Long.parseLong(text)).toString() : text;
+    }
+
+    /**
+     * Reads the rest of a {@code $binary} in either version of Extended JSON. A UUID gets its usual text. Other bytes stay
+     * in Base64, also those of the legacy UUID, whose byte order depends on the driver that wrote it.
+     */
+    private static @Nullable String binary(JsonParser parser) throws IOException {
+        Map<String, String> parts = new HashMap<>();
+        for (int depth = 1; depth > 0; ) {
+            JsonToken token = parser.nextValue();
+            depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+            if (token.isScalarValue()) {
+                parts.put(parser.currentName(), parser.getText());
+            }
+        }
+        String base64 = parts.getOrDefault("base64", parts.get("$binary"));
+        boolean isUuid =
+                parts.getOrDefault("subType", parts.getOrDefault("$type", "")).matches("0?4");
+        if (base64 == null || !isUuid || !base64.matches("[A-Za-z0-9+/]{22}(==)?")) {
+            return base64;
+        }
+        ByteBuffer bytes = ByteBuffer.wrap(Base64.getDecoder().decode(base64));
+        return new UUID(bytes.getLong(), bytes.getLong()).toString();
     }
 }

@@ -8,15 +8,34 @@ import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.WireItems;
+import dev.gramme.model.text.Printable;
 import dev.gramme.model.version.Bytes;
 import java.io.IOException;
 
-/** Reads an export of DynamoDB in its own JSON: one object with an {@code Item} on each line. */
+/** Reads an export of DynamoDB in its own JSON: one object with an {@code Item} for each item. */
 public final class TableItems {
     private TableItems() {}
 
-    public static RecordReader reader(Text text, Table table) {
-        return new Lines(text.reader()).asJson((parser, line) -> read(parser, table, line));
+    public static RecordReader reader(Text text, Table table) throws IOException {
+        refuseIon(text);
+        ObjectReader items = (parser, line) -> read(parser, table, line);
+        String first = text.head().strip().lines().findFirst().orElse("{}").strip();
+        if (!text.head().contains("{") && !first.startsWith("[") && !text.head().isBlank()) {
+            throw new IOException("--table reads an export in the format DYNAMODB_JSON, but the input begins with '"
+                    + Printable.of(InputLayout.shortened(first))
+                    + "'. Import other files into a bucket, with --bucket and --key-field");
+        }
+        return first.equals("{") || first.startsWith("[")
+                ? new JsonRecords(text.reader(), JsonSource.PLAIN, items)
+                : new Lines(text.reader()).asJson(items);
+    }
+
+    static void refuseIon(Text text) throws IOException {
+        String head = text.head().stripLeading();
+        if (head.startsWith("$ion_1_") || head.startsWith("{Item:")) {
+            throw new IOException("the input is an export of DynamoDB in Amazon Ion. Export the table again with"
+                    + " --export-format DYNAMODB_JSON, and import that with --table");
+        }
     }
 
     private static ImportRecord read(JsonParser parser, Table table, long line) throws IOException {

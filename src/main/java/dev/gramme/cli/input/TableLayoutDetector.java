@@ -17,12 +17,14 @@ record TableLayoutDetector(Text text, String name, InputLayout.Options options) 
     private static final Pattern SEPARATOR_LINE =
             Pattern.compile("\"?sep=(.)\"?[,;\\t ]*(\r\n|\r|\n|$)", Pattern.CASE_INSENSITIVE);
 
-    /** A second column with JSON whose first quote has a backslash before it, as Cassandra's COPY TO writes it. */
-    private static final Pattern ESCAPED_JSON =
-            Pattern.compile("^[^,;\\t|\\r\\n]*[,;\\t|]\"?[\\[{]+\\\\\"[^\"]", Pattern.MULTILINE);
+    /** A column with JSON whose first quote has a backslash before it, as Cassandra's COPY TO writes it. */
+    private static final Pattern ESCAPED_JSON = Pattern.compile(
+            "^(?:(?:\"[^\"\\r\\n]*+\"|[^\",;\\t|\\r\\n]*+)[,;\\t|]){1,200}?\"?[\\[{]+\\\\\"[^\"]", Pattern.MULTILINE);
 
     /** Two delimiters are ambiguous if the second best fits at least this share of the rows that the best one fits. */
     private static final double MIN_RIVAL_SHARE = 0.8;
+
+    private static final Pattern QUOTE_AFTER_TAB = Pattern.compile("^[^\"\\r\\n]*\\t\"", Pattern.MULTILINE);
 
     private static final int MIN_ROWS = 3;
 
@@ -63,11 +65,8 @@ record TableLayoutDetector(Text text, String name, InputLayout.Options options) 
 
     /** @throws IOException if the table can be read in two ways; the message names the flag that decides */
     InputLayout decide(InputFormat inputFormat) throws IOException {
-        if (ESCAPED_JSON.matcher(text.head()).find()) {
-            throw new IOException(
-                    name + " has backslashes before the quotes in its values. Double the quotes instead. Cassandra's"
-                            + " COPY TO also changes backslashes and line breaks, so export its tables with: dsbulk"
-                            + " unload -c json -query 'SELECT id AS key, body AS value FROM shop.carts' > FILE.json");
+        if (options.quotes() == Quotes.AUTO && ESCAPED_JSON.matcher(text.head()).find()) {
+            throw new IOException(name + TableRows.BACKSLASHES);
         }
         Matcher separator = SEPARATOR_LINE.matcher(text.head());
         boolean separatorNamed = separator.lookingAt();
@@ -77,10 +76,11 @@ record TableLayoutDetector(Text text, String name, InputLayout.Options options) 
             given = separator.group(1).charAt(0);
         }
         if (options.fields() != null) {
-            return new HeaderDetector(name, options.fields(), options.header()).decide(text, inputFormat, given, above);
+            return new HeaderDetector(name, options.fields(), options.header(), options.quotes())
+                    .decide(text, inputFormat, given, above);
         }
         char delimiter = given != null ? given : delimiter(inputFormat, above);
-        List<Row> whole = rows(text, delimiter, above);
+        List<Row> whole = rows(text, delimiter, options.quotes(), above);
         List<Row> rows = whole;
         SortColumn sort = options.sortColumn() == null ? null : sortColumn(options.sortColumn(), rows, above);
         if (sort != null) {
@@ -136,7 +136,7 @@ record TableLayoutDetector(Text text, String name, InputLayout.Options options) 
     static boolean namesSortColumn(Text text, @Nullable Character given) {
         return (given == null ? DELIMITERS : given.toString())
                 .chars()
-                .anyMatch(delimiter -> rows(text, (char) delimiter, 0).stream()
+                .anyMatch(delimiter -> rows(text, (char) delimiter, Quotes.AUTO, 0).stream()
                         .filter(row -> row.cells().size() > 1)
                         .limit(1)
                         .anyMatch(row ->
@@ -149,7 +149,10 @@ record TableLayoutDetector(Text text, String name, InputLayout.Options options) 
             return ',';
         }
         for (char delimiter : DELIMITERS.toCharArray()) {
-            List<Row> rows = rows(text, delimiter, 0);
+            List<Row> rows = rows(text, delimiter, Quotes.AUTO, 0);
+            if (rows.isEmpty() && delimiter == '\t') {
+                rows = rows(text, delimiter, Quotes.NONE, 0);
+            }
             if (!rows.isEmpty() && rows.stream().allMatch(Row::isRecord)) {
                 return delimiter;
             }
@@ -183,17 +186,26 @@ record TableLayoutDetector(Text text, String name, InputLayout.Options options) 
         return best;
     }
 
+    /** A stray quote in a table with tabs must not let the commas in its text pass for the delimiter. */
     private long countRecords(char delimiter, long above) {
+        long count = countRecords(delimiter, options.quotes(), above);
+        boolean mayBeUnquoted = delimiter == '\t'
+                && options.quotes() == Quotes.AUTO
+                && QUOTE_AFTER_TAB.matcher(text.head()).find();
+        return mayBeUnquoted ? Math.max(count, countRecords(delimiter, Quotes.NONE, above)) : count;
+    }
+
+    private long countRecords(char delimiter, Quotes quotes, long above) {
         int columns = options.sortColumn() == null ? 2 : 3;
-        return rows(text, delimiter, above).stream()
+        return rows(text, delimiter, quotes, above).stream()
                 .filter(row -> row.has(columns))
                 .count();
     }
 
     /** Returns the rows in the text's head that are not blank, without a last one that may be cut off. */
-    static List<Row> rows(Text text, char delimiter, long above) {
+    static List<Row> rows(Text text, char delimiter, Quotes quotes, long above) {
         List<Row> rows = new ArrayList<>();
-        try (TableRows head = new TableRows(new StringReader(text.head()), delimiter)) {
+        try (TableRows head = new TableRows(new StringReader(text.head()), delimiter, quotes)) {
             for (List<@Nullable String> cells = head.next(); cells != null; cells = head.next()) {
                 if (!cells.isEmpty() && head.line() > above) {
                     rows.add(new Row(head.line(), cells));

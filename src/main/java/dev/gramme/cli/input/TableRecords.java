@@ -21,6 +21,7 @@ record TableRecords(TableRows rows, InputLayout layout, InputLayout.Options opti
     @Override
     public @Nullable ImportRecord next() throws IOException {
         for (List<@Nullable String> cells = rows.next(); cells != null; cells = rows.next()) {
+            refuseSwallowedRows(cells);
             if (rows.line() <= layout.skipped()) {
                 continue;
             }
@@ -33,6 +34,21 @@ record TableRecords(TableRows rows, InputLayout layout, InputLayout.Options opti
             omissions.blankRow();
         }
         return null;
+    }
+
+    /** Programs that write commas or semicolons quote their cells. Many that write tabs or bars do not. */
+    private void refuseSwallowedRows(List<@Nullable String> cells) throws AmbiguousQuotesException {
+        boolean isCsv = layout.inputFormat() == InputFormat.CSV && ",;".indexOf(layout.delimiter()) >= 0;
+        if (options.quotes() != Quotes.AUTO || isCsv) {
+            return;
+        }
+        for (String cell : cells) {
+            if (cell != null
+                    && (cell.contains("\n") || cell.contains("\r"))
+                    && (cell.indexOf(layout.delimiter()) >= 0 || rows.width() == 1)) {
+                throw new AmbiguousQuotesException(rows.line());
+            }
+        }
     }
 
     /** Concatenated files repeat the header, perhaps with a byte-order mark or with the columns in another order. */

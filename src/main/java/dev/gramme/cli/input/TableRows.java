@@ -5,6 +5,7 @@ import com.fasterxml.jackson.dataformat.csv.CsvFactory;
 import com.fasterxml.jackson.dataformat.csv.CsvParser;
 import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import java.io.Closeable;
+import java.io.FilterReader;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.ArrayList;
@@ -20,13 +21,20 @@ final class TableRows implements Closeable {
             .enable(CsvParser.Feature.EMPTY_UNQUOTED_STRING_AS_NULL)
             .build();
 
+    static final String BACKSLASHES = " has backslashes before the quotes in its values. Double the quotes instead."
+            + " Cassandra's COPY TO also changes backslashes and line breaks, so export its tables with: dsbulk"
+            + " unload -c json -query 'SELECT id AS key, body AS value FROM shop.carts' > FILE.json";
+
     private final CsvParser parser;
+    private final EscapeWatch escapes;
     private long line;
     private int width;
 
-    TableRows(Reader in, char delimiter) throws IOException {
-        parser = ROWS.createParser(in);
-        parser.setSchema(CsvSchema.emptySchema().withColumnSeparator(delimiter));
+    TableRows(Reader in, char delimiter, Quotes quotes) throws IOException {
+        escapes = new EscapeWatch(in);
+        parser = ROWS.createParser(escapes);
+        CsvSchema schema = CsvSchema.emptySchema().withColumnSeparator(delimiter);
+        parser.setSchema(quotes == Quotes.NONE ? schema.withoutQuoteChar() : schema);
     }
 
     /** Returns the line on which the last row began, or would have begun. */
@@ -76,12 +84,42 @@ final class TableRows implements Closeable {
         } catch (WrongEncodingException e) {
             throw e;
         } catch (IOException e) {
-            throw new IOException("line " + line + ": " + JsonKeyValue.firstLine(e), e);
+            throw new IOException("line " + line + ": " + explain(JsonKeyValue.firstLine(e)), e);
         }
+    }
+
+    private String explain(String message) {
+        boolean isOpen = message.contains("closing quote");
+        if (!isOpen && !message.startsWith("Unexpected character")) {
+            return message;
+        }
+        return (isOpen ? "a cell begins with a quote that is never closed" : "a cell goes on after its closing quote")
+                + (escapes.hasEscapedQuote ? ". The table" + BACKSLASHES + "\nIf" : ". If")
+                + " quotes are part of the text, use --quotes none";
     }
 
     @Override
     public void close() throws IOException {
         parser.close();
+    }
+
+    /** Notes a backslash before a quote, which the parser does not report as the cause of its error. */
+    private static final class EscapeWatch extends FilterReader {
+        private char previous;
+        private boolean hasEscapedQuote;
+
+        EscapeWatch(Reader in) {
+            super(in);
+        }
+
+        @Override
+        public int read(char[] buffer, int offset, int length) throws IOException {
+            int count = super.read(buffer, offset, length);
+            for (int i = offset; i < offset + count; i++) {
+                hasEscapedQuote |= previous == '\\' && buffer[i] == '"';
+                previous = buffer[i];
+            }
+            return count;
+        }
     }
 }

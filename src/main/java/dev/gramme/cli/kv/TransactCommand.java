@@ -1,19 +1,22 @@
 package dev.gramme.cli.kv;
 
+import dev.gramme.cli.input.Input;
+import dev.gramme.cli.input.OperationsFile;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.http.HttpRequest;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 @Command(
         name = "transact",
         description = {
             "Run the operations in a file as one atomic transaction.",
-            "The file has up to 100 operations on keys of strong buckets, as a JSON array or one per line: get, put,"
+            "The file has up to 100 operations on keys of strong buckets, as a JSON array or one after another: get, put,"
                     + " patch, delete and check. Their results are printed in the same form."
         },
         exitCodeList = {
@@ -23,18 +26,19 @@ import picocli.CommandLine.Parameters;
             "5:indeterminate: the transaction may have committed"
         })
 public final class TransactCommand extends WriteCommand {
-    /** A node refuses a longer body, so the rest is not read. */
-    private static final int MAX_BYTES = (16 << 20) + 1;
 
     @Parameters(paramLabel = "FILE", description = "File with the operations, or - for standard input.")
     private Path file = Path.of("-");
 
+    @Option(
+            names = "--encoding",
+            paramLabel = "NAME",
+            description = "Encoding of the file (default: by the byte-order mark, or else UTF-8).")
+    private @Nullable Charset encoding;
+
     @Override
     public Integer call() throws IOException {
-        byte[] operations;
-        try (InputStream in = file.toString().equals("-") ? System.in : Files.newInputStream(file)) {
-            operations = in.readNBytes(MAX_BYTES);
-        }
+        byte[] operations = OperationsFile.read(Input.of(file.toString()), encoding);
         return send(
                 "/v1/transactions",
                 request -> request.header("Content-Type", "application/json")

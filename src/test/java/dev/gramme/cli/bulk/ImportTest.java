@@ -8,6 +8,7 @@ import dev.gramme.cli.input.Input;
 import dev.gramme.cli.input.InputFormat;
 import dev.gramme.cli.input.InputLayout;
 import dev.gramme.cli.input.Omissions;
+import dev.gramme.cli.input.Quotes;
 import dev.gramme.cli.input.Text;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,7 +21,8 @@ class ImportTest {
     @Test
     void an_import_that_runs_out_of_memory_has_failed(@TempDir Path directory) throws Exception {
         Path file = Files.writeString(directory.resolve("words"), "one\ntwo\n");
-        InputLayout.Options options = new InputLayout.Options(InputFormat.LINES, null, null, false, null, null);
+        InputLayout.Options options =
+                new InputLayout.Options(InputFormat.LINES, null, Quotes.AUTO, null, false, null, null);
         try (Text text = Text.open(Input.of(file.toString()), null)) {
             ValidRecords records = new ValidRecords(
                     InputLayout.of(text, "words", options).read(text, options, new Omissions()), false, 0);

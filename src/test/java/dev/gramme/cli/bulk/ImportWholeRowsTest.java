@@ -1,12 +1,16 @@
 package dev.gramme.cli.bulk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.cli.FakeNode;
 import dev.gramme.cli.FakeNode.Reply;
 import dev.gramme.cli.Terminal;
 import dev.gramme.cli.Terminal.Run;
+import dev.gramme.cli.input.TableItems;
+import dev.gramme.cli.input.Text;
 import java.io.IOException;
+import java.io.StringReader;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -82,6 +86,9 @@ class ImportWholeRowsTest {
         n,id\\n-1,a                | --key-field id --sort-field n --sort-as number | a/0-99999999999999999999={"n":"-1","id":"a"}
         { "id": 1.50, "n": [1E400, -0.0, 12345678901234567.89] } | --key-field id | 1.50={"id":1.50,"n":[1E400,-0.0,12345678901234567.89]}
         [{"in":{"id":1},"id":"a","ttl":0,"value":2}]  | --key-field id      | a={"in":{"id":1},"id":"a","ttl":0,"value":2}
+        {"_id":{"$binary":{"base64":"ASNFZ4mrTe+BI0VniavN7w==","subType":"04"}}} | --key-field _id | 01234567-89ab-4def-8123-456789abcdef={"_id":{"$binary":{"base64":"ASNFZ4mrTe+BI0VniavN7w==","subType":"04"}}}
+        {"_id":{"$binary":"ASNFZ4mrTe+BI0VniavN7w==","$type":"4"}} | --key-field _id | 01234567-89ab-4def-8123-456789abcdef={"_id":{"$binary":"ASNFZ4mrTe+BI0VniavN7w==","$type":"4"}}
+        {"_id":{"$binary":{"subType":"00","base64":"YWJj"}}} | --key-field _id | YWJj={"_id":{"$binary":{"subType":"00","base64":"YWJj"}}}
         {"a/b":"x"}                                   | --key-field a/b     | x={"a/b":"x"}
         {"a":[{"id":1},{"id":2}]}                     | --key-field /a/1/id | 2={"a":[{"id":1},{"id":2}]}
         {"key":"YQ==","flags":0,"value":"YQ=="}       | --key-field key     | YQ==={"key":"YQ==","flags":0,"value":"YQ=="}
@@ -113,6 +120,16 @@ class ImportWholeRowsTest {
         id,n\\na,1           | --sort-field n                | requires --key-field
         id,n\\na,1           | --key-field id --sort-column n | with --sort-field
         id,n\\na,1           | --key-field id --format lines | not for --format lines
+        id\tt\\n1\t"Untitled\\n2\tTea\\n3\tSingle 12" | --key-field id | --quotes none
+        id\tt\\n1\t"Tea" for two | --key-field id        | --quotes none
+        id\tt\\n1\t"Untitled | --key-field id            | never closed
+        id,n,t\\n1,2,"{\\"a\\":1}" | --key-field id      | dsbulk
+        id,n,t\\n1,2,"say \\"hi\\" now" | --key-field id | dsbulk
+        $ion_1_0 {Item:{id:"eve"}} | --key-field id      | DYNAMODB_JSON
+        {"rows":[{"id":"a"}]} | --key-field id           | jq -c '.rows[]' FILE
+        {"user":{"id":"a"}}  | --key-field user.id       | has the fields user. Did you mean --key-field /user/id?
+        {"_id":"a","n":1}    | --key-field id            | has the fields _id, n. Did you mean --key-field _id?
+        {"id":"a","At":1}    | --key-field id --sort-field at | Did you mean --sort-field At?
         {"id":null}          | --key-field id                | line 1: the key 'id' is missing
         {"id":{"a":1}}       | --key-field id                | JSON Pointer
         {"id":1,"id":2}      | --key-field id                | line 1: Duplicate field 'id'
@@ -134,5 +151,13 @@ class ImportWholeRowsTest {
 
         assertThat(run.err()).contains("3 records were skipped");
         assertThat(written()).containsExactlyInAnyOrder("1={\"id\":1}", "2={\"id\":2}");
+    }
+
+    @Test
+    void an_export_of_a_table_in_another_format_is_refused_with_the_right_one() {
+        for (String export : List.of("$ion_1_0 {Item:{id:\"eve\"}}\n", "id,name\neve,Eve\n")) {
+            assertThatThrownBy(() -> TableItems.reader(new Text(new StringReader(export), export, true), null))
+                    .hasMessageContaining("DYNAMODB_JSON");
+        }
     }
 }
