@@ -569,7 +569,8 @@ paths:
         The bucket needs the property `changes`. Send `next` of each response as `after` of the next request, to any node.
 
         With `Accept: text/event-stream` the response is an endless stream of server-sent events. Each event has one Change as its data and its
-        position as its id, and the header `Last-Event-ID` takes the place of `after`.
+        position as its id, and the header `Last-Event-ID` takes the place of `after`. A response that has no change at its start begins with an event
+        named `position`.
       parameters:
         - {name: after, in: query, description: "A position, `now`, or `start` for the changes of the last day.", schema: {type: string, default: now}}
         - {name: shard, in: query, description: "Needed with `now` and `start` if the stream has several shards.", schema: {type: integer, minimum: 0, maximum: 63}}
@@ -579,6 +580,8 @@ paths:
       responses:
         "200":
           description: The next changes, if any.
+          headers:
+            Gramme-Shards: {description: The number of shards of the position's stream., schema: {type: integer}}
           content:
             application/json:
               schema: {$ref: "#/components/schemas/ChangeList"}

@@ -19,6 +19,9 @@ public record ChangeList(
     /** Comes with the 410 for a position at the end of an ended stream. */
     public static final String ENDED_HEADER = "Gramme-Stream-Ended";
 
+    /** Tells a client whether its positions cover all shards, even of a stream that has ended. */
+    public static final String SHARDS_HEADER = "Gramme-Shards";
+
     /** A key that has changed, as a listing with values shows it. */
     @Schema(name = "Change")
     @RegisterForReflection

@@ -15,7 +15,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Set;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
@@ -26,8 +26,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class Main {
     private static final String VERSION = "gramme 0.5.0-SNAPSHOT";
 
-    /** The commands whose output is data that somebody keeps. */
-    private static final Set<String> WITH_DATA = Set.of("get", "ls", "export");
+    /** The commands that have failed if their output is lost. The status of the others tells what became of a change. */
+    private static final Pattern WITH_DATA = Pattern.compile(
+            "(get|ls|export|watch|explain|status|completion|version|bucket get|key list|tls show|cluster (plan|status))\\b");
 
     private Main() {}
 
@@ -48,8 +49,8 @@ public final class Main {
         try {
             String[] arguments = isServer ? new String[] {"server"} : Utf8.arguments(args);
             int status = commandLine(arguments).execute(arguments);
-            boolean isWanted = arguments.length > 0 && WITH_DATA.contains(arguments[0]);
-            return isWanted && status == ExitStatus.OK && isOutputLost() ? ExitStatus.FAILED : status;
+            boolean isWanted = WITH_DATA.matcher(String.join(" ", arguments)).lookingAt();
+            return status == ExitStatus.OK && isOutputLost() && isWanted ? ExitStatus.FAILED : status;
         } catch (IOException e) {
             System.err.println("gramme: " + e.getMessage());
             return ExitStatus.USAGE;

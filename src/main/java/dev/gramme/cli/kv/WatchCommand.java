@@ -1,19 +1,21 @@
 package dev.gramme.cli.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.gramme.api.Bucket;
 import dev.gramme.api.ChangeList;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KeyArguments;
 import dev.gramme.cli.ProblemText;
 import dev.gramme.cli.RestClient;
+import dev.gramme.cli.Subcommand;
 import dev.gramme.client.Attempts;
+import dev.gramme.protocol.changes.Position;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -22,6 +24,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +35,6 @@ import picocli.CommandLine.Parameters;
 /** {@code gramme watch}: prints the stream of changes of a bucket. */
 @Command(
         name = "watch",
-        mixinStandardHelpOptions = true,
         description = {
             "Print the changes of a bucket as they happen, one JSON object per line.",
             "The bucket needs a change stream: see 'gramme bucket set --changes'. While no node answers, the command"
@@ -39,10 +42,10 @@ import picocli.CommandLine.Parameters;
         },
         exitCodeList = {
             "0:--count changes were printed, or the output was closed",
-            "4:the bucket has no stream, the stream has ended or no longer has the position, or no node answered at"
-                    + " the start"
+            "4:the bucket has no stream, the stream has ended or no longer has the position, no node answered at"
+                    + " the start, the output can't be written, or the --exec command failed"
         })
-public final class WatchCommand implements Callable<Integer> {
+public final class WatchCommand extends Subcommand {
     private static final int WAIT_SECONDS = 5;
     private static final Duration PATIENCE = Duration.ofSeconds(WAIT_SECONDS + 10);
 
@@ -67,8 +70,16 @@ public final class WatchCommand implements Callable<Integer> {
             names = "--resume",
             paramLabel = "FILE",
             description = "Save the position in this file, and resume from it if the file exists. After a crash, the"
-                    + " last events may be printed again.")
+                    + " last events may be printed again. An event counts once it is printed, so a failing reader of a pipe"
+                    + " loses events: use --exec instead.")
     private @Nullable Path resume;
+
+    @Option(
+            names = "--exec",
+            paramLabel = "COMMAND",
+            description = "Run this shell command for each event, with its JSON line on standard input. The position"
+                    + " is saved only after the command has succeeded. If it fails, watch stops.")
+    private @Nullable String command;
 
     @Option(names = "--count", paramLabel = "NUMBER", description = "Exit after this many changes.")
     private long count = Long.MAX_VALUE;
@@ -85,22 +96,26 @@ public final class WatchCommand implements Callable<Integer> {
             }
             int openShards = positions.size();
             while (count > 0) {
-                Page page = pages.take().get();
+                Future<Page> next = pages.poll(1, TimeUnit.SECONDS);
+                if (command == null && OutputPipe.hasLostReader()) {
+                    break;
+                }
+                if (next == null) {
+                    continue;
+                }
+                Page page = next.get();
                 if (page.end != null) {
                     if (--openShards == 0) {
                         throw new RestClient.RequestFailedException(page.end, false);
                     }
                     continue;
                 }
-                String last = print(page.events, positions.get(page.shard));
-                if (System.out.checkError()) {
-                    // The reader, such as head, has seen enough.
+                List<WatchedEvent> events = page.events.stream().limit(count).toList();
+                count -= events.size();
+                if (!deliver(events, page.shard, positions)) {
                     break;
                 }
-                if (!positions.set(page.shard, last).equals(last)) {
-                    save(positions);
-                }
-                pages.submit(reader(page.shard, last));
+                pages.submit(reader(page.shard, positions.get(page.shard)));
             }
             return ExitStatus.OK;
         } catch (ExecutionException e) {
@@ -111,24 +126,46 @@ public final class WatchCommand implements Callable<Integer> {
     }
 
     private List<String> firstPositions() throws IOException {
-        String first = resume != null && Files.exists(resume)
-                ? Files.readString(resume).strip()
-                : after;
-        Bucket properties = restClient.get("/v1/buckets/" + KeyArguments.encodeBucket(bucket), Bucket.class);
-        List<String> positions = new ArrayList<>();
-        if (first.equals("now") || first.equals("start")) {
-            for (int shard = 0; shard < Objects.requireNonNullElse(properties.shards(), 1); shard++) {
-                JsonNode page = restClient.get(path(first) + "&limit=0&shard=" + shard, JsonNode.class);
-                positions.add(page.path("next").asText());
+        require(
+                PositionFile.isValid(bucket, after),
+                "--after must be now, start, or the position of an event, not '" + after + "'");
+        require(command == null || !command.isBlank(), "--exec needs a command");
+        String saved = resume == null ? null : new PositionFile(resume).read(bucket);
+        String first = saved == null ? after : saved;
+        int shards = Objects.requireNonNullElse(restClient.bucket(bucket).shards(), 1);
+        List<String> positions = new ArrayList<>(
+                PositionFile.isKeyword(first) ? Collections.nCopies(shards, first) : List.of(first.split(",")));
+        for (int shard = 0; shard < positions.size(); shard++) {
+            if (PositionFile.isKeyword(positions.get(shard))) {
+                JsonNode page = restClient.get(path(positions.get(shard)) + "&limit=0&shard=" + shard, JsonNode.class);
+                positions.set(shard, page.path("next").asText());
             }
-        } else {
-            positions.addAll(List.of(first.split(",", -1)));
         }
-        if (properties.shards() != null && positions.size() < properties.shards()) {
-            System.err.println(
-                    "gramme: warning: following " + positions.size() + " of " + properties.shards() + " shards");
+        long covered = positions.stream()
+                .map(each ->
+                        Objects.requireNonNull(Position.parse(bucket, each)).shard())
+                .distinct()
+                .count();
+        if (covered < shards) {
+            reportMissingShards(positions.getFirst(), covered, shards);
         }
         return positions;
+    }
+
+    /** The user may choose some shards with --after. A position of an ended stream may also have fewer. */
+    private void reportMissingShards(String position, long covered, int present) throws IOException {
+        long shards = restClient
+                .send(path(position) + "&limit=0", PATIENCE, get -> get)
+                .headers()
+                .firstValueAsLong(ChangeList.SHARDS_HEADER)
+                .orElse(0);
+        if (resume != null && covered < shards && PositionFile.isKeyword(after)) {
+            throw new IOException(
+                    new PositionFile(resume).advice("covers only " + covered + " of " + shards + " shards"));
+        }
+        if (covered != shards) {
+            System.err.println("gramme: warning: following " + covered + " of " + present + " shards");
+        }
     }
 
     private String path(String position) {
@@ -153,6 +190,9 @@ public final class WatchCommand implements Callable<Integer> {
                     if (response.headers().firstValue(ChangeList.ENDED_HEADER).isPresent()) {
                         return new Page(shard, List.of(), trouble);
                     }
+                    if (status == 410 && resume != null) {
+                        trouble += '\n' + new PositionFile(resume).advice("has this position");
+                    }
                 } catch (RestClient.RequestFailedException e) {
                     trouble = String.valueOf(e.getMessage());
                 }
@@ -167,24 +207,54 @@ public final class WatchCommand implements Callable<Integer> {
         };
     }
 
-    /** Returns the position behind the last event that was printed. */
-    private String print(List<WatchedEvent> events, String before) {
-        String last = before;
+    /** Returns false if the output takes no more, as when a reader such as head has seen enough. */
+    private boolean deliver(List<WatchedEvent> events, int shard, List<String> positions)
+            throws IOException, InterruptedException {
         for (WatchedEvent event : events) {
-            if (count-- > 0) {
-                System.out.writeBytes(event.line().array());
-                System.out.write('\n');
-                last = event.position();
+            positions.set(shard, event.position());
+            if (command == null) {
+                write(event, System.out);
+            } else {
+                run(command, event);
+                save(positions);
             }
         }
-        return last;
+        if (System.out.checkError()) {
+            return false;
+        }
+        if (command == null && !events.isEmpty()) {
+            save(positions);
+        }
+        return true;
+    }
+
+    private static void write(WatchedEvent event, PrintStream out) {
+        out.writeBytes(event.line().array());
+        out.write('\n');
+    }
+
+    private void run(String script, WatchedEvent event) throws IOException, InterruptedException {
+        Process shell = new ProcessBuilder("sh", "-c", script)
+                .redirectOutput(ProcessBuilder.Redirect.INHERIT)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        // A command need not read its input, so only its exit status counts.
+        try (PrintStream input = new PrintStream(shell.getOutputStream(), false, StandardCharsets.UTF_8)) {
+            write(event, input);
+        }
+        int status = shell.waitFor();
+        if (status != 0) {
+            throw new IOException(
+                    "the --exec command exited with status " + status + " for the event at " + event.position()
+                            + (resume == null
+                                    ? ". Use --resume to continue after a failure"
+                                    : ". The next run repeats that event"));
+        }
     }
 
     private void save(List<String> positions) throws IOException {
         if (resume != null) {
-            Path next = Files.writeString(
-                    resume.resolveSibling(resume.getFileName() + ".new"), String.join(",", positions) + '\n');
-            Files.move(next, resume, StandardCopyOption.ATOMIC_MOVE);
+            new PositionFile(resume).save(positions);
         }
     }
 }

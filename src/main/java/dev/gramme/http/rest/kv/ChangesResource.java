@@ -108,7 +108,8 @@ public class ChangesResource {
             int waitMillis = 1_000 * number(http, "wait", 0, MAX_WAIT_SECONDS, 0);
             Uni<Position> first = firstPosition(http, KeyPath.checkBucketName(bucket));
             return reader.limit > 0 && AcceptHeader.prefers(AcceptHeader.of(http), EVENTS)
-                    ? first.chain(from -> reader.answer(from, 0, HEARTBEAT_MILLIS, reader::asEvents))
+                    ? first.chain(
+                            from -> reader.answer(from, 0, HEARTBEAT_MILLIS, found -> reader.asEvents(found, true)))
                     : first.chain(from -> reader.answer(from, waitMillis, waitMillis, reader::asPage));
         });
     }
@@ -238,11 +239,14 @@ public class ChangesResource {
         }
 
         Reply asPage(ChangesOutcome.Found found) {
-            return Reply.json(
+            Shard shard = found.next().shard();
+            ChangeStream stream = buckets.properties(shard.bucket()).streamWith(shard.stream());
+            Reply page = Reply.json(
                     200,
                     new ChangeList(
                             found.events().stream().map(this::json).toList(),
                             found.next().text()));
+            return stream == null ? page : page.header(ChangeList.SHARDS_HEADER, Integer.toString(stream.shards()));
         }
 
         private ChangeList.Change json(ChangesOutcome.Event event) {
@@ -263,13 +267,20 @@ public class ChangesResource {
                     event.next().text());
         }
 
-        Reply asEvents(ChangesOutcome.Found found) {
+        Reply asEvents(ChangesOutcome.Found found, boolean isFirst) {
             Position next = found.next();
             return Reply.of(200, Reply.Ending.OK)
-                    .body(EVENTS, events(found))
+                    .body(EVENTS, isFirst && found.events().isEmpty() ? positionEvent(next) : events(found))
                     .header("Cache-Control", "no-cache, no-transform")
                     .header("X-Accel-Buffering", "no")
                     .continuedBy(() -> goOn(next));
+        }
+
+        /** Some clients forget an id without data, and would begin at {@code now} again after a broken connection. */
+        private static Chunks positionEvent(Position first) {
+            return new Chunks()
+                    .add("event: position\nid: " + first.text() + "\ndata: {\"position\":\"" + first.text()
+                            + "\"}\n\n");
         }
 
         /** The last id has no data: it moves the client's position, and keeps the connection busy. */
@@ -293,7 +304,7 @@ public class ChangesResource {
                     .run(
                             MeasuredOperation.CHANGES,
                             http,
-                            () -> answer(from, HEARTBEAT_MILLIS, HEARTBEAT_MILLIS, this::asEvents))
+                            () -> answer(from, HEARTBEAT_MILLIS, HEARTBEAT_MILLIS, found -> asEvents(found, false)))
                     .subscribe()
                     .with(reply -> {
                         if (reply.status() == 200) {
