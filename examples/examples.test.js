@@ -7,7 +7,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { cartOf, setUpCarts } from "./cart.js";
 import { keepCopy, setUpStream } from "./copy.js";
-import { connect } from "./gramme.js";
+import { connect, ensure } from "./gramme.js";
 import { dueIn, ordersOf, setUpOrders } from "./orders.js";
 import { sessionsAt, setUp } from "./sessions.js";
 
@@ -105,6 +105,7 @@ assert.deepEqual(due, [7, 6]);
 const bucket = `copied-${Date.now()}`;
 const write = (node, key, method, body) => node(method, `/v1/kv/${bucket}/${key}`, body);
 await Promise.all([write(first, "old", "PUT", 1), write(first, "gone", "PUT", 2)]);
+await ensure(first, bucket, { changes: "keys", shards: 3, records: true });
 await setUpStream(first, bucket);
 const [copy, stop] = [new Map(), new AbortController()];
 const copying = keepCopy(connect(urls), bucket, copy, stop.signal);
@@ -115,6 +116,23 @@ const copyBecomes = async (expected) => {
 await copyBecomes({ old: ["1"], gone: ["2"] });
 await Promise.all([write(second, "new", "PUT", 3), write(second, "gone", "DELETE")]);
 await copyBecomes({ old: ["1"], new: ["3"] });
+await Promise.all([write(first, "old/1", "PUT", 4), first("PUT", `/v1/kv/${bucket}/brief`, 5, { ttl: 3600 })]);
+await copyBecomes({ old: ["1"], "old\t1": ["4"], new: ["3"], brief: ["5"] });
+const { context } = await first("GET", `/v1/kv/${bucket}/brief`);
+await first("PUT", `/v1/kv/${bucket}/brief`, 6, { context, ttl: 1 });
+await copyBecomes({ old: ["1"], "old\t1": ["4"], new: ["3"] });
 stop.abort();
 await copying;
+
+// A context replaces siblings, and a condition refuses a stale write.
+const note = `/v1/kv/${bucket}/note`;
+await Promise.all([first("PUT", note, "a"), second("PUT", note, "b")]);
+const siblings = await last("GET", note);
+assert.equal(siblings.status, 300);
+await last("PUT", note, "ab", { context: siblings.context, ttl: 3599.5, metadata: { by: "ann" } });
+const merged = await last("GET", note);
+assert.deepEqual([merged.json, merged.metadata, merged.ttl > 3000], ["ab", { by: "ann" }, true]);
+await last("PUT", note, "c", { ifMatch: merged.etag });
+await assert.rejects(last("PUT", note, "d", { ifMatch: merged.etag }), { status: 412, outcome: "failed" });
+await assert.rejects(last("PUT", note, "d", { ifmatch: merged.etag }), /unknown options: ifmatch/);
 console.log("all examples work");

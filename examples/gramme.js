@@ -14,27 +14,59 @@ export class GrammeError extends Error {
   }
 }
 
+const METADATA = "gramme-meta-";
+
+// Returns what a write needs to replace this value and keep its expiry and metadata.
+function attributesOf(headers) {
+  const expires = headers.has("Gramme-Expires") ? new Date(headers.get("Gramme-Expires")) : undefined;
+  const metadata = [...headers].filter(([name]) => name.startsWith(METADATA));
+  return {
+    context: headers.get("Gramme-Context") ?? undefined,
+    etag: headers.get("ETag") ?? undefined,
+    expires,
+    ttl: expires && Math.max(1, Math.round((expires - Date.now()) / 1000)),
+    metadata: Object.fromEntries(metadata.map(([name, value]) => [name.slice(METADATA.length), value])),
+  };
+}
+
+// A misspelled condition must not turn into an unconditional write.
+function headersOf({ ttl, context, ifMatch, ifNoneMatch, metadata = {}, returnValue, ...others }) {
+  if (Object.keys(others).length > 0) throw new TypeError(`unknown options: ${Object.keys(others)}`);
+  const headers = [
+    ["Gramme-Ttl", typeof ttl === "number" ? Math.ceil(ttl) : ttl],
+    ["Gramme-Context", context],
+    ["If-Match", ifMatch],
+    ["If-None-Match", ifNoneMatch],
+    ["Prefer", returnValue ? "return=representation" : undefined],
+    ...Object.entries(metadata).map(([name, value]) => [METADATA + name, value]),
+  ];
+  return Object.fromEntries(new Headers(headers.filter(([, value]) => value !== undefined)));
+}
+
 // Never throws. Without a response the status is 599.
 async function attempt(url, options) {
   try {
     const response = await fetch(url, options);
     const text = await response.text();
     const json = text && /json/.test(response.headers.get("Content-Type")) ? JSON.parse(text) : undefined;
-    return { status: response.status, headers: response.headers, text, json };
+    return { status: response.status, headers: response.headers, text, json, ...attributesOf(response.headers) };
   } catch (error) {
-    const json = error.cause?.code === "ECONNREFUSED" ? { outcome: "failed" } : undefined;
+    const isUnsent = ["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN"].includes(error.cause?.code);
+    const json = isUnsent ? { outcome: "failed" } : undefined;
     return { status: 599, text: String(error.cause ?? error), json };
   }
 }
 
 // `nodes` are addresses such as http://127.0.0.1:8081, and `key` is the secret of an access key. Returns a function
-// that sends a request, with `body` as JSON. It returns { status, headers, text, json } for a success or a missing key.
+// that sends a request, with `body` as JSON and the options of headersOf. For a success, siblings (300) or a missing
+// key (404), it returns { status, headers, text, json } and the fields of attributesOf.
 export function connect(nodes, { key } = {}) {
   const silentUntil = new Map();
   const isSilent = (node) => (silentUntil.get(node) ?? 0) > performance.now();
   let turn = 0;
-  return async (method, path, body) => {
+  return async (method, path, body, options = {}) => {
     const headers = {
+      ...headersOf(options),
       ...(key && { Authorization: `Bearer ${key}` }),
       ...(method !== "GET" && { "Idempotency-Key": randomUUID() }),
       ...(body !== undefined && { "Content-Type": "application/json" }),
@@ -48,7 +80,7 @@ export function connect(nodes, { key } = {}) {
       const node = untried.sort((a, b) => isSilent(a) - isSilent(b)).shift();
       const response = await attempt(node + path, { ...request, signal: AbortSignal.timeout(ATTEMPT_MS) });
       const { status, json } = response;
-      if (status < 300 || json?.type === "urn:gramme:problem:key-not-found") return response;
+      if (status <= 300 || status === 304 || json?.type === "urn:gramme:problem:key-not-found") return response;
       if (status === 599) silentUntil.set(node, performance.now() + SHUNNED_MS);
       // A later refusal does not take back an attempt that may have been applied.
       if (method !== "GET" && status >= 500 && json?.outcome !== "failed") outcome = "unknown";
@@ -62,4 +94,12 @@ export function connect(nodes, { key } = {}) {
       }
     }
   };
+}
+
+// Sets properties of a bucket. A plain PUT would drop the indexes that a newer version of the service has added.
+export async function ensure(gramme, bucket, { indexes = {}, ...properties }) {
+  const path = `/v1/buckets/${bucket}`;
+  const present = (await gramme("GET", path)).json.indexes ?? {};
+  const isMissing = Object.keys(indexes).some((name) => !Object.hasOwn(present, name));
+  return gramme("PUT", path, { ...properties, ...(isMissing && { indexes: { ...indexes, ...present } }) });
 }

@@ -2,10 +2,12 @@
 // request. The sort key begins with the time in UTC, which sorts as bytes do, and ends with the order's id.
 // An index finds the orders of all customers in a city, by the day on which they are due.
 
+import { ensure } from "./gramme.js";
+
 // `gramme` is what `connect` in gramme.js returns. Call this once, when you set up the service. An order that is placed
 // twice replaces itself.
 export const setUpOrders = (gramme) =>
-  gramme("PUT", "/v1/buckets/orders", {
+  ensure(gramme, "orders", {
     records: true,
     conflictPolicy: "last-write-wins",
     indexes: { due: ["/address/city", "/due"] },

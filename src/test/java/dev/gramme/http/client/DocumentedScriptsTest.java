@@ -1,0 +1,50 @@
+package dev.gramme.http.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gramme.cli.FakeNode;
+import dev.gramme.cli.FakeNode.Reply;
+import dev.gramme.http.RestServer;
+import dev.gramme.testing.JavaScript;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Runs the examples of docs/other-languages.md while their first node is down. A comment {@code => x} is a line of output. */
+@Tag("slow")
+class DocumentedScriptsTest {
+    @ParameterizedTest
+    @CsvSource({"js,node", "python,python3"})
+    void the_example_prints_what_it_says(String language, String program, @TempDir Path directory) throws Exception {
+        JavaScript.requirePrograms(program);
+        String code = matches("(?s)```" + language + "\n(.*?)```", Files.readString(Path.of("docs/other-languages.md")))
+                .getFirst();
+        for (String file : List.of("gramme.js", "package.json")) {
+            Files.copy(Path.of("examples", file), directory.resolve(file));
+        }
+        try (RestServer server = new RestServer(directory.resolve("data"));
+                FakeNode down = new FakeNode().answering(Reply.lost())) {
+            Path script = Files.writeString(
+                    directory.resolve("example." + language),
+                    code.replace("http://127.0.0.1:8081", down.url()).replace("http://127.0.0.1:8082", server.url()));
+
+            String printed = JavaScript.run(directory, List.of(program, script.toString()))
+                    .printed();
+
+            assertThat(printed.lines()).isNotEmpty().containsExactlyElementsOf(matches("(?://|#) => (.*)", code));
+        }
+    }
+
+    private static List<String> matches(String pattern, String text) {
+        return Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+    }
+}
