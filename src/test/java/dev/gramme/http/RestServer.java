@@ -6,6 +6,7 @@ import dev.gramme.http.listing.IndexBuilds;
 import dev.gramme.http.rest.bucket.BucketResource;
 import dev.gramme.http.rest.bucket.StrongBuckets;
 import dev.gramme.http.rest.kv.BatchResource;
+import dev.gramme.http.rest.kv.BulkDeleteResource;
 import dev.gramme.http.rest.kv.ChangesResource;
 import dev.gramme.http.rest.kv.DocumentWrites;
 import dev.gramme.http.rest.kv.ExplainResource;
@@ -90,7 +91,8 @@ public final class RestServer implements AutoCloseable {
         KvWrites writes = new KvWrites(coordinator, buckets, node.contexts(), limits, ids, documents);
         KeyListings listings =
                 new KeyListings(coordinator, buckets, new IndexBuilds(coordinator, buckets), node.contexts(), limits);
-        KvResource kv = new KvResource(runner, buckets, reads, writes, documents, listings, null, ids, limits);
+        var deletes = new BulkDeleteResource(runner, node.bulkDeletes(), buckets, node.ring(), ids, limits, audit);
+        KvResource kv = new KvResource(runner, buckets, reads, writes, documents, listings, deletes, ids, limits);
         BatchResource batch = new BatchResource(runner, reads, writes, coordinator, ids, limits, buckets, audit);
         StrongBuckets strong = new StrongBuckets(buckets, coordinator, node.accessKeys(), node.changes());
         BucketResource bucket = new BucketResource(buckets, node.accessKeys(), strong, null, runner, limits);
@@ -107,6 +109,8 @@ public final class RestServer implements AutoCloseable {
         AccessFilter access = new AccessFilter(node.accessKeys(), new IdentityProvider(config), null, audit);
         ChangesResource changes = new ChangesResource(node.changes(), buckets, listings, access, runner);
         router.get("/v1/changes/:bucket").handler(answer(http -> changes.read(http.pathParam("bucket"), http)));
+        router.get("/v1/deletes/:bucket/:id")
+                .handler(answer(http -> deletes.progress(http.pathParam("bucket"), http.pathParam("id"), http)));
         router.post("/v1/batch").handler(answer(batch::run));
         var transactions = new TransactionResource(runner, node.transactions(), ids, limits, buckets, node.contexts());
         router.post("/v1/transactions").handler(answer(transactions::run));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gramme.client.AsyncBucket;
 import dev.gramme.client.Bucket;
 import dev.gramme.client.Change;
 import dev.gramme.client.ConditionFailedException;
@@ -13,6 +14,7 @@ import dev.gramme.client.Lease;
 import dev.gramme.client.OutcomeUnknownException;
 import dev.gramme.client.Range;
 import dev.gramme.client.RequestFailedException;
+import dev.gramme.client.Stored;
 import dev.gramme.http.RestServer;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
@@ -26,11 +28,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -267,6 +271,84 @@ class BucketTest {
         assertThatThrownBy(() -> numbers.putAll(Map.of(tooLong, 1, "fine", 2)))
                 .isInstanceOf(OutcomeUnknownException.class);
         assertThatThrownBy(() -> numbers.putAll(Map.of(tooLong, 1))).isInstanceOf(RequestFailedException.class);
+    }
+
+    @Test
+    void ensure_drops_nothing_and_configure_warns_of_what_it_drops() {
+        Map<String, Object> older = Map.of("indexes", Map.of("a", List.of("/a")));
+        gramme.ensure("rolling", Map.of("indexes", Map.of("b", List.of("/b")), "changes", "keys"));
+        gramme.ensure("rolling", older);
+        gramme.ensure("rolling", older);
+
+        assertThat(ClientWarnings.during(() ->
+                        gramme.ensure("rolling", Map.of("changes", "none", "indexes", Map.of("a", List.of("/x"))))))
+                .hasSize(2);
+        assertThat(server.node().buckets().properties("rolling").indexes().all())
+                .map(index -> index.fields().getFirst())
+                .containsExactly("/a", "/b");
+        assertThat(server.node().buckets().properties("rolling").stream()).isNotNull();
+        assertThat(ClientWarnings.during(() -> gramme.configure("rolling", older)))
+                .singleElement()
+                .asString()
+                .contains("[\"b\"]", "ensure");
+    }
+
+    @Test
+    void an_interrupted_thread_releases_its_lease_and_stays_interrupted() {
+        Bucket<String> locks = gramme.bucket("strong", String.class);
+        try (Lease lease =
+                locks.lease("interrupted", "one", Duration.ofMillis(600_500)).orElseThrow()) {
+            Thread.currentThread().interrupt();
+            assertThatThrownBy(lease::renew).hasMessageEndingWith(": interrupted");
+            assertThatThrownBy(() -> locks.list(Range.all()).toList()).hasMessageEndingWith(": interrupted");
+        }
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(locks.get("interrupted")).isEmpty();
+    }
+
+    @Test
+    void a_strong_counter_gives_each_number_once() {
+        AsyncBucket<Stock> counters = gramme.async().bucket("strong", Stock.class);
+
+        List<CompletableFuture<Stock>> calls = Stream.generate(
+                        () -> counters.patchAndGet("tickets", Change.increment("/left", 1))
+                                .toCompletableFuture())
+                .limit(20)
+                .toList();
+
+        assertThat(calls)
+                .map(call -> call.join().left())
+                .containsExactlyInAnyOrderElementsOf(
+                        IntStream.rangeClosed(1, 20).boxed().toList());
+    }
+
+    @Test
+    void a_large_value_keeps_its_options_and_conditions() {
+        Bucket<byte[]> files = gramme.bucket("strong", byte[].class)
+                .expiringAfter(Duration.ofHours(1))
+                .withMetadata(Map.of("name", "a.bin"));
+
+        assertThat(files.putIfAbsent("large", new byte[800_000])).isTrue();
+        assertThat(files.putIfAbsent("large", new byte[800_001])).isFalse();
+
+        Stored<byte[]> stored = files.read("large").orElseThrow();
+        assertThat(stored.value()).hasSize(800_000);
+        assertThat(stored.expires()).isPresent();
+        assertThat(stored.metadata()).containsEntry("name", "a.bin");
+    }
+
+    @Test
+    void delete_all_returns_when_the_keys_are_gone() {
+        gramme.ensure("emptied", Map.of("records", true));
+        Bucket<Integer> numbers = gramme.bucket("emptied", Integer.class);
+        numbers.putAll(Map.of("a 1", 1, "a 2", 2, "b", 3));
+        numbers.records("b").put("1", 4);
+
+        numbers.deleteAll("a ");
+        numbers.records("b").deleteAll("");
+
+        assertThat(numbers.list(Range.all())).map(Bucket.Entry::value).containsExactly(3);
     }
 
     private static Set<String> union(Set<String> one, Set<String> other) {

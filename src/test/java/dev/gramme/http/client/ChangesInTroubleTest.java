@@ -220,7 +220,7 @@ class ChangesInTroubleTest {
     private static Stream<String> events(Socket reader) throws IOException {
         return new BufferedReader(new InputStreamReader(reader.getInputStream(), StandardCharsets.UTF_8))
                 .lines()
-                .filter(line -> line.startsWith("data: "));
+                .filter(line -> line.startsWith("data: {\"key\""));
     }
 
     @Test

@@ -5,18 +5,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.gramme.cli.Terminal;
+import dev.gramme.cli.Terminal.Run;
 import dev.gramme.client.Bucket;
 import dev.gramme.client.ConditionFailedException;
 import dev.gramme.client.Feed;
 import dev.gramme.client.Gramme;
 import dev.gramme.http.RestServer;
 import io.vertx.core.json.JsonObject;
+import java.io.File;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -29,6 +34,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -152,7 +159,7 @@ class ChangesTest {
 
         try (Stream<String> lines = response.body()) {
             Iterator<String> data =
-                    lines.filter(line -> line.startsWith("data: ")).iterator();
+                    lines.filter(line -> line.startsWith("data: {\"key\"")).iterator();
             assertThat(data.next()).contains("\"key\":\"before\"");
             bucket.put("later", "2");
             assertThat(data.next()).contains("\"key\":\"later\"");
@@ -256,5 +263,154 @@ class ChangesTest {
         assertThat(Terminal.run(watch).out()).hasLineCount(1).contains("\"json\":1.1");
         assertThat(Terminal.run(watch).out()).hasLineCount(1).contains("\"json\":2");
         assertThat(Terminal.run("watch", "plain", "--url", server.url()).err()).contains("has no stream");
+    }
+
+    @Test
+    void now_and_start_stand_for_all_shards_and_a_part_of_a_position_is_refused() {
+        Bucket<String> bucket = gramme.bucket("sharded", String.class);
+        Stream<Feed.Event<String>> events = bucket.changes().after("now");
+        List<String> keys = List.of("a", "b", "c", "d", "e");
+        keys.forEach(key -> bucket.put(key, "1"));
+        String ofFirstShard = bucket.changes().now().split(",")[0];
+        keys.forEach(key -> bucket.put(key, "2"));
+
+        assertThat(events.map(Feed.Event::key).distinct().limit(5)).hasSameElementsAs(keys);
+        assertThat(bucket.changes()
+                        .after("start")
+                        .map(Feed.Event::key)
+                        .distinct()
+                        .limit(5))
+                .hasSameElementsAs(keys);
+        assertThatThrownBy(() -> bucket.changes().after(ofFirstShard).findFirst())
+                .hasMessageContaining("1 of the 2 shards");
+        assertThatThrownBy(() -> bucket.changes().after("").findFirst()).hasMessageContaining("copyAndFollow");
+    }
+
+    @Test
+    void an_unreadable_value_does_not_block_a_follower() {
+        record Order(int sum) {}
+        Bucket<String> texts = history("mixed");
+        Bucket<Order> orders = gramme.bucket("mixed", Order.class);
+        Stream<Feed.Event<Order>> fromNow = orders.changes().after("now");
+        texts.lease("lock", "worker-1", Duration.ofMinutes(5)).orElseThrow().close();
+
+        List<Feed.Event<Order>> events =
+                fromNow.filter(event -> event.key().equals("lock")).limit(2).toList();
+
+        assertThat(events)
+                .extracting(Feed.Event::key, Feed.Event::isDeleted)
+                .containsExactly(tuple("lock", false), tuple("lock", true));
+        assertThatThrownBy(events.get(0)::value).hasMessageContaining("mixed/lock");
+        assertThat(events.get(1).value()).isEmpty();
+        orders.put("17", new Order(1));
+        assertThat(orders.changes()
+                        .after(events.get(1).position())
+                        .findFirst()
+                        .orElseThrow()
+                        .value())
+                .contains(new Order(1));
+    }
+
+    @Test
+    void a_copy_ends_with_a_position_and_its_events_have_the_expiry_also_after_a_renewal() {
+        gramme.ensure("sessions", Map.of("changes", "keys"));
+        Bucket<String> bucket = gramme.bucket("sessions", String.class);
+        bucket.expiringAfter(Duration.ofHours(1)).putAll(Map.of("a", "1", "b", "1"));
+
+        List<Feed.Event<String>> copied =
+                bucket.changes().copyAndFollow().limit(2).toList();
+        bucket.expiringAfter(Duration.ofHours(2)).renew("a");
+
+        assertThat(copied)
+                .extracting(
+                        event -> event.position().isEmpty(),
+                        event -> event.expires().isPresent())
+                .containsExactly(tuple(true, true), tuple(false, true));
+        Optional<Instant> renewed = bucket.read("a").orElseThrow().expires();
+        assertThat(bucket.changes()
+                        .after(copied.get(1).position())
+                        .anyMatch(event -> event.expires().equals(renewed)))
+                .isTrue();
+    }
+
+    @Test
+    void server_sent_events_begin_with_the_position_as_data() throws Exception {
+        String now = history("quiet").changes().now();
+        HttpRequest events =
+                request("quiet").header("Accept", "text/event-stream").build();
+
+        try (Stream<String> lines =
+                http.send(events, HttpResponse.BodyHandlers.ofLines()).body()) {
+            assertThat(lines.limit(3))
+                    .containsExactly("event: position", "id: " + now, "data: {\"position\":\"" + now + "\"}");
+        }
+    }
+
+    private static Run watch(String bucket, Path resume, String... flags) {
+        return Terminal.run(Stream.concat(
+                        Stream.of(
+                                "watch", bucket, "-u", server.url(), "--after", "start", "--resume", resume.toString()),
+                        Stream.of(flags))
+                .toArray(String[]::new));
+    }
+
+    @Test
+    void watch_repeats_the_event_at_which_its_command_has_failed(@TempDir Path directory) throws IOException {
+        Bucket<String> bucket = history("handled");
+        IntStream.rangeClosed(1, 5).forEach(i -> bucket.put("k", "" + i));
+        Path position = directory.resolve("position");
+        Path handled = directory.resolve("handled");
+
+        Run failed = watch("handled", position, "--exec", "test ! -e '%1$s' && cat > '%1$s'".formatted(handled));
+        Run resumed = watch("handled", position, "--count", "4", "--exec", "cat >> '" + handled + "'");
+
+        assertThat(List.of(failed.status(), resumed.status())).containsExactly(4, 0);
+        assertThat(Files.readAllLines(handled))
+                .map(line -> new JsonObject(line).getInteger("json"))
+                .containsExactly(1, 2, 3, 4, 5);
+    }
+
+    @Test
+    void watch_names_a_file_whose_position_is_unusable(@TempDir Path directory) throws IOException {
+        String ofOneShard =
+                gramme.bucket("sharded", String.class).changes().now().split(",")[0];
+        for (String content : List.of("", "{\"key\":1}", ofOneShard, "1-0-1-0,1-1-1-0")) {
+            Path file = Files.writeString(directory.resolve("position"), content);
+
+            assertThat(watch("sharded", file).err()).contains("the --resume file " + file);
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void watch_ends_when_its_reader_leaves_and_fails_when_its_disk_is_full() throws Exception {
+        history("piped").put("k", "1");
+        ProcessBuilder watch = new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-Djava.util.logging.manager=org.jboss.logmanager.LogManager",
+                "-cp",
+                System.getProperty("java.class.path"),
+                "dev.gramme.cli.Main",
+                "watch",
+                "piped",
+                "-u",
+                server.url(),
+                "--after",
+                "start");
+        watch.environment().put("LC_ALL", "C");
+        Process piped = watch.start();
+        Process full = watch.redirectOutput(new File("/dev/full")).start();
+        try {
+            assertThat(piped.inputReader().readLine()).contains("\"key\":\"k\"");
+            piped.getInputStream().close();
+
+            assertThat(piped.waitFor()).isZero();
+            assertThat(full.waitFor()).isEqualTo(4);
+            assertThat(full.getErrorStream().readAllBytes()).asString().contains("No space left");
+        } finally {
+            piped.destroy();
+            full.destroy();
+        }
     }
 }

@@ -9,19 +9,23 @@ import dev.gramme.client.Bucket;
 import dev.gramme.client.Change;
 import dev.gramme.client.ConditionFailedException;
 import dev.gramme.client.Gramme;
+import dev.gramme.client.Nodes;
 import dev.gramme.client.OutcomeUnknownException;
 import dev.gramme.client.Range;
 import dev.gramme.client.RequestFailedException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -39,6 +43,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The Java client against servers that fail as a test wants. */
 class FailoverTest {
@@ -118,7 +124,8 @@ class FailoverTest {
             assertThat(alone.isReady()).isFalse();
             assertThatThrownBy(() -> alone.bucket("b", String.class).put("k", "v"))
                     .isInstanceOf(RequestFailedException.class)
-                    .hasMessageContaining(first.url());
+                    .hasMessageContaining(first.url())
+                    .hasCauseInstanceOf(IOException.class);
         }
     }
 
@@ -339,5 +346,67 @@ class FailoverTest {
             first.close();
             assertThat(texts.get("k")).contains("far");
         }
+    }
+
+    @Test
+    void one_string_may_name_several_nodes() {
+        first.close();
+        second.answering(Reply.of(200, "value"));
+        try (Gramme client = Gramme.connect(
+                first.url().replace("//", "//ann:a,b@") + ", " + second.url().replace("http", "HTTP") + "/,")) {
+            assertThat(client.isReady()).isTrue();
+            assertThat(client.bucket("b", String.class).get("k")).contains("value");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://shop_gramme:8080,underscore",
+        "http://::1:8080,brackets",
+        "localhost:8080,http://HOST:PORT",
+        "http://localhost:80800,http://HOST:PORT",
+        "http://ann:sesame/1@localhost,percent-encode"
+    })
+    void a_wrong_address_is_refused_with_its_cause(String url, String advice) {
+        assertThatThrownBy(() -> Gramme.connect(url))
+                .hasMessageContaining(advice)
+                .hasMessageNotContaining("sesame");
+    }
+
+    @Test
+    void an_unknown_host_is_named() {
+        Throwable ofJava = new ConnectException().initCause(new UnresolvedAddressException());
+
+        assertThat(Nodes.describe("http://gramme:8080", ofJava)).isEqualTo("the host name gramme is unknown");
+    }
+
+    @Test
+    void a_large_value_passes_a_proxy_that_allows_one_mebibyte() {
+        String quotes = "\"".repeat(800_000);
+        answerInTurn(Reply.of(413, "<html>"));
+        List.of(first, second)
+                .forEach(node -> node.answering(request -> request.method().equals("GET")
+                        ? Reply.of(
+                                200, quotes, "Gramme-Expires: " + Instant.now().plusSeconds(600))
+                        : Reply.of(
+                                request.body().length() == 800_000 && request.header("Gramme-Ttl") != null ? 204 : 400,
+                                "")));
+
+        gramme.bucket("b", byte[].class).expiringAfter(Duration.ofHours(1)).put("k", new byte[800_000]);
+        bucket.expiringAfter(Duration.ofHours(1)).putAll(Map.of("k", quotes, "other", quotes));
+        assertThat(batches).isEmpty();
+        assertThat(bucket.update("k", "", text -> text)).isEqualTo(quotes);
+    }
+
+    @Test
+    void a_strong_patch_whose_result_is_lost_returns_no_later_value() {
+        List.of(first, second)
+                .forEach(node -> node.answering(request -> request.method().equals("GET")
+                        ? Reply.json("{\"consistency\":\"strong\"}")
+                        : Reply.of(204, "")));
+
+        assertThatThrownBy(() -> bucket.patchAndGet("k", INCREMENT))
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasMessageContaining("was applied");
     }
 }

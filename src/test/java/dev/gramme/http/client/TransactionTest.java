@@ -3,6 +3,7 @@ package dev.gramme.http.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.cli.Terminal;
 import dev.gramme.client.Bucket;
 import dev.gramme.client.Change;
@@ -27,6 +28,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -248,6 +250,47 @@ class TransactionTest {
         assertThat(second.status()).isEqualTo(1);
         assertThat(second.err()).contains("bank/filed");
         assertThat(bank.get("filings")).contains(new Account(1));
+    }
+
+    @Test
+    void transact_reads_files_as_import_does(@TempDir Path directory) throws Exception {
+        String indented =
+                "{\n \"op\": \"put\", \"bucket\": \"bank\", \"key\": \"%s\",\n \"json\": [1.10, \"é😀\"]\n}\n";
+        Path file = Files.writeString(
+                directory.resolve("operations"),
+                indented.formatted("jq1") + indented.formatted("jq2"),
+                StandardCharsets.UTF_16);
+
+        assertThat(Terminal.run("transact", file.toString(), "--url", server.url())
+                        .err())
+                .contains("committed");
+        assertThat(gramme.bucket("bank", JsonNode.class)
+                        .get("jq1")
+                        .orElseThrow()
+                        .path(1)
+                        .asText())
+                .isEqualTo("é😀");
+        assertThat(gramme.bucket("bank", String.class).get("jq2").orElseThrow()).startsWith("[1.10,");
+        assertThat(Terminal.runWithInput("{}\n7", "transact", "-", "--url", server.url())
+                        .err())
+                .contains("standard input: line 2: an operation must be");
+    }
+
+    @Test
+    void a_refusal_lists_each_failed_condition_with_its_key() {
+        Change rich = Change.none().ifAtLeast("/sum", 1_000);
+
+        assertThatThrownBy(gramme.transaction()
+                        .check(bank, "poor", rich)
+                        .delete(bank, "fine")
+                        .check(bank, "poorer", rich)::commit)
+                .hasMessageContainingAll("bank/poor: ", "bank/poorer: ")
+                .hasMessageNotContaining("operations")
+                .isInstanceOfSatisfying(
+                        ConditionFailedException.class,
+                        e -> assertThat(e.failures())
+                                .map(each -> each.index() + " " + each.key())
+                                .containsExactly("0 poor", "2 poorer"));
     }
 
     private static Client keyWith(String name, Right... rights) {

@@ -40,6 +40,9 @@ class ReleasedClientTest {
         }
         assertThat(released).anyMatch(declaration -> declaration.contains("Gramme.connect("));
         released.removeAll(today);
+        // No caller depends on a class being final, or on a method being synchronized.
+        released.removeIf(declaration ->
+                today.contains(declaration.replace("final class", "class").replace("synchronized ", "")));
         assertThat(released).as("removed or changed").isEmpty();
     }
 

@@ -77,9 +77,11 @@ record BucketView<T>(
     }
 
     Operation change(String kind, String key, Change change) {
-        return withOptions(operation(kind, key))
-                .with("text", codec.json(change))
-                .with("contentType", "application/json");
+        return withJson(kind, key, codec.json(change));
+    }
+
+    Operation withJson(String kind, String key, String json) {
+        return withOptions(operation(kind, key)).with("text", json).with("contentType", "application/json");
     }
 
     private Operation withOptions(Operation write) {

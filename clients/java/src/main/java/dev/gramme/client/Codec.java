@@ -1,26 +1,20 @@
 package dev.gramme.client;
 
-import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -188,20 +182,7 @@ final class Codec<T> {
         }
     }
 
-    /** Returns the names under which the mapper writes a class's properties, by each name under which it reads them. */
-    Map<String, String> propertyNames(Class<?> bean) {
-        DeserializationConfig config = mapper.getDeserializationConfig();
-        Map<String, String> names = config.isEnabled(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
-                ? new TreeMap<>(String.CASE_INSENSITIVE_ORDER)
-                : new HashMap<>();
-        for (BeanPropertyDefinition property :
-                config.introspect(mapper.constructType(bean)).findProperties()) {
-            names.put(property.getName(), property.getName());
-            Optional.ofNullable(property.getPrimaryMember())
-                    .map(config.getAnnotationIntrospector()::findPropertyAliases)
-                    .orElse(List.of())
-                    .forEach(alias -> names.putIfAbsent(alias.getSimpleName(), property.getName()));
-        }
-        return names;
+    Mapping mapping() {
+        return new Mapping(mapper);
     }
 }

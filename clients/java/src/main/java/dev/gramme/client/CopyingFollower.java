@@ -40,12 +40,12 @@ final class CopyingFollower<T> implements Cursor<Feed.Event<T>> {
         List<Feed.Event<T>> events = new ArrayList<>();
         while (entries.hasNext()) {
             if (heldBack != null) {
-                events.add(new Feed.Event<>(heldBack, codec, ""));
+                events.add(EventDetails.event(heldBack, codec, ""));
             }
             heldBack = entries.next();
         }
         if (heldBack != null && !listing.hasMore()) {
-            events.add(new Feed.Event<>(heldBack, codec, follower.position()));
+            events.add(EventDetails.event(heldBack, codec, follower.position()));
             heldBack = null;
         }
         return events.iterator();

@@ -5,9 +5,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** A value that is read in order to be changed. Writing it back keeps everything that the application left alone. */
@@ -18,12 +16,13 @@ final class Edit<T> {
     private final Siblings siblings;
     private final List<T> values = new ArrayList<>();
     private final List<Rewrite> rewrites = new ArrayList<>();
-    private final Map<Class<?>, Map<String, String>> propertyNames = new HashMap<>();
+    private final Mapping mapping;
 
     /** Notes how the class writes the value now, because the application may change it in place. */
     Edit(BucketView<T> view, String key, Siblings siblings) {
         this.view = view;
         this.codec = view.codec();
+        this.mapping = codec.mapping();
         this.key = key;
         this.siblings = siblings;
         List<byte[]> stored = codec.distinct(key, siblings);
@@ -43,11 +42,7 @@ final class Edit<T> {
     }
 
     private Rewrite rewrite(byte[] stored, T value, boolean keepsStoredOrder) {
-        return new Rewrite(
-                codec.parse(stored),
-                codec.trace(value),
-                bean -> propertyNames.computeIfAbsent(bean, codec::propertyNames),
-                keepsStoredOrder);
+        return new Rewrite(codec.parse(stored), codec.trace(value), mapping, keepsStoredOrder);
     }
 
     Optional<T> value() {
@@ -56,10 +51,9 @@ final class Edit<T> {
 
     /** Returns the put for the changed value, without a condition. */
     Operation put(T changed) {
-        Operation put = view.put(key, changed);
-        if (!rewrites.isEmpty()) {
-            put.with("text", json(codec.trace(changed)));
-        }
+        Operation put = rewrites.isEmpty() || changed == null
+                ? view.put(key, changed)
+                : view.withJson("put", key, json(codec.trace(changed)));
         if (siblings.isEmpty()) {
             return put;
         }

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,11 +41,19 @@ final class ElementPairs {
     }
 
     /** Returns for each stored element the index at which the class has it. The class may sort, filter or be a set. */
-    static int[] ofReading(JsonText stored, JsonText before) {
+    static int[] ofReading(JsonText stored, JsonText before, Mapping mapping) {
         ElementPairs found = new ElementPairs(stored, before);
         boolean isSet = before.source() instanceof Set;
         if (!isSet && found.isInSameOrder()) {
             return IntStream.range(0, found.pairs.length).toArray();
+        }
+        found.pairBy(element -> element, new HashMap<>());
+        if (before.source() instanceof Collection<?> read) {
+            read.stream()
+                    .filter(Objects::nonNull)
+                    .map(Object::getClass)
+                    .distinct()
+                    .forEach(type -> found.pairByRoundTrip(mapping, type, isSet));
         }
         found.pairBy(ElementPairs::roughly, new HashMap<>());
         found.pairByKeyField();
@@ -107,7 +116,7 @@ final class ElementPairs {
     /** Returns a key that is the same for a fraction and the double that it is read as. */
     private static Object roughly(JsonText json) {
         if (json.isNumber()) {
-            double number = Double.parseDouble(json.scalar());
+            double number = Double.parseDouble(json.scalar()) + 0.0; // An integer has no negative zero.
             boolean isLongInteger = Math.abs(number) >= 0x1p53 && json.scalar().matches("-?\\d+");
             return isLongInteger ? json.scalar() : number;
         }
@@ -132,6 +141,20 @@ final class ElementPairs {
             if (same != null && !same.isEmpty()) {
                 pair(i, same.remove());
             }
+        }
+    }
+
+    /** This is exact, unless an element's form depends on its surroundings, such as an annotation of the collection. */
+    private void pairByRoundTrip(Mapping mapping, Class<?> type, boolean isSet) {
+        Map<JsonText, List<Integer>> places =
+                IntStream.range(0, before.size()).boxed().collect(Collectors.groupingBy(before::get));
+        for (int i : unpaired()) {
+            List<Integer> equal =
+                    mapping.roundTrip(sought.get(i), type).map(places::get).orElse(List.of());
+            equal.stream()
+                    .filter(other -> isSet || !taken.get(other))
+                    .min(Comparator.comparing(taken::get))
+                    .ifPresent(other -> pair(i, other));
         }
     }
 

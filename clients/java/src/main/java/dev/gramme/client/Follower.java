@@ -185,7 +185,7 @@ final class Follower<T> implements Cursor<Feed.Event<T>> {
         List<Feed.Event<T>> events = new ArrayList<>();
         for (JsonNode change : page.required("changes")) {
             positions.set(shard, change.required("position").asText());
-            events.add(new Feed.Event<>(change, codec, position()));
+            events.add(EventDetails.event(change, codec, position()));
         }
         positions.set(shard, page.required("next").asText());
         return events;

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * digits. The order of an object's fields does not matter for equality.
  */
 final class JsonText {
+    private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");
+
     private final String document;
     private final JsonToken token;
     private final @Nullable Object source;
@@ -80,7 +83,7 @@ final class JsonText {
         try (SourceRecorder recorder = new SourceRecorder(writer.createGenerator(text))) {
             writer.writeValue(recorder, value);
             recorder.flush();
-            return parse(text.toString(), recorder.sources);
+            return parse(escapeLoneSurrogates(text.toString()), recorder.sources);
         }
     }
 
@@ -96,9 +99,17 @@ final class JsonText {
 
     static String object(Map<String, String> fields) {
         StringJoiner json = new StringJoiner(",", "{", "}");
-        fields.forEach((name, value) ->
-                json.add('"' + new String(JsonStringEncoder.getInstance().quoteAsString(name)) + "\":" + value));
+        fields.forEach((name, value) -> json.add('"'
+                + escapeLoneSurrogates(
+                        new String(JsonStringEncoder.getInstance().quoteAsString(name))) + "\":" + value));
         return json.toString();
+    }
+
+    /** JSON can hold them, but UTF-8 would turn them into question marks. */
+    private static String escapeLoneSurrogates(String json) {
+        return LONE_SURROGATE
+                .matcher(json)
+                .replaceAll(lone -> "\\\\u" + Integer.toHexString(lone.group().charAt(0)));
     }
 
     static String array(List<String> elements) {

@@ -8,7 +8,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * text stays, with all that the class drops, rounds or reformats.
  */
 final class Rewrite {
-    private final Function<Class<?>, Map<String, String>> propertyNames;
+    private final Mapping mapping;
     private final boolean keepsStoredOrder;
     private final JsonText root;
     /** The stored form of each part of {@link #root}. A default value has none. */
@@ -30,15 +29,10 @@ final class Rewrite {
     private final Map<Object, List<JsonText>> beforeBySource = new IdentityHashMap<>();
 
     /**
-     * @param propertyNames see {@link Codec#propertyNames}
      * @param keepsStoredOrder false if arrays must have just the function's elements, in its order
      */
-    Rewrite(
-            JsonText stored,
-            JsonText before,
-            Function<Class<?>, Map<String, String>> propertyNames,
-            boolean keepsStoredOrder) {
-        this.propertyNames = propertyNames;
+    Rewrite(JsonText stored, JsonText before, Mapping mapping, boolean keepsStoredOrder) {
+        this.mapping = mapping;
         this.keepsStoredOrder = keepsStoredOrder;
         this.root = before;
         link(stored, before);
@@ -63,7 +57,7 @@ final class Rewrite {
             }
         });
         if (stored.isArray() && before.isArray()) {
-            int[] readAs = ElementPairs.ofReading(stored, before);
+            int[] readAs = ElementPairs.ofReading(stored, before, mapping);
             for (int i = 0; i < readAs.length; i++) {
                 if (readAs[i] != ElementPairs.NONE) {
                     link(stored.elements().get(i), before.elements().get(readAs[i]));
@@ -77,7 +71,7 @@ final class Rewrite {
         Class<?> bean = beanClass(before);
         return bean == null || before.fields().containsKey(storedName)
                 ? storedName
-                : propertyNames.apply(bean).getOrDefault(storedName, storedName);
+                : mapping.writtenName(bean, storedName);
     }
 
     private static @Nullable Class<?> beanClass(JsonText json) {
@@ -185,7 +179,7 @@ final class Rewrite {
             if (was == null || was.equals(is)) {
                 kept.add(element.text());
             } else if (is != null) {
-                kept.add(new Rewrite(element, was, propertyNames, true).to(is));
+                kept.add(new Rewrite(element, was, mapping, true).to(is));
             }
         }
         return kept;
