@@ -68,10 +68,10 @@ async function copyAndFollow(gramme, bucket, apply, signal) {
 
   try {
     // The positions come first, so that the stream has whatever changes during the listing.
-    const { n, shards = 1 } = await read(`/v1/buckets/${bucket}`);
+    const { shards = 1 } = await read(`/v1/buckets/${bucket}`);
     const now = async (_, shard) => (await read(`/v1/changes/${bucket}?after=now&limit=0&shard=${shard}`)).next;
     const positions = await Promise.all(Array.from({ length: shards }, now));
-    for (let path = `/v1/kv/${bucket}?values=true&quorum=strict&r=${Math.floor(n / 2) + 1}`; path && isRunning(); ) {
+    for (let path = `/v1/kv/${bucket}?values=true&quorum=strict`; path && isRunning(); ) {
       const page = await read(path);
       page.keys.forEach(apply);
       path = page.next;

@@ -26,7 +26,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
 public final class Main {
     private static final String VERSION = "gramme 0.5.0-SNAPSHOT";
 
-    /** The commands that have failed if their output is lost. The status of the others tells what became of a change. */
+    /**
+     * The commands that have failed if their output is lost. The status of the others tells what became of a change.
+     */
     private static final Pattern WITH_DATA = Pattern.compile(
             "(get|ls|export|watch|explain|status|completion|version|bucket get|key list|tls show|cluster (plan|status))\\b");
 

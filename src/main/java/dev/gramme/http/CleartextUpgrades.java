@@ -61,8 +61,8 @@ public class CleartextUpgrades implements HttpServerOptionsCustomizer {
     }
 
     /**
-     * Vert.x builds a connection's pipeline when the first bytes have told it the protocol. They are passed on singly, so
-     * that the pipeline can be extended before a whole request has run through it.
+     * Vert.x builds a connection's pipeline when the first bytes have told it the protocol. They are passed on singly,
+     * so that the pipeline can be extended before a whole request has run through it.
      */
     private static final class FirstBytes extends ChannelInboundHandlerAdapter {
         @Override

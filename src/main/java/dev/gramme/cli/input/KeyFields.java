@@ -140,8 +140,8 @@ public record KeyFields(String key, @Nullable String sort) {
     }
 
     /**
-     * Reads the rest of a {@code $binary} in either version of Extended JSON. A UUID gets its usual text. Other bytes stay
-     * in Base64, also those of the legacy UUID, whose byte order depends on the driver that wrote it.
+     * Reads the rest of a {@code $binary} in either version of Extended JSON. A UUID gets its usual text. Other bytes
+     * stay in Base64, also those of the legacy UUID, whose byte order depends on the driver that wrote it.
      */
     private static @Nullable String binary(JsonParser parser) throws IOException {
         Map<String, String> parts = new HashMap<>();

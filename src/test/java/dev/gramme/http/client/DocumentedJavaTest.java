@@ -45,6 +45,7 @@ class DocumentedJavaTest {
             import jakarta.inject.Inject;
             import java.time.*;
             import java.util.*;
+        import java.util.concurrent.*;
             import java.util.stream.*;
 
             public class %s implements java.util.concurrent.Callable<Integer> {

@@ -15,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the examples of docs/other-languages.md while their first node is down. A comment {@code => x} is a line of output. */
+/**
+ * Runs the examples of docs/other-languages.md while their first node is down. A comment {@code => x} is a line of
+ * output.
+ */
 @Tag("slow")
 class DocumentedScriptsTest {
     @ParameterizedTest

@@ -41,7 +41,9 @@ public class Bucket<T> {
         return new Bucket<>(calls, tasks.through(view().expiringAfter(time)));
     }
 
-    /** Returns a view whose writes store this metadata, which must be ASCII. A patch stores it only in a new document. */
+    /**
+     * Returns a view whose writes store this metadata, which must be ASCII. A patch stores it only in a new document.
+     */
     public Bucket<T> withMetadata(Map<String, String> metadata) {
         return new Bucket<>(calls, tasks.through(view().withMetadata(metadata)));
     }
@@ -66,7 +68,10 @@ public class Bucket<T> {
         return calls.block(tasks.getAll(keys));
     }
 
-    /** Replaces the key's value, expiry and metadata. If the new value depends on the old one, use {@link #update} instead. */
+    /**
+     * Replaces the key's value, expiry and metadata. If the new value depends on the old one, use {@link #update}
+     * instead.
+     */
     public void put(String key, T value) {
         calls.block(tasks.put(key, value));
     }
@@ -92,13 +97,14 @@ public class Bucket<T> {
     }
 
     /**
-     * Applies a function to the key's value, or to {@code initial} if there is none, and writes and returns the result. Only
-     * what the function changes is changed: fields that {@code T} does not know, the digits of numbers and the metadata stay. So
-     * does the expiry, unless this view has {@link #expiringAfter}.
+     * Applies a function to the key's value, or to {@code initial} if there is none, and writes and returns the result.
+     * Only what the function changes is changed: fields that {@code T} does not know, the digits of numbers and the
+     * metadata stay. So does the expiry, unless this view has {@link #expiringAfter}.
      *
-     * <p><b>This is atomic only in a strong bucket</b>, where the function runs again after a concurrent write. So it must have no
-     * side effects, and must not modify {@code initial}. Elsewhere the bucket's conflict policy decides: in a {@code merge}
-     * bucket, ten concurrent updates that each add 1 may add only 1. Count with {@link #patch} and {@link Change#increment}.
+     * <p><b>This is atomic only in a strong bucket</b>, where the function runs again after a concurrent write. So it
+     * must have no side effects, and must not modify {@code initial}. Elsewhere the bucket's conflict policy decides:
+     * in a {@code merge} bucket, ten concurrent updates that each add 1 may add only 1. Count with {@link #patch} and
+     * {@link Change#increment}.
      */
     public T update(String key, T initial, UnaryOperator<T> function) {
         return calls.block(tasks.update(key, initial, function));
@@ -110,8 +116,8 @@ public class Bucket<T> {
     }
 
     /**
-     * Does a {@link #patch}, and returns the new document. In a strong bucket that is exactly the result of this change, so a
-     * counter gives each number once. In a {@code merge} bucket it may include concurrent changes.
+     * Does a {@link #patch}, and returns the new document. In a strong bucket that is exactly the result of this
+     * change, so a counter gives each number once. In a {@code merge} bucket it may include concurrent changes.
      *
      * @throws OutcomeUnknownException also if the change was applied, but its result is lost or can't be read
      */
@@ -124,7 +130,10 @@ public class Bucket<T> {
         calls.block(tasks.delete(key));
     }
 
-    /** Deletes all keys with a prefix, or all keys if it is empty. The cluster does that in the background, and this waits for its end without a timeout. */
+    /**
+     * Deletes all keys with a prefix, or all keys if it is empty. The cluster does that in the background, and this
+     * waits for its end without a timeout.
+     */
     public void deleteAll(String prefix) {
         calls.block(tasks.deleteAll(prefix));
     }
@@ -139,7 +148,10 @@ public class Bucket<T> {
         return CursorSpliterator.stream(calls, tasks.cursors().list(range).get());
     }
 
-    /** Lists the bucket's values whose first field in an index equals {@code value}, sorted by the second field. A string is sought as it is, and any other operand as the mapper writes that field. */
+    /**
+     * Lists the bucket's values whose first field in an index equals {@code value}, sorted by the second field. A
+     * string is sought as it is, and any other operand as the mapper writes that field.
+     */
     public Stream<Entry<T>> query(String index, Object value, Range range) {
         return CursorSpliterator.stream(
                 calls,

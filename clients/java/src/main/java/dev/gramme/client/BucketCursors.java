@@ -71,13 +71,8 @@ final class BucketCursors<T> {
     }
 
     Cursor<Feed.Event<T>> copyAndFollow() {
-        Task<String> ofMajority = new Task<>(
-                "",
-                view.name(),
-                call -> properties
-                        .read(call, view.name())
-                        .thenApply(bucket -> view.rangePath() + "values=true&quorum=strict&r="
-                                + (bucket.path("n").asInt() / 2 + 1)));
-        return new CopyingFollower<>(after("now"), new Listing<>(requests, ofMajority, Optional::of), view.codec());
+        Task<String> strict =
+                new Task<>("", view.name(), call -> completedFuture(view.rangePath() + "values=true&quorum=strict"));
+        return new CopyingFollower<>(after("now"), new Listing<>(requests, strict, Optional::of), view.codec());
     }
 }

@@ -73,7 +73,9 @@ public final class Change {
         return new Change(new ArrayList<>(elements), "add", field);
     }
 
-    /** Appends elements to a list. A collection counts as one element here: for its contents, use {@link #appendAll}. */
+    /**
+     * Appends elements to a list. A collection counts as one element here: for its contents, use {@link #appendAll}.
+     */
     public static Change append(String field, Object... elements) {
         return appendAll(field, Arrays.asList(elements));
     }
@@ -83,7 +85,10 @@ public final class Change {
         return new Change(new ArrayList<>(elements), "append", field);
     }
 
-    /** Removes elements from a set or list. A collection counts as one element here: for its contents, use {@link #discardAll}. */
+    /**
+     * Removes elements from a set or list. A collection counts as one element here: for its contents, use {@link
+     * #discardAll}.
+     */
     public static Change discard(String field, Object... elements) {
         return discardAll(field, Arrays.asList(elements));
     }

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link Feed.Event} knows beyond its five components. Applications match that released record with patterns, so
- * it can get neither a component nor a field. Its details are therefore kept here, for as long as it is reachable.
+ * The parts of a {@link Feed.Event} beyond its five components. Applications match that released record with patterns,
+ * so it can get neither a component nor a field. Its details are therefore kept here, for as long as it is reachable.
  *
  * @param failures by the names of the components that could not be read
  */

@@ -50,7 +50,10 @@ public class Gramme implements AutoCloseable {
         mapper = builder.mapper != null ? builder.mapper : Codec.defaultMapper();
     }
 
-    /** Returns a client with the default settings. Name several nodes, so that it can fail over. One string may have several URLs, separated by commas. */
+    /**
+     * Returns a client with the default settings. Name several nodes, so that it can fail over. One string may have
+     * several URLs, separated by commas.
+     */
     public static Gramme connect(String... urls) {
         return builder(urls).connect();
     }
@@ -73,7 +76,9 @@ public class Gramme implements AutoCloseable {
         return bucket(name, type.getType());
     }
 
-    /** Returns a bucket for a type from reflection or from another library's type token. It must be that of {@code T}. */
+    /**
+     * Returns a bucket for a type from reflection or from another library's type token. It must be that of {@code T}.
+     */
     public <T> Bucket<T> bucket(String name, Type type) {
         Codec<T> codec = new Codec<>(name, mapper, mapper.constructType(type), null);
         BucketView<T> view = new BucketView<>(codec, 0, Map.of(), null);
@@ -81,9 +86,9 @@ public class Gramme implements AutoCloseable {
     }
 
     /**
-     * Sets properties of a bucket, such as {@code Map.of("consistency", "strong")}, as a service does when it starts. It
-     * adds missing indexes, but leaves existing ones and an enabled change stream as they are, and logs a warning if they
-     * differ. Then it waits up to two seconds for each node that answers to learn of the change.
+     * Sets properties of a bucket, such as {@code Map.of("consistency", "strong")}, as a service does when it starts.
+     * It adds missing indexes, but leaves existing ones and an enabled change stream as they are, and logs a warning if
+     * they differ. Then it waits up to two seconds for each node that answers to learn of the change.
      */
     public void ensure(String bucket, Map<String, ?> properties) {
         calls.block(buckets.ensure(bucket, properties));
@@ -108,8 +113,8 @@ public class Gramme implements AutoCloseable {
     }
 
     /**
-     * Ends all followers, waits up to the timeout for other calls in flight, and closes the connections. Later calls fail
-     * at once with a {@link RequestFailedException}.
+     * Ends all followers, waits up to the timeout for other calls in flight, and closes the connections. Later calls
+     * fail at once with a {@link RequestFailedException}.
      */
     @Override
     public void close() {
@@ -145,7 +150,10 @@ public class Gramme implements AutoCloseable {
             return token(() -> secret);
         }
 
-        /** Authenticates with tokens of an identity provider. Each call asks the supplier on the caller's thread, so it should cache. A publisher asks it for each page, on the {@linkplain #executor executor}. */
+        /**
+         * Authenticates with tokens of an identity provider. Each call asks the supplier on the caller's thread, so it
+         * should cache. A publisher asks it for each page, on the {@linkplain #executor executor}.
+         */
         public Builder token(Supplier<String> token) {
             authorization = () -> {
                 String text = token.get().strip();
@@ -215,13 +223,18 @@ public class Gramme implements AutoCloseable {
             return this;
         }
 
-        /** Sets the mapper for values. The default one has the modules on the class path, writes dates in ISO 8601, and skips unknown fields. */
+        /**
+         * Sets the mapper for values. The default one has the modules on the class path, writes dates in ISO 8601, and
+         * skips unknown fields.
+         */
         public Builder mapper(ObjectMapper values) {
             mapper = values;
             return this;
         }
 
-        /** Sets where asynchronous calls run your functions and complete. By default the client has a pool of its own. */
+        /**
+         * Sets where asynchronous calls run your functions and complete. By default the client has a pool of its own.
+         */
         public Builder executor(Executor callbacks) {
             executor = callbacks;
             return this;

@@ -13,9 +13,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries a function's changes over to the stored JSON, by a three-way merge. Its inputs are the <i>stored</i> text, and
- * what the application's class writes <i>before</i> and <i>after</i> the function. Where the last two agree, the stored
- * text stays, with all that the class drops, rounds or reformats.
+ * Carries a function's changes over to the stored JSON, by a three-way merge. Its inputs are the <i>stored</i> text,
+ * and what the application's class writes <i>before</i> and <i>after</i> the function. Where the last two agree, the
+ * stored text stays, with all that the class drops, rounds or reformats.
  */
 final class Rewrite {
     private final Mapping mapping;

@@ -9,7 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Operations on up to 100 different keys of strong buckets, of which all happen or none. Only {@link #commit} blocks. Not thread-safe.
+ * Operations on up to 100 different keys of strong buckets, of which all happen or none. Only {@link #commit} blocks.
+ * Not thread-safe.
  *
  * <pre>{@code
  * gramme.transaction()
@@ -87,7 +88,10 @@ public class Transaction {
         return add(bucket.view().put(key, value).with("ifNoneMatch", "*"));
     }
 
-    /** Requires that a key is still as an earlier transaction has read it, and writes it. Like {@link Bucket#update}, this changes only what differs from the value that was read. */
+    /**
+     * Requires that a key is still as an earlier transaction has read it, and writes it. Like {@link Bucket#update},
+     * this changes only what differs from the value that was read.
+     */
     public <T> Transaction replace(Read<T> read, T value) {
         return add(read.ifUnchanged(read.replacement(value)));
     }
