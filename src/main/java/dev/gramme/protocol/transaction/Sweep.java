@@ -6,12 +6,12 @@ import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Sites;
 import dev.gramme.model.version.Content;
-import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.FieldCodec;
+import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
@@ -51,8 +51,22 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
     private static final int LOOK_MILLIS = 100;
     private static final VersionSet NOTE = Register.alone(new Version(Register.NEVER_WRITTEN, 0, Content.delete()));
 
-    /** @param dot of the lock, or of the record's version */
-    private record Watched(Dot dot, long dueNanos) {}
+    /** A state is read again no faster than this. In between, the sweep reports the lock that it has last seen. */
+    private static final int REREAD_BYTES_PER_MILLI = 32;
+
+    private static final class Watched {
+        /** Null until the state of a key that was found in the outbox has been read. */
+        @Nullable
+        KeyLock lock;
+
+        long dueNanos;
+        long rereadNanos;
+
+        void seen(Key key, VersionSet state, EventContext event) {
+            lock = unfinished(key, state);
+            rereadNanos = event.nanosIn(StateCodec.sizeHint(state) / REREAD_BYTES_PER_MILLI);
+        }
+    }
 
     private final BiFunction<Integer, Key, VersionSet> states;
     private final ScanSchedule scans = new ScanSchedule();
@@ -103,11 +117,12 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
             return watched.remove(key) == null ? null : new Mutation.DropPendingUpdate(set.partition(), noteOf(key));
         }
         Watched before = watched.get(key);
-        if (before == null || !before.dot.equals(lock.dot())) {
+        if (before == null || !lock.equals(before.lock)) {
             TransactionRecord.State state = key.bucket().equals(Catalogue.TRANSACTIONS)
                     ? TransactionRecord.stateOf(Decision.versionOf(set.state()).content())
                     : null;
-            watch(key, lock.dot(), state == TransactionRecord.State.OPEN ? QUEUE_MILLIS : 0, event);
+            watch(key, state == TransactionRecord.State.OPEN ? QUEUE_MILLIS : 0, event)
+                    .seen(key, set.state(), event);
             if (state == TransactionRecord.State.DECIDED) {
                 event.out().count(MetricEvent.TRANSACTION_COMMIT_STORED);
             }
@@ -115,17 +130,16 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
         return before == null ? new Mutation.SetPendingUpdate(set.partition(), noteOf(key), NOTE) : null;
     }
 
-    private void watch(Key key, Dot dot, int extraMillis, EventContext event) {
+    private Watched watch(Key key, int extraMillis, EventContext event) {
+        Watched added = new Watched();
+        added.dueNanos =
+                event.nanosIn(extraMillis + patienceMillis(event.cluster().sites()));
         if (watched.size() < MAX_WATCHED || watched.containsKey(key)) {
-            watched.put(
-                    key,
-                    new Watched(
-                            dot,
-                            event.nanosIn(
-                                    extraMillis + patienceMillis(event.cluster().sites()))));
+            watched.put(key, added);
         } else {
             scans.request();
         }
+        return added;
     }
 
     /** Must come before the event writes any state. */
@@ -138,20 +152,22 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
             if (event.nanos() < entry.getValue().dueNanos) {
                 return false;
             }
-            entry.setValue(new Watched(entry.getValue().dot, event.nanosIn(AGAIN_MILLIS)));
-            return !isStillThere(entry.getKey(), event, overdue);
+            entry.getValue().dueNanos = event.nanosIn(AGAIN_MILLIS);
+            return !isStillThere(entry.getKey(), entry.getValue(), event, overdue);
         });
     }
 
     /** The key may have gone with its partition, or may have been finished while it was not watched. */
-    private boolean isStillThere(Key key, EventContext event, BiConsumer<Key, KeyLock> overdue) {
+    private boolean isStillThere(Key key, Watched known, EventContext event, BiConsumer<Key, KeyLock> overdue) {
         int partition = event.cluster().partitionOf(key);
-        KeyLock lock;
-        try {
-            lock = unfinished(key, states.apply(partition, key));
-        } catch (UnreadableException triedAgainLater) {
-            return true;
+        if (known.lock == null || event.nanos() >= known.rereadNanos) {
+            try {
+                known.seen(key, states.apply(partition, key), event);
+            } catch (UnreadableException triedAgainLater) {
+                return true;
+            }
         }
+        KeyLock lock = known.lock;
         if (lock == null) {
             event.out().persist(List.of(new Mutation.DropPendingUpdate(partition, noteOf(key))));
         } else {
@@ -184,7 +200,7 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
     public void found(int partition, Key note, EventContext event) {
         Key key = FieldCodec.readKey(new ByteReader(note.name()));
         if (!watched.containsKey(key)) {
-            watch(key, Register.NEVER_WRITTEN, 0, event);
+            watch(key, 0, event);
         }
     }
 }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Now;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
@@ -16,6 +18,7 @@ import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.core.PartialEffects;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class SweepTest {
@@ -41,6 +44,31 @@ class SweepTest {
 
         sweep.tick(at(5_000), (key, lock) -> overdue.add(key));
         assertThat(overdue).containsExactly(RECORD);
+    }
+
+    @Test
+    void the_lock_of_a_large_value_is_reported_each_second_but_read_seldom() {
+        Key key = Key.of("files", "large");
+        Dot dot = new Dot(7, 1);
+        VersionSet locked = Register.proposed(
+                Ballot.NONE,
+                new Version(dot, 1, Content.value(Bytes.of(new byte[1 << 20]), "")),
+                Bytes.EMPTY,
+                new KeyLock(RECORD.name(), dot, dot),
+                Bytes.EMPTY);
+        AtomicInteger reads = new AtomicInteger();
+        Sweep sweep = new Sweep((partition, read) -> {
+            reads.incrementAndGet();
+            return locked;
+        });
+        sweep.entriesFor(new Mutation.SetState(0, key, locked), () -> VersionSet.EMPTY, 1, at(0));
+
+        List<Key> overdue = new ArrayList<>();
+        for (int second = 2; second < 42; second++) {
+            sweep.tick(at(second * 1_000L), (found, lock) -> overdue.add(found));
+        }
+        assertThat(overdue).hasSize(40);
+        assertThat(reads).hasValue(1);
     }
 
     private static EventContext at(long millis) {
