@@ -1,5 +1,6 @@
 package dev.gramme.it;
 
+import dev.gramme.storage.Fixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.it.harness.SmallDisk;
@@ -29,7 +30,7 @@ class FullDiskIT {
     private static final int SMALL_MEBIBYTES = 96;
 
     private static final int LARGE_MEBIBYTES = 256;
-    private static final String VALUE = "x".repeat(512 << 10);
+    private static final String VALUE = Fixture.noise(1, 512 << 10);
     private static final int MAX_WRITES = 400;
     private static final int ENOUGH_REFUSALS = 20;
 

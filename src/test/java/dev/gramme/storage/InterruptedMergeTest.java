@@ -1,5 +1,6 @@
 package dev.gramme.storage;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Faults between the pieces of flushes, merges and copies lose nothing, and bring nothing back. */
+@Tag("slow")
 class InterruptedMergeTest {
     private static final int KEYS = 240;
 

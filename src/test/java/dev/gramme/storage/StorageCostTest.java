@@ -1,5 +1,6 @@
 package dev.gramme.storage;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.request.KeyRange;
@@ -43,6 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Counts the reads and the bytes that flushes, merges and searches take. */
+@Tag("slow")
 class StorageCostTest {
     private static final int MEGABYTE = 1 << 20;
 

@@ -1,5 +1,6 @@
 package dev.gramme.storage;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Compares the storage with a plain map through writes, purges, flushes, merges, copies and power failures. More seeds:
  * {@code -Dgramme.test.storageSeeds=200}.
  */
+@Tag("slow")
 class StorageModelTest {
     private static final int KEYS = 400;
 
