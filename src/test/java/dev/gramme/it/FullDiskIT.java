@@ -1,11 +1,11 @@
 package dev.gramme.it;
 
-import dev.gramme.storage.Fixture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.it.harness.SmallDisk;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
+import dev.gramme.storage.Fixture;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
