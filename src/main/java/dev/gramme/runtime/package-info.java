@@ -19,7 +19,8 @@
  * answers, and twice a second on an idle node. Each loop has a limited queue. When the queue is full, the loop refuses
  * clients' requests (503) and drops messages from other nodes, which the protocol tolerates. It never drops what the
  * node itself relies on, such as a new view or the notification that a write is durable. If a task throws an exception,
- * the loop ends and the node stops, because the loop's state may be inconsistent.
+ * the loop ends and the node stops, because the loop's state may be inconsistent. States that are not in memory are
+ * read by {@link dev.gramme.runtime.loops.DiskReaders}, while the loop goes on with other keys.
  *
  * <p>Slow work has its own threads, so that the control loop never stalls for long. {@link TopologyWriter} writes the
  * ring to the disk, and the control plane announces a ring only after that. {@link SeedResolver} looks up host names.

@@ -23,6 +23,12 @@ final class DifferenceSearch {
     /** Keys in one answer about leaves, and so about the most differences that are in memory. */
     static final int KEYS_PER_MESSAGE = 1_024;
 
+    /** If this node lacks most keys of an answer, and at least so many, it fetches the next leaves whole. */
+    private static final int MIN_MISSING_KEYS = 64;
+
+    /** So many leaves are fetched whole on the evidence of one answer. */
+    private static final int LEAVES_PER_COPY = 512;
+
     private final int partition;
     private final @Nullable String bucket;
     private final boolean fetchesLeaves;
@@ -36,6 +42,9 @@ final class DifferenceSearch {
     private @Nullable Key after;
 
     private long compared;
+
+    /** The last of the {@link #leaves} that was fetched whole; -1 if none was. */
+    private int lastCopied = -1;
 
     /**
      * @param bucket the only bucket whose differences count; null for all
@@ -130,6 +139,34 @@ final class DifferenceSearch {
 
     /** Like {@link #compareTrees}, with the result of {@link #ownLeaves}. */
     boolean compareLeaves(TreeReply.LeafDigests reply, List<Message.Leaf> own) {
+        long comparedBefore = compared;
+        boolean isUseful = compareEach(reply, own);
+        long missing = toFetch.values().stream()
+                .filter(differing -> differing.ours() == 0)
+                .count();
+        if (fetchesLeaves && bucket == null && missing >= MIN_MISSING_KEYS && 2 * missing > compared - comparedBefore) {
+            copyNextLeaves();
+        }
+        return isUseful;
+    }
+
+    /**
+     * During a long rebuild, clients write a few keys into every leaf, so none is empty. A scan still costs the peer far
+     * less than a read for each key. The leaves are compared afterwards, to find what the peer lacks.
+     */
+    private void copyNextLeaves() {
+        List<Integer> next = leaves.stream()
+                .skip(after == null ? 0 : 1)
+                .limit(LEAVES_PER_COPY)
+                .filter(leaf -> leaf > lastCopied)
+                .toList();
+        for (int leaf : next) {
+            missingLeaves.add(leaf);
+            lastCopied = leaf;
+        }
+    }
+
+    private boolean compareEach(TreeReply.LeafDigests reply, List<Message.Leaf> own) {
         boolean isUseful = false;
         for (int i = 0; i < own.size(); i++) {
             Message.Leaf theirs = reply.leaves().get(i);

@@ -139,10 +139,14 @@ public final class ExchangeInitiator {
     }
 
     private boolean isBuilt(PartitionPeer partitionPeer, EventContext event) {
+        if (!merkleTrees.isReady(partitionPeer.partition())) {
+            // The tree of a partition without a file is ready at once.
+            treeBuildQueue.add(partitionPeer.partition());
+            treeBuildQueue.tick(event);
+        }
         if (merkleTrees.isReady(partitionPeer.partition())) {
             return true;
         }
-        treeBuildQueue.add(partitionPeer.partition());
         partitionRebuild.busy(partitionPeer, event.cluster().view().topology(), event.nanos());
         return false;
     }

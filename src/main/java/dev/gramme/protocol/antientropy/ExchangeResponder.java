@@ -32,7 +32,7 @@ public final class ExchangeResponder {
     static final int MAX_PAGE_BYTES = 1 << 20;
 
     /** The same in an answer about whole leaves, in which each key counts as 1 KiB or more. */
-    static final int MAX_LEAF_PAGE_BYTES = 256 << 10;
+    static final int MAX_LEAF_PAGE_BYTES = 512 << 10;
 
     private final NodeId self;
     private final MerkleTrees merkleTrees;

@@ -44,6 +44,12 @@ final class MissingLeaves {
         return others;
     }
 
+    /** Adds a leaf of which this node probably holds little. It must follow all others. */
+    void add(int leaf) {
+        boolean isAdjacent = !ranges.isEmpty() && ranges.getLast().last() == leaf - 1;
+        ranges.add(new Message.LeafRange(isAdjacent ? ranges.removeLast().first() : leaf, leaf));
+    }
+
     private static BitSet heldLeaves(int partition, MerkleTrees merkleTrees) {
         BitSet held = new BitSet(MerkleTree.LEAVES);
         long[] hashes = merkleTrees.leaves(partition);

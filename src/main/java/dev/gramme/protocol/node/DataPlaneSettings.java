@@ -35,7 +35,7 @@ public record DataPlaneSettings(
         HintLimits hints,
         PurgeLimits purges) {
     public static final int DEFAULT_PULLS_AT_ONCE = 4;
-    public static final int DEFAULT_PULL_PAGE_BYTES = 256 << 10;
+    public static final int DEFAULT_PULL_PAGE_BYTES = 512 << 10;
 
     /** @throws IllegalArgumentException if a limit of transfers makes no sense */
     public DataPlaneSettings {

@@ -357,4 +357,21 @@ class ExchangeTest {
         assertTrue(owners.areEqual());
         assertTrue(a.exchangeGate.took > 0);
     }
+
+    @Test
+    void leaves_of_which_a_node_holds_little_are_fetched_whole() {
+        TwoOwners owners = new TwoOwners(ExchangeLimits.DEFAULT, 1);
+        int keys = 40_000;
+        for (int i = 0; i < keys; i++) {
+            (i % 4 == 0 ? owners.a : owners.b).put("key" + i, 1, i + 1, "value");
+        }
+
+        owners.compare();
+
+        assertTrue(owners.areEqual());
+        int fetchedByName = owners.sent(RepairRequest.RepairStates.class).stream()
+                .mapToInt(request -> request.keys().size())
+                .sum();
+        assertTrue(fetchedByName < keys / 8, fetchedByName + " keys");
+    }
 }

@@ -14,11 +14,9 @@ import java.util.Set;
  * Admits a node's background work in slices, as fast as clients' latency allows: the admission controller of the Dynamo
  * paper, section 6.5. Not thread-safe.
  *
- * <p><b>Rate.</b> Without clients the rate is the highest. Under load it follows their latency as TCP follows a
- * congested network: four times a second it is halved if more than one answer in a hundred was slow, and otherwise
- * rises while work is waiting, in larger steps the longer no answer was slow (as in CUBIC, RFC 9438). Short work, such
- * as a join, thus stays gentle, and long work, such as a rebuild, finds a high rate in time. The rate never falls to
- * zero, because postponed work piles up.
+ * <p><b>Rate.</b> Without clients the rate is the highest. Under load it follows their latency: four times a second
+ * the {@link AdaptiveRate} falls if more than one answer in a hundred was slow, and otherwise rises while work is
+ * waiting. The rate never falls to zero, because postponed work piles up.
  *
  * <p><b>Slow.</b> {@link SlowSamples} learns in quiet times what is usual. A node that has had no quiet time yet, such
  * as one that joins a busy cluster, learns it while the rate is at its minimum.
@@ -27,15 +25,20 @@ import java.util.Set;
  * fixed fraction of the rate, because a loop or a disk does nothing else while it handles one.
  */
 public final class BackgroundController implements BackgroundAdmission {
-    static final double MIN_BYTES_PER_SECOND = 512 << 10;
-    static final double MAX_BYTES_PER_SECOND = 128 << 20;
+    static final double IDLE_BYTES_PER_SECOND = 1 << 30;
     static final int SLICES_A_SECOND = 40;
 
     private static final long SECOND_NANOS = 1_000_000_000L;
     private static final long WINDOW_NANOS = SECOND_NANOS / 4;
-    private static final double FIRST_RAISE = 16 << 10;
-    /** After so many raises in a row a step is twice the first one, after twice as many three times, and so on. */
-    private static final double RAISES_TO_DOUBLE = 40;
+
+    /** The largest slice while there are clients, who wait while their loop handles it. */
+    private static final int MAX_SLICE_BYTES = 256 << 10;
+
+    /** The rate rises only after so many answers, or after a second. */
+    private static final int ANSWERS_PER_RAISE = 10;
+
+    /** Latency is as usual unless more than one of so many answers is above the usual 99th percentile. */
+    private static final int ANSWERS_PER_UNUSUAL = 20;
 
     /** Less background work than this in a window counts as none. */
     private static final long QUIET_BYTES = 4 << 10;
@@ -45,7 +48,10 @@ public final class BackgroundController implements BackgroundAdmission {
     private static final long CLIENTS_GONE_NANOS = 2 * SECOND_NANOS;
 
     /** Unused time that work may make up for, because it asks once a tick. */
-    private static final long MAX_CREDIT_NANOS = SECOND_NANOS / 100;
+    private static final long MAX_CREDIT_NANOS = SECOND_NANOS / 40;
+
+    /** With this much unused time there is enough for all, so nobody waits for another one's next tick. */
+    private static final long AMPLE_CREDIT_NANOS = MAX_CREDIT_NANOS / 2;
     /** The longest time that a loop or thread waits after a slice, however large that was. */
     private static final long MAX_DEBT_NANOS = 2 * SECOND_NANOS;
 
@@ -57,8 +63,7 @@ public final class BackgroundController implements BackgroundAdmission {
     private final List<LoopBudget> budgets = new ArrayList<>();
 
     private boolean isStarted;
-    /** The rate while there are clients. */
-    private double bytesPerSecond = MIN_BYTES_PER_SECOND;
+    private final AdaptiveRate rate = new AdaptiveRate();
 
     private long nextSliceNanos;
     private long lastClientNanos;
@@ -67,7 +72,9 @@ public final class BackgroundController implements BackgroundAdmission {
     private long windowNanos;
     private long windowBytes;
     private boolean isWorkHeldBack;
-    private int raisesInARow;
+    private long judgedNanos;
+    private int answers;
+    private int unusualAnswers;
     private int quietWindows = QUIET_WINDOWS;
 
     private long lowered;
@@ -84,6 +91,7 @@ public final class BackgroundController implements BackgroundAdmission {
         if (!isStarted) {
             isStarted = true;
             nextSliceNanos = nowNanos;
+            judgedNanos = nowNanos;
             windowNanos = nowNanos;
             lastClientNanos = nowNanos - CLIENTS_GONE_NANOS;
         }
@@ -94,7 +102,7 @@ public final class BackgroundController implements BackgroundAdmission {
         start(nowNanos);
         SlowSamples signal = signal(what);
         boolean isQuiet = quietWindows == QUIET_WINDOWS && windowBytes < QUIET_BYTES;
-        if (isQuiet || (!signal.isKnown() && bytesPerSecond == MIN_BYTES_PER_SECOND)) {
+        if (isQuiet || (!signal.isKnown() && rate.bytesPerSecond() == AdaptiveRate.MIN_BYTES_PER_SECOND)) {
             signal.learn(value);
         }
         if (!isQuiet) {
@@ -102,6 +110,8 @@ public final class BackgroundController implements BackgroundAdmission {
         }
         if (what.isFromClients) {
             lastClientNanos = nowNanos;
+            answers++;
+            unusualAnswers += signal.isUnusual(value) ? 1 : 0;
         }
         if (nowNanos - windowNanos >= WINDOW_NANOS) {
             windowNanos = nowNanos;
@@ -114,24 +124,37 @@ public final class BackgroundController implements BackgroundAdmission {
         for (Map.Entry<LatencySignal, SlowSamples> signal : signals.entrySet()) {
             isSlow |= signal.getValue().takeIsSlow() && signal.getKey().isFromClients;
         }
-        if (isSlow) {
-            lowered++;
-            raisesInARow = 0;
-            bytesPerSecond = Math.max(MIN_BYTES_PER_SECOND, bytesPerSecond / 2);
-        } else if (isWorkHeldBack && windowNanos - lastClientNanos < CLIENTS_GONE_NANOS) {
-            raised++;
-            double raise = FIRST_RAISE * (1 + raisesInARow++ / RAISES_TO_DOUBLE);
-            bytesPerSecond = Math.min(MAX_BYTES_PER_SECOND, bytesPerSecond + raise);
+        if (isSlow || answers >= ANSWERS_PER_RAISE || windowNanos - judgedNanos >= SECOND_NANOS) {
+            adjustRate(isSlow);
         }
         quietWindows = windowBytes < QUIET_BYTES ? Math.min(quietWindows + 1, QUIET_WINDOWS) : 0;
         windowBytes = 0;
+        if (quietWindows == QUIET_WINDOWS || !hasClients(windowNanos)) {
+            rate.startAgain();
+        }
+    }
+
+    private void adjustRate(boolean isSlow) {
+        if (isSlow) {
+            lowered++;
+            rate.lower();
+        } else if (isWorkHeldBack && answers > 0) {
+            raised++;
+            rate.raise(unusualAnswers <= answers / ANSWERS_PER_UNUSUAL);
+        }
+        judgedNanos = windowNanos;
+        answers = 0;
+        unusualAnswers = 0;
         isWorkHeldBack = false;
+    }
+
+    private boolean hasClients(long nowNanos) {
+        return isStarted && nowNanos - lastClientNanos < CLIENTS_GONE_NANOS;
     }
 
     /** The present rate. */
     double bytesPerSecond(long nowNanos) {
-        boolean isWithoutClients = !isStarted || nowNanos - lastClientNanos >= CLIENTS_GONE_NANOS;
-        return isWithoutClients ? MAX_BYTES_PER_SECOND : bytesPerSecond;
+        return hasClients(nowNanos) ? rate.bytesPerSecond() : IDLE_BYTES_PER_SECOND;
     }
 
     SlowSamples signal(LatencySignal what) {
@@ -175,9 +198,7 @@ public final class BackgroundController implements BackgroundAdmission {
             start(nowNanos);
             boolean isFree = nowNanos - nextSliceNanos >= 0;
             boolean isInDebt = debtNanos(nowNanos) > 0;
-            boolean isOpen = isFree
-                    && !isInDebt
-                    && budgets.stream().noneMatch(other -> other.isWaiting(nowNanos) && other.turn < turn);
+            boolean isOpen = isFree && !isInDebt && hasTurn(nowNanos);
             isWorkHeldBack |= !isFree || isInDebt;
             if (isOpen) {
                 turn = ++turns;
@@ -189,13 +210,19 @@ public final class BackgroundController implements BackgroundAdmission {
             return isOpen;
         }
 
+        private boolean hasTurn(long nowNanos) {
+            return nowNanos - nextSliceNanos >= AMPLE_CREDIT_NANOS
+                    || budgets.stream().noneMatch(other -> other.isWaiting(nowNanos) && other.turn < turn);
+        }
+
         boolean isWaiting(long nowNanos) {
             return isHeldBack && nowNanos - askedNanos < WAITING_NANOS;
         }
 
         @Override
         public int sliceBytes(int mostBytes) {
-            return isAdaptive ? Math.min(mostBytes, (int) (bytesPerSecond(askedNanos) / SLICES_A_SECOND)) : mostBytes;
+            int withClients = Math.min(MAX_SLICE_BYTES, (int) (rate.bytesPerSecond() / SLICES_A_SECOND));
+            return isAdaptive && hasClients(askedNanos) ? Math.min(mostBytes, withClients) : mostBytes;
         }
 
         @Override
@@ -229,7 +256,7 @@ public final class BackgroundController implements BackgroundAdmission {
                 budget -> work.merge(budget.work, budget.statistics(nowNanos), BackgroundStatistics.Work::plus));
         Map<LatencySignal, BackgroundStatistics.SignalStatistics> foreground = new EnumMap<>(LatencySignal.class);
         signals.forEach((what, signal) -> foreground.put(what, signal.statistics()));
-        double rate = isAdaptive ? bytesPerSecond(nowNanos) : Double.POSITIVE_INFINITY;
-        return new BackgroundStatistics(rate, lowered, raised, work, foreground);
+        double present = isAdaptive ? bytesPerSecond(nowNanos) : Double.POSITIVE_INFINITY;
+        return new BackgroundStatistics(present, lowered, raised, work, foreground);
     }
 }

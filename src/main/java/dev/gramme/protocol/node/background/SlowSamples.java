@@ -62,6 +62,11 @@ final class SlowSamples {
         return isSlow;
     }
 
+    /** Whether the sample is more than halfway to being slow. */
+    boolean isUnusual(long sample) {
+        return sample > limit() / SLOW_FACTOR;
+    }
+
     boolean isKnown() {
         return learnt == MIN_SAMPLES;
     }

@@ -7,7 +7,7 @@
  * <ol>
  *   <li>{@code ForegroundLatency} measures the latency that clients see at each data plane ({@code LatencySignal}).
  *   <li>{@code SlowSamples} learns a baseline for each signal, and counts the slow samples.
- *   <li>Four times a second the controller halves the rate if too many samples were slow, or else raises it by a step.
+ *   <li>Four times a second the controller halves the rate if too many samples were slow, or else raises it.
  *   <li>Each loop and thread with work gets a slice in turn.
  * </ol>
  *

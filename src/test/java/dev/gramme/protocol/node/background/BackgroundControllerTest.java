@@ -24,9 +24,9 @@ class BackgroundControllerTest {
     @Test
     void without_clients_work_goes_at_the_highest_rate() {
         machine.clients(200, 0.3).pass(20, transfer);
-        assertTrue(rate() < BackgroundController.MAX_BYTES_PER_SECOND / 2, "it is " + rate());
+        assertTrue(rate() < BackgroundController.IDLE_BYTES_PER_SECOND / 2, "it is " + rate());
         machine.clients(0, 0).pass(3, transfer);
-        assertEquals(BackgroundController.MAX_BYTES_PER_SECOND, rate());
+        assertEquals(BackgroundController.IDLE_BYTES_PER_SECOND, rate());
     }
 
     @ParameterizedTest
@@ -71,20 +71,35 @@ class BackgroundControllerTest {
         machine.clients(200, 0.99).pass(20, transfer);
         long bytes = machine.pass(20, transfer);
         double perSecond = bytes / 20.0;
-        assertEquals(BackgroundController.MIN_BYTES_PER_SECOND, perSecond, 0.2 * perSecond);
+        assertEquals(AdaptiveRate.MIN_BYTES_PER_SECOND, perSecond, 0.2 * perSecond);
     }
 
     @Test
-    void the_rate_rises_faster_the_longer_no_answer_was_slow() {
-        machine.clients(200, 0).room(1L << 40).pass(60);
-        double[] gained = new double[3];
-        for (int i = 0; i < gained.length; i++) {
-            double before = rate();
-            machine.pass(20, transfer);
-            gained[i] = rate() - before;
-        }
-        assertTrue(gained[1] > 1.5 * gained[0], "at first " + gained[0] + ", then " + gained[1]);
-        assertEquals(gained[1] - gained[0], gained[2] - gained[1], 0.2 * gained[1]);
+    void a_light_load_that_does_not_notice_the_work_hardly_delays_it() {
+        machine.clients(100, 0).room(1L << 40).pass(60);
+        long bytes = machine.pass(5, transfer);
+        assertTrue(bytes > 500 << 20, bytes + " bytes");
+    }
+
+    @Test
+    void the_rate_recovers_from_a_hiccup_within_seconds() {
+        machine.clients(100, 0).room(1L << 40).pass(60);
+        machine.pass(5, transfer);
+        machine.pass(2, transfer, now -> controller.observe(LatencySignal.GETS, 400 * MILLI, now));
+        assertTrue(rate() < 4 << 20, "it is " + rate());
+        machine.pass(10, transfer);
+        assertTrue(rate() > 100 << 20, "it is " + rate());
+    }
+
+    @Test
+    void work_does_not_wait_for_the_turn_of_others_while_there_is_enough_for_all() {
+        BackgroundBudget first = controller.of(BackgroundWork.EXCHANGES);
+        BackgroundBudget second = controller.of(BackgroundWork.CHECKPOINTS);
+        assertTrue(first.isOpen(0));
+        first.used(SLICE, 0);
+        assertFalse(second.isOpen(0));
+        assertFalse(first.isOpen(MILLI));
+        assertTrue(first.isOpen(20 * MILLI));
     }
 
     @Test
@@ -92,7 +107,7 @@ class BackgroundControllerTest {
         machine.clients(200, 0.3).pass(60);
         machine.clients(0, 0).pass(180, transfer);
         machine.clients(200, 0.3).pass(0.1, transfer);
-        assertTrue(rate() < 4 * BackgroundController.MIN_BYTES_PER_SECOND, "it is " + rate());
+        assertTrue(rate() < 4 * AdaptiveRate.MIN_BYTES_PER_SECOND, "it is " + rate());
     }
 
     @Test
@@ -125,10 +140,10 @@ class BackgroundControllerTest {
         LongConsumer taken = slow.greedy(joiningNode.of(BackgroundWork.RANGES_TAKEN), SLICE);
         slow.pass(5, taken);
         double first = joiningNode.bytesPerSecond(slow.now());
-        assertEquals(BackgroundController.MIN_BYTES_PER_SECOND, first, 0.2 * first);
+        assertEquals(AdaptiveRate.MIN_BYTES_PER_SECOND, first, 0.2 * first);
         slow.pass(120, taken);
         double later = joiningNode.bytesPerSecond(slow.now());
-        assertTrue(later > 3 * BackgroundController.MIN_BYTES_PER_SECOND, "it is " + later);
+        assertTrue(later > 3 * AdaptiveRate.MIN_BYTES_PER_SECOND, "it is " + later);
     }
 
     @Test
@@ -148,7 +163,7 @@ class BackgroundControllerTest {
         slow.pass(60);
         slow.pass(60, slow.greedy(patient.of(BackgroundWork.HINTS), SLICE));
         double rate = patient.bytesPerSecond(slow.now());
-        assertTrue(rate > 3 * BackgroundController.MIN_BYTES_PER_SECOND, "it is " + rate);
+        assertTrue(rate > 3 * AdaptiveRate.MIN_BYTES_PER_SECOND, "it is " + rate);
     }
 
     @Test
@@ -194,7 +209,7 @@ class BackgroundControllerTest {
         BackgroundBudget gone = controller.of(BackgroundWork.SCRUB);
         machine.pass(1, transfer);
         assertFalse(gone.isOpen(machine.now()));
-        assertTrue(machine.pass(1, transfer) > BackgroundController.MIN_BYTES_PER_SECOND / 2);
+        assertTrue(machine.pass(1, transfer) > AdaptiveRate.MIN_BYTES_PER_SECOND / 2);
     }
 
     @Test
@@ -221,7 +236,7 @@ class BackgroundControllerTest {
             };
         }
         machine.pass(20, loops);
-        assertTrue(machine.pass(20, loops) / 20.0 < 1.5 * BackgroundController.MIN_BYTES_PER_SECOND);
+        assertTrue(machine.pass(20, loops) / 20.0 < 1.5 * AdaptiveRate.MIN_BYTES_PER_SECOND);
     }
 
     @Test
@@ -230,7 +245,7 @@ class BackgroundControllerTest {
         BackgroundBudget scrub = controller.of(BackgroundWork.SCRUB);
         assertTrue(scrub.isOpen(machine.now()));
         scrub.used(1L << 30, machine.now());
-        assertTrue(machine.pass(1.9, transfer) > BackgroundController.MIN_BYTES_PER_SECOND);
+        assertTrue(machine.pass(1.9, transfer) > AdaptiveRate.MIN_BYTES_PER_SECOND);
         assertFalse(scrub.isOpen(machine.now()));
         machine.pass(0.2);
         assertTrue(scrub.isOpen(machine.now()));
