@@ -26,6 +26,9 @@ public final class Checkpointer implements Runnable {
     private static final int MAX_AGE_IF_QUIET_MILLIS = 5_000;
 
     private static final int POLL_MILLIS = 250;
+
+    /** The same while much waits in memory. A rebuild can fill the memtables faster than the longer pause ends. */
+    private static final int BUSY_POLL_MILLIS = 20;
     /** How long the thread sleeps while nothing waits for a checkpoint. {@link #wake} ends it. */
     static final int SLEEP_MILLIS = 5_000;
 
@@ -164,7 +167,8 @@ public final class Checkpointer implements Runnable {
         sleeping = null;
         if (!stopping) {
             // Also after a sleep, so that the write which ended it finds the disk free.
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+            int millis = stores.unflushedBytes() > settings.segmentBytes() ? BUSY_POLL_MILLIS : POLL_MILLIS;
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
         }
     }
 

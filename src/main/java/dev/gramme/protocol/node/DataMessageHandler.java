@@ -56,7 +56,7 @@ record DataMessageHandler(
             case ListReply.Dots last
             when last.id() == ListReply.Dots.FAREWELL -> replica.heardFarewell(from, last, context);
             case PurgeReply reply -> purge.replied(from, reply, context);
-            case Message.KeyReply reply -> replied(from, reply, context, out);
+            case Message.KeyReply reply -> replied(from, reply, context);
             case ListRequest request -> {
                 if (ringAccess.admits(from, context.cluster().view())) {
                     replica.list(request, context, (reply, at) -> at.out().send(from, reply));
@@ -96,11 +96,11 @@ record DataMessageHandler(
     }
 
     /** Hands a reply to the part of this plane that has sent the request. */
-    private void replied(NodeId from, Message.KeyReply reply, EventContext context, PlaneEffects out) {
+    private void replied(NodeId from, Message.KeyReply reply, EventContext context) {
         if (reply instanceof Message.Outdated outdated) {
             context.cluster().purgeFences().observe(outdated.partition(), outdated.fence(), outdated.purgedFence());
         }
-        if (out.originOf(reply.id()) == RequestOrigin.BACKGROUND) {
+        if (RequestIds.originOf(reply.id()) == RequestOrigin.BACKGROUND) {
             pendingRequests.replied(from, reply, context);
         } else if (reply instanceof Message.Progress) {
             coordinator.progressed(from, reply.id(), context);
@@ -109,13 +109,13 @@ record DataMessageHandler(
         }
     }
 
-    void undeliverable(NodeId to, Message message, EventContext context, PlaneEffects out) {
+    void undeliverable(NodeId to, Message message, EventContext context) {
         switch (message) {
             case Message.Requests requests ->
-                coordinator.together(() -> requests.all().forEach(each -> undeliverable(to, each.id(), context, out)));
-            case Message.KeyRequest request -> undeliverable(to, request.id(), context, out);
-            case Message.PartitionRequest request -> undeliverable(to, request.id(), context, out);
-            case IndexRequest request -> undeliverable(to, request.id(), context, out);
+                coordinator.together(() -> requests.all().forEach(each -> undeliverable(to, each.id(), context)));
+            case Message.KeyRequest request -> undeliverable(to, request.id(), context);
+            case Message.PartitionRequest request -> undeliverable(to, request.id(), context);
+            case IndexRequest request -> undeliverable(to, request.id(), context);
             case ShardMessage about -> throw misrouted(about);
             case Message.KeyReply reply -> {
                 // The receiver notices by its own deadline.
@@ -127,8 +127,8 @@ record DataMessageHandler(
         }
     }
 
-    private void undeliverable(NodeId to, long id, EventContext context, PlaneEffects out) {
-        if (out.originOf(id) == RequestOrigin.BACKGROUND) {
+    private void undeliverable(NodeId to, long id, EventContext context) {
+        if (RequestIds.originOf(id) == RequestOrigin.BACKGROUND) {
             pendingRequests.undeliverable(to, id, context);
         } else {
             coordinator.undeliverable(to, id, context);

@@ -310,7 +310,7 @@ public final class DataPlane {
                 case Event.BackUp backUp -> backupReader.asked(backUp, context, out);
                 case Event.Restore restore -> restoreOperation.restore(restore, context, out);
                 case Event.Received received -> messages.received(received.from(), received.message(), context, out);
-                case Event.Undeliverable lost -> messages.undeliverable(lost.to(), lost.message(), context, out);
+                case Event.Undeliverable lost -> messages.undeliverable(lost.to(), lost.message(), context);
                 case Event.Persisted persisted -> writeEnded(persisted.token(), ReplicaStatus.OK, context);
                 case Event.PersistFailed failed -> {
                     ReplicaStatus why = failed.full() ? ReplicaStatus.STORAGE_FULL : ReplicaStatus.STORAGE_BROKEN;

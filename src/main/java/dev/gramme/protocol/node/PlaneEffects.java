@@ -87,11 +87,6 @@ public final class PlaneEffects implements Effects {
         return ids.next(origin);
     }
 
-    /** The part of this plane that has sent the request with this id. */
-    RequestOrigin originOf(long id) {
-        return ids.originOf(id);
-    }
-
     @Override
     public void putDone(long request, PutOutcome outcome) {
         effects.add(new Effect.PutDone(request, outcome));

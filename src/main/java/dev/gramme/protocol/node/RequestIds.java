@@ -41,8 +41,8 @@ public final class RequestIds {
         return (int) (id >>> SEQUENCE_BITS) / ORIGINS.length % loops;
     }
 
-    /** The part that has sent the request with this id, if this run has. */
-    RequestOrigin originOf(long id) {
+    /** The part of a plane that has sent the request with this id. */
+    public static RequestOrigin originOf(long id) {
         return ORIGINS[(int) (id >>> SEQUENCE_BITS) % ORIGINS.length];
     }
 }

@@ -26,7 +26,7 @@ class RequestIdsTest {
                     long id = ids.next(origin);
                     assertTrue(id > 0 && seen.add(id));
                     assertEquals(loop, RequestIds.loopOf(id, loops));
-                    assertEquals(origin, ids.originOf(id));
+                    assertEquals(origin, RequestIds.originOf(id));
                 }
             }
         }
@@ -46,7 +46,7 @@ class RequestIdsTest {
     void any_number_that_a_peer_may_send_has_a_loop_and_an_origin() {
         RequestIds ids = ids(1, 0);
         for (long id : new long[] {Long.MIN_VALUE, -1, 0, 1, Long.MAX_VALUE}) {
-            assertNotNull(ids.originOf(id));
+            assertNotNull(RequestIds.originOf(id));
             assertTrue(Set.of(0, 1, 2).contains(RequestIds.loopOf(id, 3)));
         }
     }

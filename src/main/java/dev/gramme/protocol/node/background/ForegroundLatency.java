@@ -1,9 +1,12 @@
 package dev.gramme.protocol.node.background;
 
 import dev.gramme.model.ring.NodeId;
+import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.RequestIds;
+import dev.gramme.protocol.restore.BackupContents;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * how long other nodes wait until a write that they coordinate is durable here, how late ticks come, and how many
  * events wait then.
  *
- * <p>Hints and repairs look like any other replica write. That does no harm, because they wait as long as clients'
- * writes do. Not thread-safe.
+ * <p>Hints, repairs and the node's own requests do not count, or they would throttle a node that has no clients. Not
+ * thread-safe.
  */
 public final class ForegroundLatency {
     /**
@@ -46,13 +49,17 @@ public final class ForegroundLatency {
      * @param tickDueNanos when the next tick was due
      */
     public void eventBegins(Event event, long tickDueNanos, long nowNanos) {
-        if (event instanceof Event.Put put) {
+        if (event instanceof Event.Put put
+                && BackupContents.isOfClient(put.command().key())) {
             requests.put(put.request(), nowNanos);
         } else if (event instanceof Event.Renew renew) {
             requests.put(renew.request(), nowNanos);
-        } else if (event instanceof Event.Get get) {
+        } else if (event instanceof Event.Get get
+                && BackupContents.isOfClient(get.command().key())) {
             requests.put(get.request(), nowNanos);
-        } else if (event instanceof Event.Received(NodeId from, Message.ReplicaPut put)) {
+        } else if (event instanceof Event.Received(NodeId from, Message.ReplicaPut put)
+                && RequestIds.originOf(put.id()) == RequestOrigin.COORDINATOR
+                && BackupContents.isOfClient(put.key())) {
             writes.put(new FromPeer(from, put.id()), nowNanos);
         } else if (event instanceof Event.Tick(int queued)) {
             control.observe(LatencySignal.LATE_TICKS, Math.max(0, nowNanos - tickDueNanos), nowNanos);

@@ -2,15 +2,21 @@ package dev.gramme.protocol.node.background;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.gramme.model.request.GetCommand;
+import dev.gramme.model.request.GetOutcome;
+import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.core.RequestOrigin;
+import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.RequestIds;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -46,5 +52,21 @@ class ForegroundLatencyTest {
         latency.eventEnds(
                 List.of(new Effect.Send(PEER, new Message.ReplicaPutReply(last, ReplicaStatus.OK))), last + 7);
         assertEquals(List.of(7L), measured);
+    }
+
+    @Test
+    void repairs_and_the_nodes_own_requests_are_not_taken_for_clients() {
+        long repair = 1L << 44;
+        assertEquals(RequestOrigin.BACKGROUND, RequestIds.originOf(repair));
+        receive(repair);
+        latency.eventBegins(new Event.Get(1, new GetCommand(BackgroundDeletes.RECORDS, RequestOptions.DEFAULT)), 0, 0);
+
+        latency.eventEnds(
+                List.of(
+                        new Effect.Send(PEER, new Message.ReplicaPutReply(repair, ReplicaStatus.OK)),
+                        new Effect.GetDone(1, GetOutcome.NO_MEMORY)),
+                repair);
+
+        assertEquals(List.of(), measured);
     }
 }
