@@ -141,10 +141,7 @@ final class Measurements implements AutoCloseable {
     /** Loads a node, and measures the chosen parts. */
     void ofOneNode(Set<Part> parts) throws IOException, InterruptedException {
         MeasuredNode node = startNodes("single", 1, 1).getFirst();
-        measure("clients alone", "s", node, start -> {
-            TimeUnit.SECONDS.sleep(QUIET_SECONDS);
-            return secondsSince(start);
-        });
+        clientsAlone("clients alone", node);
         double before = node.metric(WRITTEN);
         load(List.of(node), "load");
         double written = node.metric(WRITTEN) - before;
@@ -179,6 +176,13 @@ final class Measurements implements AutoCloseable {
             deleteHalf(node, settled);
         }
         stop(node);
+    }
+
+    private void clientsAlone(String name, MeasuredNode probed) throws IOException, InterruptedException {
+        measure(name, "s", probed, start -> {
+            TimeUnit.SECONDS.sleep(QUIET_SECONDS);
+            return secondsSince(start);
+        });
     }
 
     /** Returns how many gets of random keys the node answers in a second. */
@@ -246,6 +250,7 @@ final class Measurements implements AutoCloseable {
             rebuild("rebuild of a wiped node of three", last, null);
         }
         if (parts.contains(Part.BUSY_REBUILD)) {
+            clientsAlone("clients of three nodes alone", first);
             rebuild("rebuild beside clients", last, first);
         }
         nodes.forEach(this::stop);

@@ -151,7 +151,7 @@ final class DifferenceSearch {
     }
 
     /**
-     * During a long rebuild, clients write a few keys into every leaf, so none is empty. A scan still costs the peer far
+     * During a long rebuild, clients write a few keys into every leaf, so none is empty. A scan costs the peer far
      * less than a read for each key. The leaves are compared afterwards, to find what the peer lacks.
      */
     private void copyNextLeaves() {

@@ -44,7 +44,6 @@ class RequestIdsTest {
 
     @Test
     void any_number_that_a_peer_may_send_has_a_loop_and_an_origin() {
-        RequestIds ids = ids(1, 0);
         for (long id : new long[] {Long.MIN_VALUE, -1, 0, 1, Long.MAX_VALUE}) {
             assertNotNull(RequestIds.originOf(id));
             assertTrue(Set.of(0, 1, 2).contains(RequestIds.loopOf(id, 3)));
