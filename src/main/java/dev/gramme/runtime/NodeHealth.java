@@ -69,8 +69,8 @@ record NodeHealth(
         if (ring == null || ring.members().size() != 1 || ring.replicas() == 1) {
             return Optional.empty();
         }
-        return Optional.of("reads and writes will fail until more nodes join: this node is the only member of a cluster"
-                + " with N=" + ring.replicas() + ", and by default a request needs a majority of these replicas. Start"
+        return Optional.of("writes will fail until more nodes join: this node is the only member of a cluster"
+                + " with N=" + ring.replicas() + ", and by default a write needs a majority of these replicas. Start"
                 + " more nodes with --seeds. For a single node, use 'gramme server --dev', or --replicas 1 with a new"
                 + " data directory");
     }

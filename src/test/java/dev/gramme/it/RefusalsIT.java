@@ -41,7 +41,7 @@ class RefusalsIT {
     }
 
     @Test
-    void a_lone_node_with_three_replicas_says_at_its_start_why_requests_fail() throws Exception {
+    void a_lone_node_with_three_replicas_says_at_its_start_why_writes_fail() throws Exception {
         List<String> flags = List.of(
                 "--bridge",
                 "127.0.0.1:0",
@@ -52,7 +52,6 @@ class RefusalsIT {
         try (TestNode node = new TestNode("n1", TestCluster.freePorts(1).getFirst(), directory, flags)) {
             node.start().awaitReady();
             assertThat(node.put("/v1/kv/b/k", "v").statusCode()).isEqualTo(503);
-            assertThat(node.get("/v1/kv/b/k").statusCode()).isEqualTo(503);
             node.stop();
             assertThat(node.log()).contains("writes will fail until more nodes join", "N=3", "--dev");
         }
