@@ -1,7 +1,5 @@
 package dev.gramme.quarkus.deployment;
 
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import dev.gramme.client.Bucket;
 import dev.gramme.client.Feed;
 import dev.gramme.client.Stored;
@@ -87,8 +85,7 @@ class GrammeProcessor {
     /** A client that the application builds itself looks for Jackson's modules. */
     @BuildStep
     ServiceProviderBuildItem jacksonModules() {
-        return new ServiceProviderBuildItem(
-                "com.fasterxml.jackson.databind.Module", JavaTimeModule.class.getName(), Jdk8Module.class.getName());
+        return ServiceProviderBuildItem.allProvidersFromClassPath("com.fasterxml.jackson.databind.Module");
     }
 
     @BuildStep
