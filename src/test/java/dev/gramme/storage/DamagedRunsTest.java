@@ -99,6 +99,7 @@ class DamagedRunsTest {
                 isMore = salvage.next((record, entry) -> salvaged.put(RecordKeys.key(record), entry.state()));
             }
             assertTrue(model.entrySet().containsAll(salvaged.entrySet()));
+            assertThat(bytes.bytesRead()).as("bytes that the salvage has read").isLessThan(2 << 20);
             return IntStream.range(0, KEYS)
                             .filter(number -> fails(snapshot, key(number), model))
                             .count()

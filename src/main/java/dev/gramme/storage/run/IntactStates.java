@@ -68,7 +68,7 @@ public final class IntactStates {
         return readable;
     }
 
-    /** The entries of one run. After damage it continues with the next leaf of the Merkle tree. */
+    /** The entries of one run. After damage it continues with the next readable leaf of the Merkle tree. */
     private final class ReadableEntries implements EntryCursor {
         private final Run run;
         private @Nullable EntryCursor entries;
@@ -81,21 +81,56 @@ public final class IntactStates {
 
         @Override
         public @Nullable RunEntry next() {
-            for (; leaf < MerkleTree.LEAVES; leaf++) {
+            while (leaf < MerkleTree.LEAVES) {
                 try {
                     return read();
                 } catch (StoreBrokenException damaged) {
                     hasSkipped = true;
                     entries = null;
+                    leaf = readableAfter(leaf);
                 }
             }
             return null;
         }
 
+        /**
+         * A block may span thousands of leaves, and a bad sector is slow. So this doubles its steps, and then bisects.
+         */
+        private int readableAfter(int damaged) {
+            int low = damaged;
+            int high = damaged + 1;
+            while (high < MerkleTree.LEAVES && !isReadable(high)) {
+                low = high;
+                high = Math.min(MerkleTree.LEAVES, 2 * high - damaged);
+            }
+            while (high - low > 1) {
+                int middle = (low + high) / 2;
+                if (isReadable(middle)) {
+                    high = middle;
+                } else {
+                    low = middle;
+                }
+            }
+            return high;
+        }
+
+        private boolean isReadable(int first) {
+            try {
+                from(first).next();
+                return true;
+            } catch (StoreBrokenException damaged) {
+                return false;
+            }
+        }
+
+        private EntryCursor from(int first) {
+            Key start = Key.positionBefore(MerkleTree.firstTokenHigh(partition, first, partitions));
+            return run.cursor(Section.STATES.key(RecordKeys.of(start)), false);
+        }
+
         private @Nullable RunEntry read() {
             if (entries == null) {
-                Key first = Key.positionBefore(MerkleTree.firstTokenHigh(partition, leaf, partitions));
-                entries = run.cursor(Section.STATES.key(RecordKeys.of(first)), false);
+                entries = from(leaf);
             }
             RunEntry next = entries.next();
             leaf = next == null
