@@ -13,7 +13,7 @@ import org.springframework.context.annotation.Bean;
 
 /** The example of docs/spring-boot.md. It stores a value, reads it, and prints it with Spring's Jackson 3. */
 @SpringBootApplication
-public class Visits {
+public class Application {
     record Visit(@JsonProperty("page_url") String page, Instant at) {}
 
     @Bean
@@ -36,6 +36,6 @@ public class Visits {
     }
 
     public static void main(String[] arguments) {
-        SpringApplication.run(Visits.class, arguments);
+        SpringApplication.run(Application.class, arguments);
     }
 }
