@@ -3,9 +3,8 @@ package dev.gramme.protocol.coordinator;
 import dev.gramme.protocol.core.EventContext;
 
 /**
- * How long the puts of one loop have lately waited for their fastest replica. If even that one is slow, the cluster is
- * overloaded and no fallback would answer sooner. Puts then wait longer, because hints and second coordinators would
- * only add to the load. A single slow replica changes nothing here.
+ * How long the puts of one loop have lately waited for replies. Under overload they wait longer before they replace a
+ * replica, because hints and second coordinators would only add to the load.
  */
 public final class Congestion {
     /** The moving average covers about so many puts. */
@@ -20,7 +19,7 @@ public final class Congestion {
     private long averageNanos;
     private long measuredNanos;
 
-    /** Notes how long a put has waited for its first reply, without the distance between sites. */
+    /** Notes how long a put has waited for a reply, without the distance between sites. */
     public void measured(long waitedNanos, long nowNanos) {
         long before = averageAt(nowNanos);
         averageNanos = before + (Math.max(0, waitedNanos) - before) / AVERAGED;

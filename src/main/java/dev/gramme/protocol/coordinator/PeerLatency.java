@@ -21,6 +21,7 @@ public final class PeerLatency {
     private static final double LEAST_NANOS = 10_000;
 
     private static final class Peer {
+        final Congestion congestion = new Congestion();
         int inFlight;
         double meanNanos;
         double highNanos;
@@ -37,7 +38,12 @@ public final class PeerLatency {
         this.maxInFlight = maxInFlight;
     }
 
-    /** The delay that all peers have in common. */
+    /** The delay of the writes that this peer stores. */
+    public Congestion congestionOf(NodeId node) {
+        return of(node).congestion;
+    }
+
+    /** The delay of each put's fastest replica. If even that one is slow, no fallback would answer sooner. */
     public Congestion congestion() {
         return congestion;
     }

@@ -236,7 +236,7 @@ final class PutOperation extends Operation implements WriteWaiter {
                 continue;
             }
             if (attempt.state == State.WAITING) {
-                attempt.state = State.LATE;
+                attempt.state = isAnswered && sender.extendTimer(attempt, event) ? State.WAITING : State.LATE;
             } else if (context.latency().hasRoom(attempt.node)) {
                 event.out().count(MetricEvent.PUT_ASKED_AGAIN);
                 sender.send(attempt, State.LATE, event);

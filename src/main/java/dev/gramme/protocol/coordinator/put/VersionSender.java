@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends the version of one put to other nodes or keeps it as a hint here, and counts the messages in flight. */
 final class VersionSender {
+    /** A put holds its state while it waits, and after its answer no reservation counts that. */
+    private static final int MAX_LINGERING_BYTES = 4 << 10;
+
     private final PutOperation put;
     private final Key key;
     private final VersionSet state;
@@ -66,6 +69,19 @@ final class VersionSender {
         attempt.dueNanos = event.nanosIn(Math.max(idleMillis, loadedMillis));
     }
 
+    /**
+     * Gives more time to a node that lags behind the quorum but keeps storing writes. It will get to this one too, and
+     * would then have to take the hint as well. Returns false if the node is late even by its own standard.
+     */
+    boolean extendTimer(WriteAttempt attempt, EventContext event) {
+        if (key.isRecord() || StateCodec.sizeHint(state) > MAX_LINGERING_BYTES) {
+            return false;
+        }
+        long millis = context.latency().congestionOf(attempt.node).patienceMillis(event.nanos());
+        attempt.dueNanos = attempt.sentNanos + millis * EventContext.NANOS_PER_MILLI;
+        return attempt.dueNanos > event.nanos();
+    }
+
     /** Returns the token of the write; 0 if nothing was written. */
     long keepHint(NodeId owner, EventContext event) {
         return context.local().keepHint(put.partition, key, owner, state, put.fence, event);
@@ -98,12 +114,20 @@ final class VersionSender {
             context.latency().ended(attempt.node);
             if (result == State.NOT_YET) {
                 attempt.scheduleRetry(event);
-            } else if (result == State.STORED && !isMeasured) {
-                isMeasured = true;
-                long farNanos = event.cluster().sites().extraMillis(attempt.node) * EventContext.NANOS_PER_MILLI;
-                context.latency().congestion().measured(event.nanos() - attempt.sentNanos - farNanos, event.nanos());
+            } else if (result == State.STORED) {
+                measure(attempt, event);
             }
         }
         attempt.state = result;
+    }
+
+    private void measure(WriteAttempt attempt, EventContext event) {
+        long farNanos = event.cluster().sites().extraMillis(attempt.node) * EventContext.NANOS_PER_MILLI;
+        long waitedNanos = event.nanos() - attempt.sentNanos - farNanos;
+        context.latency().congestionOf(attempt.node).measured(waitedNanos, event.nanos());
+        if (!isMeasured) {
+            isMeasured = true;
+            context.latency().congestion().measured(waitedNanos, event.nanos());
+        }
     }
 }

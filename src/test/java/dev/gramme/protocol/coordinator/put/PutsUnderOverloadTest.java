@@ -9,6 +9,8 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.node.MiniCluster;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +43,19 @@ class PutsUnderOverloadTest {
     void replicas_that_are_as_slow_as_all_others_get_no_hints() {
         assertThat(hintsOfPuts(2 * DISK_MILLIS)).isZero();
         assertThat(cluster.puts.values()).hasSize(2 * PUTS).hasOnlyElementsOfType(PutOutcome.Written.class);
+    }
+
+    @Test
+    void a_replica_that_falls_behind_the_quorum_but_keeps_working_gets_no_hints() {
+        cluster.diskMillis = 0;
+        cluster.pass(5_000);
+        for (int lagMillis : List.of(400, 700, 900)) {
+            List<MiniCluster.Flight> delayed = new ArrayList<>();
+            cluster.lost = flight -> flight.from().equals(cluster.ids.getLast()) && delayed.add(flight);
+            assertThat(hintsOfPuts(lagMillis)).isZero();
+            cluster.lost = flight -> false;
+            delayed.forEach(flight -> cluster.deliver(flight.from(), flight.to(), flight.message()));
+        }
     }
 
     @Test
