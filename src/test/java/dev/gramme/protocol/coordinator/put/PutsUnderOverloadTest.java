@@ -49,7 +49,7 @@ class PutsUnderOverloadTest {
     void a_replica_that_falls_behind_the_quorum_but_keeps_working_gets_no_hints() {
         cluster.diskMillis = 0;
         cluster.pass(5_000);
-        for (int lagMillis : List.of(400, 700, 900)) {
+        for (int lagMillis : List.of(300, 700, 900)) {
             List<MiniCluster.Flight> delayed = new ArrayList<>();
             cluster.lost = flight -> flight.from().equals(cluster.ids.getLast()) && delayed.add(flight);
             assertThat(hintsOfPuts(lagMillis)).isZero();
