@@ -41,7 +41,7 @@ final class DevelopmentNode {
     /** @throws IllegalArgumentException if other machines could reach the node, or if it would not be alone */
     static void check(NodeConfig config) {
         for (Setting<HostAndPort> address : List.of(Settings.HTTP, Settings.BRIDGE)) {
-            if (!config.get(address).isLoopback()) {
+            if (!config.isLoopback(address)) {
                 throw new IllegalArgumentException("With --dev the node listens only on loopback, but "
                         + address.flag() + " is " + config.get(address) + ". For a single node that other machines"
                         + " can reach, use --node-id NAME --replicas 1 instead of --dev");

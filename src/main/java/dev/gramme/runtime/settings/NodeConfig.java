@@ -1,5 +1,6 @@
 package dev.gramme.runtime.settings;
 
+import dev.gramme.transport.HostAndPort;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +57,10 @@ public final class NodeConfig {
     @SuppressWarnings("unchecked") // Each value was parsed by its own setting.
     public <T> T get(Setting<T> setting) {
         return (T) values.getOrDefault(setting, setting.defaultValue());
+    }
+
+    public boolean isLoopback(Setting<HostAndPort> address) {
+        return get(address).isLoopback();
     }
 
     public boolean isGiven(Setting<?> setting) {
