@@ -207,7 +207,7 @@ public record Scenario(
      * Returns whether most keys are not in memory, so that events wait for {@link SlowReads}. Half of all seeds have
      * them.
      */
-    boolean hasSlowReads() {
+    public boolean hasSlowReads() {
         return name.startsWith(SLOW_READS);
     }
 

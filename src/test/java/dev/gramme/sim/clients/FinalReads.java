@@ -52,7 +52,7 @@ public final class FinalReads {
             long delayNanos = 0;
             for (Key key : keys) {
                 cluster.timeline().after(delayNanos, () -> read(key, number));
-                delayNanos += PAUSE_NANOS;
+                delayNanos += pauseNanos();
             }
             cluster.timeline().runUntil(cluster.timeline().nowNanos() + delayNanos + 3 * Timeline.SECOND);
         }
@@ -69,6 +69,11 @@ public final class FinalReads {
         return finalStates;
     }
 
+    /** Reads that wait for the disk would otherwise fill short queues, which then rightly refuse the next ones. */
+    private long pauseNanos() {
+        return cluster.scenario().tightLimits() && cluster.scenario().hasSlowReads() ? 25 * PAUSE_NANOS : PAUSE_NANOS;
+    }
+
     /** Reads each document at all nodes. */
     private void readDocuments() {
         RecordedRequests requests = new RecordedRequests(cluster, Read.FINAL_READER);
@@ -76,7 +81,7 @@ public final class FinalReads {
                 new RequestOptions(cluster.rings().settled().owners(0).size(), 0, true, TIMEOUT_MILLIS, null);
         for (Key key : cluster.history().documents().keys()) {
             cluster.serving().forEach(process -> requests.get(process, key, options, ignored -> {}));
-            cluster.timeline().runUntil(cluster.timeline().nowNanos() + PAUSE_NANOS);
+            cluster.timeline().runUntil(cluster.timeline().nowNanos() + pauseNanos());
         }
         cluster.timeline().runUntil(cluster.timeline().nowNanos() + 3 * Timeline.SECOND);
     }
