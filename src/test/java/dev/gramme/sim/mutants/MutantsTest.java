@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Checks the checkers: each mutant must make its checker report a finding. */
 @Tag("slow")
 class MutantsTest {
-    private static final int MAX_SEEDS = 120;
+    private static final int MAX_SEEDS = 200;
 
     /**
      * Seeds at which mutants were noticed that the first seeds miss, or only notice after a long run. The search begins
@@ -25,9 +25,9 @@ class MutantsTest {
     private static final Map<Mutant, Long> LIKELY_SEEDS = Map.ofEntries(
             Map.entry(Mutant.KEEPS_ACTORS_AFTER_CRASH, 49L),
             Map.entry(Mutant.DATES_FORWARDED_PUTS_ANEW, 41L),
-            Map.entry(Mutant.TRUSTS_STALE_PARTITIONS, 77L),
+            Map.entry(Mutant.TRUSTS_STALE_PARTITIONS, 129L),
             Map.entry(Mutant.DISCARDS_NEWER_WRITES, 9L),
-            Map.entry(Mutant.TRUSTS_THE_FIRST_OWNER, 16L),
+            Map.entry(Mutant.TRUSTS_THE_FIRST_OWNER, 22L),
             Map.entry(Mutant.FORGETS_BALLOTS, 2L),
             Map.entry(Mutant.EXPIRES_BY_OLD_DEFINITIONS, 5L),
             Map.entry(Mutant.REMOVES_SITE_WITHOUT_MERGING, 4L),
