@@ -50,7 +50,7 @@ final class RestRows {
         return List.of(
                 Row.of("list", "siblings", 200, i -> get("/v1/kv/" + data.siblings() + "?values=true")),
                 Row.of("list", "strong", 200, i -> get("/v1/kv/" + data.strong() + "?values=json")),
-                Row.of("list", "index", 200, i -> get("/v1/kv/" + data.records() + "?index=tag&equals=a&values=true")),
+                Row.of("list", "index", 200, same(this::queryOfBuiltIndex)),
                 Row.of("listRecords", "values", 200, i -> get(record("?values=true"))),
                 Row.of("readChanges", "keys", 200, i -> get("/v1/changes/" + data.records() + "?after=start")),
                 Row.of(
@@ -172,6 +172,13 @@ final class RestRows {
 
     private String record(Object sort) {
         return kv(data.records(), "k/" + sort);
+    }
+
+    /** Until the index is built, the node refuses all queries without reading a value. */
+    private Request queryOfBuiltIndex() {
+        Request query = get("/v1/kv/" + data.records() + "?index=tag&equals=a&values=true");
+        data.must(query);
+        return query;
     }
 
     private Request backup(String path) {
