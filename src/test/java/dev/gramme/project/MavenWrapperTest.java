@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks from where the wrapper would download Maven. Its tools only print their arguments, and fail. */
-@DisabledOnOs(OS.WINDOWS)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "the wrapper is a shell script, like the launcher")
 class MavenWrapperTest {
     @TempDir
     private Path home;
