@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * how long other nodes wait until a write that they coordinate is durable here, how late ticks come, and how many
  * events wait then.
  *
- * <p>Hints, repairs and the node's own requests do not count, or they would throttle a node that has no clients. Not
- * thread-safe.
+ * <p>Hints, repairs and requests for internal keys do not count, or they would throttle a node that has no clients.
+ * Not thread-safe.
  */
 public final class ForegroundLatency {
     /**

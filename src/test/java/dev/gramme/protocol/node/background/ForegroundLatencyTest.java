@@ -55,7 +55,7 @@ class ForegroundLatencyTest {
     }
 
     @Test
-    void repairs_and_the_nodes_own_requests_are_not_taken_for_clients() {
+    void repairs_and_requests_for_internal_keys_are_not_taken_for_clients() {
         long repair = 1L << 44;
         assertEquals(RequestOrigin.BACKGROUND, RequestIds.originOf(repair));
         receive(repair);
