@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -100,6 +101,23 @@ class AsyncTest {
 
         puts.stream().filter(put -> !put.isCancelled()).forEach(CompletableFuture::join);
         assertThat(sent).hasSize(999).doesNotContain("k500");
+    }
+
+    @Test
+    void the_listener_can_tell_a_cancelled_call_from_a_failed_one() {
+        CompletableFuture<Throwable> reported = new CompletableFuture<>();
+        try (Gramme observed = Gramme.builder(node.url())
+                .timeout(PATIENCE)
+                .listener((operation, name) -> reported::complete)
+                .connect()) {
+            observed.async()
+                    .bucket("b", String.class)
+                    .get("k")
+                    .toCompletableFuture()
+                    .cancel(true);
+
+            assertThat(reported.join()).isInstanceOf(CancellationException.class);
+        }
     }
 
     @Test

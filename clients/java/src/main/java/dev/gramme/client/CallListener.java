@@ -18,7 +18,10 @@ public interface CallListener {
     /** One call in flight. */
     @FunctionalInterface
     interface Observation {
-        /** Called once, before the caller gets the result. {@code failure} is null after a success. */
+        /**
+         * Called once, before the caller gets the result. {@code failure} is null after a success, and a {@code
+         * CancellationException} if the caller has cancelled the call.
+         */
         void ended(@Nullable Throwable failure);
 
         /** Returns headers for the call's requests, such as {@code traceparent}. Such a call shares no batch. */

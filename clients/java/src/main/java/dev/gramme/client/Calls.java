@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -142,7 +143,7 @@ final class Calls {
             inFlight.remove(call);
             Throwable cause = failure == null ? null : Call.unwrap(failure);
             try {
-                observation.ended(cause);
+                observation.ended(result.isCancelled() ? new CancellationException() : cause);
             } catch (RuntimeException e) {
                 warn("The CallListener failed after " + task.name() + ": " + e);
             } finally {
