@@ -149,6 +149,20 @@ class UpdateTest {
     }
 
     @Test
+    void a_transaction_tells_apart_elements_that_differ_only_in_unknown_fields() {
+        store("strong", "twins", "[{'sku':'a','note':'A'},{'sku':'a','note':'B'}]");
+        Bucket<List<Line>> lines = gramme.bucket("strong", new TypeReference<List<Line>>() {});
+        Transaction reading = gramme.transaction();
+        Transaction.Read<List<Line>> read = reading.get(lines, "twins");
+        reading.commit();
+        List<Line> withoutFirst = read.value().orElseThrow().subList(1, 2);
+
+        gramme.transaction().replace(read, withoutFirst).commit();
+
+        assertThat(stored("strong", "twins")).isEqualTo("[{'sku':'a','note':'B'}]");
+    }
+
+    @Test
     void merged_siblings_keep_the_unknown_fields_of_all() {
         Bucket<String> raw = gramme.bucket("plain", String.class);
         raw.putBlind("two", "{\"left\":4,\"buyers\":[\"ann\"],\"a\":1.10}");

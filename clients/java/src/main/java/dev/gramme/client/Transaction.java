@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Operations on up to 100 different keys of strong buckets, of which all happen or none. Only {@link #commit} blocks.
@@ -35,6 +36,8 @@ public class Transaction {
         private final BucketView<T> view;
         private final String key;
         private final int index = operations.size();
+        /** Knows the objects that {@link #value} has returned last, and so finds them in a replacement. */
+        private @Nullable Edit<T> lastEdit;
 
         private Read(Bucket<T> bucket, String key) {
             this.view = bucket.view();
@@ -53,17 +56,23 @@ public class Transaction {
         }
 
         public Optional<T> value() {
-            return view.codec().value(key, Siblings.of(answer()));
+            Edit<T> edit = newEdit();
+            lastEdit = edit;
+            return edit == null ? view.codec().value(key, Siblings.of(answer())) : edit.value();
         }
 
         private Operation replacement(T value) {
-            Edit<T> edit;
+            Edit<T> edit = lastEdit == null ? newEdit() : lastEdit;
+            return edit == null ? view.put(key, value) : edit.put(value);
+        }
+
+        /** Returns null if the class can't read the stored value, or can't write it back. */
+        private @Nullable Edit<T> newEdit() {
             try {
-                edit = new Edit<>(view, key, Siblings.of(answer()));
-            } catch (UncheckedIOException unreadable) {
-                return view.put(key, value); // The new value can't have been made from the old one.
+                return new Edit<>(view, key, Siblings.of(answer()));
+            } catch (UncheckedIOException notEditable) {
+                return null;
             }
-            return edit.put(value);
         }
 
         private Operation ifUnchanged(Operation operation) {
