@@ -24,7 +24,6 @@ import dev.gramme.storage.run.StateHeader;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +34,7 @@ public final class StateStore implements ReplicaStore {
     private final PartitionFiles files;
     private final StorageSettings settings;
     private final PartitionMemtable[] memtables;
+    private final LayeredReader reader;
     private final StateCache[] caches;
     /**
      * By partition, how many losses and undone drops there were when its cached states were last forgotten. Each entry
@@ -70,6 +70,7 @@ public final class StateStore implements ReplicaStore {
                 memtables,
                 partition -> new PartitionMemtable(memory, mark.purgedFences().getOrDefault(partition, 0L)));
         files.hasPurged(partition -> purgedFence(partition) > 0);
+        this.reader = new LayeredReader(files, memtables);
         this.caches = new StateCache[settings.loops()];
         Arrays.setAll(
                 caches, loop -> new StateCache(settings.memory().stateCacheBytes() / caches.length, memtables.length));
@@ -178,12 +179,12 @@ public final class StateStore implements ReplicaStore {
 
     @Override
     public VersionSet readUncached(int partition, Key key) {
-        return entry(partition, key, PackedMap.WHOLE).state();
+        return reader.entry(partition, key, PackedMap.WHOLE).state();
     }
 
     @Override
     public @Nullable Fetched fetch(int partition, int generation, Key key, int maxBytes) {
-        MemtableEntry entry = entry(partition, key, maxBytes);
+        MemtableEntry entry = reader.entry(partition, key, maxBytes);
         if (!entry.isRemoval() && entry.bytes().length == MemtableEntry.HEADER_BYTES) {
             return null;
         }
@@ -193,18 +194,6 @@ public final class StateStore implements ReplicaStore {
             if (generation(partition) == generation) {
                 cache.putEncoded(partition, key, entry);
             }
-        });
-    }
-
-    /** Returns a removal if the key is absent, and only the header of a stored state above {@code maxBytes}. */
-    private MemtableEntry entry(int partition, Key key, int maxBytes) {
-        byte[] record = RecordKeys.of(key);
-        return read(partition, layer -> {
-            MemtableEntry newest = layer.states().get(record, PackedMap.WHOLE);
-            return file -> {
-                MemtableEntry found = newest == null && file != null ? file.entry(record, maxBytes) : newest;
-                return found == null ? MemtableEntry.of(null) : found;
-            };
         });
     }
 
@@ -265,12 +254,12 @@ public final class StateStore implements ReplicaStore {
 
     /** A page of the keys that follow {@code after}. */
     <P> P page(int partition, @Nullable Key after, Supplier<PartitionScan.PageBuilder<P>> newPage) {
-        return read(partition, layer -> PartitionScan.of(layer.states(), after, newPage));
+        return reader.read(partition, layer -> PartitionScan.of(layer.states(), after, newPage));
     }
 
     @Override
     public KeyPage list(int partition, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
-        return read(
+        return reader.read(
                 partition,
                 layer -> new KeyPageScan(
                         new RecentNames(layer.states(), range, maxKeys, withStates),
@@ -283,45 +272,18 @@ public final class StateStore implements ReplicaStore {
     @Override
     public Candidates purgeCandidates(
             int partition, @Nullable Key after, int maxBytes, int minEntryBytes, long wallMillis) {
-        return search(partition, memtable -> new PurgeSearch(memtable, after, maxBytes, minEntryBytes, wallMillis));
+        return reader.search(
+                partition, memtable -> new PurgeSearch(memtable, after, maxBytes, minEntryBytes, wallMillis));
     }
 
     @Override
     public KeyPage expiryCandidates(int partition, KeyRange range, int maxKeys, String attribute, long wallMillis) {
-        return search(partition, memtable -> new ExpirySearch(memtable, range, maxKeys, attribute, wallMillis));
-    }
-
-    /** Runs a read that looks at the memtable after the file, and repeats it if a flush has come in between. */
-    private <P> P search(int partition, Function<RecentStates, LayeredRead<P>> begin) {
-        while (true) {
-            int revision = files.known().revision(partition);
-            P found = read(partition, layer -> begin.apply(layer.states()));
-            if (revision == files.known().revision(partition)) {
-                return found;
-            }
-        }
+        return reader.search(partition, memtable -> new ExpirySearch(memtable, range, maxKeys, attribute, wallMillis));
     }
 
     @Override
     public BucketPage buckets(int partition, String after) {
-        return read(partition, layer -> new BucketSizeScan(layer.states(), after));
-    }
-
-    /** @param begin copies what the read needs of the memtable */
-    private <P> P read(int partition, Function<Layer, LayeredRead<P>> begin) {
-        PartitionMemtable memtable = memtables[partition];
-        while (true) {
-            Layer top = memtable.top();
-            // The memtable first: the file has what a checkpoint removes from it meanwhile.
-            LayeredRead<P> read = begin.apply(top);
-            if (!top.hidesFile()) {
-                P found = files.query(partition, read::with);
-                return found == null ? read.with(null) : found;
-            }
-            if (top == memtable.top()) {
-                return read.with(null);
-            }
-        }
+        return reader.read(partition, layer -> new BucketSizeScan(layer.states(), after));
     }
 
     @Override

@@ -1,0 +1,59 @@
+package dev.gramme.storage.partition;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.storage.memory.PackedMap;
+import dev.gramme.storage.partition.PartitionMemtable.Layer;
+import dev.gramme.storage.record.MemtableEntry;
+import dev.gramme.storage.record.RecordKeys;
+import java.util.function.Function;
+
+/** Reads a partition's memtable and file together while flushes go on. It uses no cache, so any thread may call it. */
+final class LayeredReader {
+    private final PartitionFiles files;
+    private final PartitionMemtable[] memtables;
+
+    LayeredReader(PartitionFiles files, PartitionMemtable[] memtables) {
+        this.files = files;
+        this.memtables = memtables;
+    }
+
+    /** @param begin copies what the read needs of the memtable */
+    <P> P read(int partition, Function<Layer, LayeredRead<P>> begin) {
+        PartitionMemtable memtable = memtables[partition];
+        while (true) {
+            Layer top = memtable.top();
+            // The memtable first: the file has what a checkpoint removes from it meanwhile.
+            LayeredRead<P> read = begin.apply(top);
+            if (!top.hidesFile()) {
+                P found = files.query(partition, read::with);
+                return found == null ? read.with(null) : found;
+            }
+            if (top == memtable.top()) {
+                return read.with(null);
+            }
+        }
+    }
+
+    /** Runs a read that looks at the memtable after the file, and repeats it if a flush has come in between. */
+    <P> P search(int partition, Function<RecentStates, LayeredRead<P>> begin) {
+        while (true) {
+            int revision = files.known().revision(partition);
+            P found = read(partition, layer -> begin.apply(layer.states()));
+            if (revision == files.known().revision(partition)) {
+                return found;
+            }
+        }
+    }
+
+    /** Returns a removal if the key is absent, and only the header of a stored state above {@code maxBytes}. */
+    MemtableEntry entry(int partition, Key key, int maxBytes) {
+        byte[] record = RecordKeys.of(key);
+        return read(partition, layer -> {
+            MemtableEntry newest = layer.states().get(record, PackedMap.WHOLE);
+            return file -> {
+                MemtableEntry found = newest == null && file != null ? file.entry(record, maxBytes) : newest;
+                return found == null ? MemtableEntry.of(null) : found;
+            };
+        });
+    }
+}
