@@ -141,7 +141,6 @@ class DamagedFilesTest {
         Path directory = temporary.resolve("leaves");
         Path file = directory.resolve("partitions").resolve("0001.mv");
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
-
             for (int number = 1; number < TREE_KEYS * Fixture.PARTITIONS; number += Fixture.PARTITIONS) {
                 Fixture.persist(storage, set(number, state(number, "v" + number)));
             }

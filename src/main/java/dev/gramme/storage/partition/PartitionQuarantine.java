@@ -97,7 +97,6 @@ public final class PartitionQuarantine {
             }
         } catch (IOException failure) {
             if (whole != null) {
-
                 salvage.delete(copy);
             }
             onDamage.accept(broken.getMessage() + " (and the file could not be quarantined: " + failure + ")");

@@ -36,7 +36,6 @@ record RecordSalvage(StorageContext context, long maxNanos) {
      * @throws StoreBrokenException if there is no room for the copy
      */
     RecordFile.@Nullable Extent newFile(int partition, Path damaged, long bytes, RecordFile.Extent least, Path copy) {
-
         try (ReadOnlyStoreFile source = ReadOnlyStoreFile.open(damaged, least)) {
             RunFile file = RunFile.openReadOnly(damaged, source, context.partitions());
             if (file == null || file.store().extent().isShorterThan(least)) {
