@@ -14,6 +14,7 @@ import dev.gramme.storage.directory.DataDirectory;
 import dev.gramme.storage.directory.FaultyDisk;
 import dev.gramme.storage.directory.IncompletePartitionsFile;
 import dev.gramme.storage.memory.Cells;
+import dev.gramme.storage.partition.ForgedRuns;
 import dev.gramme.storage.partition.PartitionCompaction;
 import dev.gramme.storage.partition.PartitionFiles;
 import dev.gramme.storage.partition.StateStore;
@@ -273,7 +274,7 @@ class StorageCostTest {
         for (int from = 0; from < keys.size(); from += 50) {
             Map<Key, MemtableEntry> run = new HashMap<>();
             keys.subList(from, from + 50).forEach(key -> run.put(key, MemtableEntry.of(Fixture.state(1, "v"))));
-            Fixture.partitionFiles(node.storage).writer().add(0, run);
+            ForgedRuns.add(Fixture.partitionFiles(node.storage), 0, run);
         }
         assertThat(node.storage.fileStatus().backlogBytes()).isPositive();
         List<Double> throttles = new ArrayList<>();

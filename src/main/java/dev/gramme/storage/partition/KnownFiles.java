@@ -146,8 +146,8 @@ public final class KnownFiles {
     }
 
     /**
-     * How often the partition has lost records in this run: its file was quarantined, missing or truncated. Each batch
-     * that bypasses the memtable counts too. Caches and Merkle trees are dropped when their owners see a new count.
+     * How often the partition has lost records in this run: its file was quarantined, missing or truncated. Caches and
+     * Merkle trees are dropped when their owners see a new count.
      */
     int losses(int partition) {
         return losses.get(partition);

@@ -1,18 +1,13 @@
 package dev.gramme.storage.partition;
 
-import dev.gramme.model.ring.Key;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.StoreFailure;
-import dev.gramme.storage.record.MemtableEntry;
-import dev.gramme.storage.run.Batch;
 import dev.gramme.storage.run.Changes;
 import dev.gramme.storage.run.RunFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.util.Map;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
@@ -50,24 +45,9 @@ public final class PartitionWriter {
      *     call opens the file again
      */
     void flush(int partition, IntFunction<Changes> changes) {
-        write(partition, (file, revision) -> file.flush(changes.apply(revision)));
-    }
-
-    /**
-     * Replaces states in the partition's file, without the memtable or the log. They survive a crash once the
-     * checkpoint's mark is written. It fails as {@link #flush} does.
-     */
-    public void add(int partition, Map<Key, MemtableEntry> states) {
-        write(partition, (file, revision) -> {
-            file.flush(Batch.of(states));
-            known.changedUnseen(partition);
-        });
-    }
-
-    private void write(int partition, BiConsumer<RunFile, Integer> change) {
         synchronized (open.lock(partition)) {
             RunFile file = files.openNow(partition);
-            closeOnFailure(partition, () -> known.revise(partition, revision -> change.accept(file, revision)));
+            closeOnFailure(partition, () -> known.revise(partition, revision -> file.flush(changes.apply(revision))));
         }
         if (!Thread.holdsLock(open.lock(partition))) {
             open.closeSurplus(partition);

@@ -1,12 +1,10 @@
 package dev.gramme.storage.run;
 
-import dev.gramme.model.ring.Key;
 import dev.gramme.storage.record.IndexKeys;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordKeys;
 import java.util.Arrays;
 import java.util.Iterator;
-import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -20,13 +18,7 @@ public final class Batch implements Changes {
     private final SortedMap<byte[], byte[]> byName = new TreeMap<>(Arrays::compareUnsigned);
     private long bytes;
 
-    public static Batch of(Map<Key, MemtableEntry> states) {
-        Batch batch = new Batch();
-        states.forEach((key, entry) -> batch.put(RecordKeys.of(key), entry));
-        return batch;
-    }
-
-    void put(byte[] record, MemtableEntry entry) {
+    public void put(byte[] record, MemtableEntry entry) {
         byToken.put(record, entry);
         byName.put(IndexKeys.ofRecord(record), record);
         bytes += ENTRY_BYTES + 2L * record.length + entry.bytes().length;

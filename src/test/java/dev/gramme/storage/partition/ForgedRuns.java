@@ -4,14 +4,23 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordKeys;
+import dev.gramme.storage.run.Batch;
 import dev.gramme.storage.run.Changes;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 
-/** Writes runs as only a fault in memory would. */
+/** Writes runs to a file directly, without the memtable or the log. */
 public final class ForgedRuns {
     private ForgedRuns() {}
+
+    public static void add(PartitionFiles files, int partition, Map<Key, MemtableEntry> states) {
+        Batch batch = new Batch();
+        states.forEach((key, entry) -> batch.put(RecordKeys.of(key), entry));
+        files.writer().flush(partition, revision -> batch);
+        files.known().changedUnseen(partition);
+    }
 
     /** Adds a key that the key index lacks. */
     public static void addWithoutName(PartitionFiles files, int partition, Key key, VersionSet state) {

@@ -91,7 +91,7 @@ class ReadingWhileCommitsTest {
     private void commit(long number) {
         Map<Key, MemtableEntry> states = new LinkedHashMap<>();
         keys.forEach(key -> states.put(key, MemtableEntry.of(stateOf(number))));
-        files.writer().add(PARTITION, states);
+        ForgedRuns.add(files, PARTITION, states);
         files.existing(PARTITION).merge(Progress.unpaced());
         context.marked().written(files.known().extents());
     }

@@ -221,7 +221,7 @@ class ScrubTest {
         MemtableEntry entry = MemtableEntry.of(state);
         entry.bytes()[new String(entry.bytes(), StandardCharsets.ISO_8859_1).indexOf("value")] ^= 4;
         try (NodeStorage storage = NodeStorage.open(settings(directory))) {
-            Fixture.partitionFiles(storage).writer().add(1, Map.of(key(1), entry));
+            ForgedRuns.add(Fixture.partitionFiles(storage), 1, Map.of(key(1), entry));
             assertEquals(1, scrubbed(storage).findingCount());
             assertEquals(VersionSet.EMPTY, read(storage, 1));
             assertEquals(of(other), read(storage, other));
