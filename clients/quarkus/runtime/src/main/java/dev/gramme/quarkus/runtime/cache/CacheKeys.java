@@ -26,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -34,7 +35,7 @@ import java.util.TreeSet;
 /**
  * Turns the arguments of a cached method into a key that is the same in every process. Different arguments must never
  * share a key, so this writes the class and all fields of an object, whatever its {@code toString} or its Jackson
- * annotations leave out.
+ * annotations leave out. Numbers, dates and collections count by their contents, so {@code 1} and {@code 1L} are alike.
  */
 final class CacheKeys {
     private static final int MAX_PLAIN_BYTES = 512;
@@ -45,13 +46,15 @@ final class CacheKeys {
     private final ObjectMapper mapper = JsonMapper.builder()
             .disable(MapperFeature.USE_ANNOTATIONS)
             .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
-            .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS, SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+            .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
             .visibility(PropertyAccessor.ALL, JsonAutoDetect.Visibility.NONE)
             .visibility(PropertyAccessor.FIELD, JsonAutoDetect.Visibility.ANY)
             .addModules(new JavaTimeModule(), new Jdk8Module())
             .addModule(new SimpleModule()
                     .addSerializer(Set.class, new SortedElements())
+                    .addSerializer(Map.class, new SortedEntries())
+                    .addSerializer(Enum.class, new QualifiedConstant())
                     .setSerializerModifier(new WithClassName()))
             .build();
 
@@ -114,6 +117,27 @@ final class CacheKeys {
                 elements.add(mapper.writeValueAsString(element));
             }
             json.writeRawValue('[' + String.join(",", elements) + ']');
+        }
+    }
+
+    /** Jackson would write a map's keys with {@code toString}. */
+    private final class SortedEntries extends JsonSerializer<Object> {
+        @Override
+        public void serialize(Object map, JsonGenerator json, SerializerProvider provider) throws IOException {
+            Set<String> entries = new TreeSet<>();
+            for (Map.Entry<?, ?> entry : ((Map<?, ?>) map).entrySet()) {
+                entries.add(
+                        mapper.writeValueAsString(entry.getKey()) + ':' + mapper.writeValueAsString(entry.getValue()));
+            }
+            json.writeRawValue('{' + String.join(",", entries) + '}');
+        }
+    }
+
+    private static final class QualifiedConstant extends JsonSerializer<Object> {
+        @Override
+        public void serialize(Object value, JsonGenerator json, SerializerProvider provider) throws IOException {
+            Enum<?> constant = (Enum<?>) value;
+            json.writeRawValue(constant.getDeclaringClass().getName() + '.' + constant.name());
         }
     }
 

@@ -7,10 +7,12 @@ import io.quarkus.cache.CompositeCacheKey;
 import io.quarkus.cache.DefaultCacheKey;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDate;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -41,6 +43,10 @@ class CacheKeysTest {
                 new User(1),
                 new User(2),
                 new Group(1),
+                TimeUnit.DAYS,
+                ChronoUnit.DAYS,
+                Map.of(1, "a"),
+                Map.of("1", "a"),
                 new Opaque(new User(1)),
                 new Opaque(new Group(1)),
                 new CompositeCacheKey("a, b", "c"),
