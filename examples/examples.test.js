@@ -135,4 +135,10 @@ assert.deepEqual([merged.json, merged.metadata, merged.ttl > 3000], ["ab", { by:
 await last("PUT", note, "c", { ifMatch: merged.etag });
 await assert.rejects(last("PUT", note, "d", { ifMatch: merged.etag }), { status: 412, outcome: "failed" });
 await assert.rejects(last("PUT", note, "d", { ifmatch: merged.etag }), /unknown options: ifmatch/);
+
+const lasting = `/v1/kv/sessions/lasting-${bucket}`;
+await last("PUT", lasting, 1, { ttl: "never" });
+const kept = await last("GET", lasting);
+await last("PUT", lasting, 2, { context: kept.context, ttl: kept.ttl });
+assert.equal((await last("GET", lasting)).ttl, "never");
 console.log("all examples work");

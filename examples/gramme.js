@@ -17,14 +17,16 @@ export class GrammeError extends Error {
 const METADATA = "gramme-meta-";
 
 // Returns what a write needs to replace this value and keep its expiry and metadata.
-function attributesOf(headers) {
+function attributesOf({ headers, status }) {
   const expires = headers.has("Gramme-Expires") ? new Date(headers.get("Gramme-Expires")) : undefined;
   const metadata = [...headers].filter(([name]) => name.startsWith(METADATA));
+  // A write without a time to live gets the bucket's, which is right only for a new value.
+  const withoutExpiry = status === 200 ? "never" : undefined;
   return {
     context: headers.get("Gramme-Context") ?? undefined,
     etag: headers.get("ETag") ?? undefined,
     expires,
-    ttl: expires && Math.max(1, Math.round((expires - Date.now()) / 1000)),
+    ttl: expires ? Math.max(1, Math.round((expires - Date.now()) / 1000)) : withoutExpiry,
     metadata: Object.fromEntries(metadata.map(([name, value]) => [name.slice(METADATA.length), value])),
   };
 }
@@ -49,7 +51,7 @@ async function attempt(url, options) {
     const response = await fetch(url, options);
     const text = await response.text();
     const json = text && /json/.test(response.headers.get("Content-Type")) ? JSON.parse(text) : undefined;
-    return { status: response.status, headers: response.headers, text, json, ...attributesOf(response.headers) };
+    return { status: response.status, headers: response.headers, text, json, ...attributesOf(response) };
   } catch (error) {
     const isUnsent = ["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN"].includes(error.cause?.code);
     const json = isUnsent ? { outcome: "failed" } : undefined;
