@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface CallListener {
     /**
-     * Called on the caller's thread, once for a call and all its retries. Each page of a listing is a call. Waiting for
-     * changes is not.
+     * Called on the caller's thread, once for a call and all its retries. Each page of a listing is a call, which a
+     * publisher reports on the client's executor. Waiting for changes is no call.
      *
      * @param operation the name of the method, such as {@code get} or {@code commit}
      * @param bucket empty if the call is not about one bucket
@@ -24,7 +24,7 @@ public interface CallListener {
          */
         void ended(@Nullable Throwable failure);
 
-        /** Returns headers for the call's requests, such as {@code traceparent}. Such a call shares no batch. */
+        /** Returns request headers, such as {@code traceparent}. Only calls with equal headers share a batch. */
         default Map<String, String> headers() {
             return Map.of();
         }
