@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -34,14 +35,19 @@ public final class DocumentedExamples {
     private static final Pattern VARYING = Pattern.compile("\\.\\.\\.|AR[\\w-]{20,}|[0-9a-f]{12,16}:[0-9]+");
 
     private final Path directory;
-    private final TestCluster cluster;
+    private final IntFunction<String> urlOfNode;
     private final Map<String, String> printed = new HashMap<>();
     private String variables = "";
 
     /** @param directory where the commands run */
     public DocumentedExamples(Path directory, TestCluster cluster) throws IOException {
+        this(directory, number -> cluster.node(number).url());
+    }
+
+    /** @param urlOfNode returns the address of a node, counted from 1 */
+    public DocumentedExamples(Path directory, IntFunction<String> urlOfNode) throws IOException {
         this.directory = directory;
-        this.cluster = cluster;
+        this.urlOfNode = urlOfNode;
         String program =
                 Program.command().stream().map(word -> "'" + word + "'").collect(Collectors.joining(" "));
         Path launcher = Files.writeString(directory.resolve("gramme"), "#!/bin/sh\nexec " + program + " \"$@\"\n");
@@ -72,16 +78,19 @@ public final class DocumentedExamples {
         return count;
     }
 
+    /** Returns a command with the variables that the earlier examples exported, for a shell of the caller's own. */
+    public String script(String commands) {
+        return variables + atThisCluster(commands);
+    }
+
     private String atThisCluster(String command) {
-        return NODE.matcher(command)
-                .replaceAll(
-                        node -> cluster.node(Integer.parseInt(node.group(1))).url());
+        return NODE.matcher(command).replaceAll(node -> urlOfNode.apply(Integer.parseInt(node.group(1))));
     }
 
     private String output(String command) throws IOException, InterruptedException {
         String exact = VARYING.matcher(command).replaceAll(name -> printed.getOrDefault(name.group(), name.group()));
         Path output = Files.createTempFile(directory, "example", ".txt");
-        new ProcessBuilder(List.of("bash", "-c", variables + atThisCluster(exact)))
+        new ProcessBuilder(List.of("bash", "-c", script(exact)))
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
