@@ -1,5 +1,6 @@
 package dev.gramme.cli;
 
+import dev.gramme.cli.location.Address;
 import dev.gramme.runtime.settings.LocalPath;
 import dev.gramme.runtime.settings.Settings;
 import dev.gramme.tls.BadCertificateException;
@@ -86,6 +87,7 @@ public final class Main {
                 .setExpandAtFiles(false)
                 .setDefaultValueProvider(new Variables(System.getenv()))
                 .registerConverter(Path.class, Main::path)
+                .registerConverter(Address.class, Main::address)
                 .setParameterExceptionHandler((failure, given) -> explain(failure))
                 .setExecutionExceptionHandler((failure, command, parsed) -> {
                     if (failure instanceof RestClient.RequestFailedException
@@ -107,6 +109,14 @@ public final class Main {
     private static Path path(String name) {
         try {
             return Path.of(LocalPath.require(name));
+        } catch (IllegalArgumentException e) {
+            throw new TypeConversionException(describe(e));
+        }
+    }
+
+    private static Address address(String text) {
+        try {
+            return new Address(text);
         } catch (IllegalArgumentException e) {
             throw new TypeConversionException(describe(e));
         }
@@ -145,7 +155,7 @@ public final class Main {
     }
 
     /** Describes a failure in words. The exceptions of the file system have only a path as their message. */
-    private static String describe(Throwable failure) {
+    public static String describe(Throwable failure) {
         if (failure instanceof UncheckedIOException && failure.getCause() != null) {
             return describe(failure.getCause());
         }

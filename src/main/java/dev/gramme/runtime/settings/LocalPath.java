@@ -20,9 +20,13 @@ public final class LocalPath {
      * @throws IllegalArgumentException if it is a URL; the message goes on after the name of the argument
      */
     public static String require(String text) {
-        if (URL.matcher(text).lookingAt()) {
+        if (isUrl(text)) {
             throw new IllegalArgumentException("must be " + FORM + ", not '" + text + "'");
         }
         return text;
+    }
+
+    public static boolean isUrl(String text) {
+        return URL.matcher(text).lookingAt();
     }
 }
