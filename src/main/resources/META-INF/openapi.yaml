@@ -1266,7 +1266,7 @@ paths:
       description: The page holds records in the order of their keys, with a CRC32C. If there are more pages, send `Gramme-Next` as `after` to get the next one.
       parameters:
         - {name: partition, in: path, required: true, schema: {type: integer, minimum: 0}, example: 0}
-        - {name: part, in: query, schema: {type: string, enum: [states, digests, root, leaves, hints], default: states}, description: "`states` are the keys that the node holds as an owner, with their values. `digests` are the same keys with digests only. `root` is an empty page with the header `Gramme-Root`. `leaves` are the 4096 leaves of the same tree, in eight bytes each, with that header, and no page; nothing if the node does not know them at the moment. `hints` are the writes that it keeps for other nodes."}
+        - {name: part, in: query, schema: {type: string, enum: [states, digests, root, leaves, hints, snapshot], default: states}, description: "`states` are the keys that the node holds as an owner, with their values. `digests` are the same keys with digests only. `root` is an empty page with the header `Gramme-Root`. `leaves` are the 4096 leaves of the same tree, in eight bytes each, with that header, and no page; nothing if the node does not know them at the moment. `hints` are the writes that it keeps for other nodes. `snapshot` is like `states`, but strong keys are as they were when the current snapshot was taken."}
         - {name: leaves, in: query, schema: {type: string}, description: "Only the keys in these leaves of the tree, as numbers and ranges in ascending order, such as `3,17-20`. Without it, all keys."}
         - {name: after, in: query, schema: {type: string}, description: "The `Gramme-Next` of the previous page."}
       responses:
@@ -1300,6 +1300,34 @@ paths:
             The number of responses; then, for each, the status, the number of headers, their names and values, and the body. Each text and body is
             preceded by its length. All numbers are unsigned LEB128 varints.
           content: {application/octet-stream: {schema: {$ref: "#/components/schemas/Value"}}}
+        "400": {$ref: "#/components/responses/bad"}
+        "503": {$ref: "#/components/responses/unavailable"}
+  /v1/backups/snapshots/{id}:
+    post:
+      tags: [backup]
+      operationId: snapshotStep
+      summary: Take a step of a snapshot
+      description: |
+        `gramme backup --consistent` sends each step to all members before it sends the next. `hold` lets new transactions that write wait for up to
+        three seconds. `watch`, `cut` and `confirm` take the snapshot. `keep` ends the wait and keeps the snapshot for 20 seconds more, and `end`
+        discards it.
+      parameters:
+        - {name: id, in: path, required: true, schema: {type: string, pattern: "^[0-9a-f]{16}$"}, description: A random name for this snapshot., example: 5d1f0c2a9b3e4f60}
+        - {name: step, in: query, required: true, schema: {type: string, enum: [hold, watch, cut, confirm, keep, end]}, description: The step to take., example: end}
+      responses:
+        "200": {description: Whether the step has succeeded., content: {application/json: {schema: {$ref: "#/components/schemas/SnapshotState"}, example: {obstacle: "", epoch: 2, majority: 2}}}}
+        "400": {$ref: "#/components/responses/bad"}
+        "503": {$ref: "#/components/responses/unavailable"}
+  /v1/backups/reports:
+    post:
+      tags: [backup]
+      operationId: reportBackup
+      summary: Report a complete backup
+      description: "`gramme backup` tells each member when it has completed a backup. This resets the metric `gramme_backup_age_seconds`."
+      parameters:
+        - {name: overdueAfter, in: query, required: true, schema: {type: integer, minimum: 1}, description: The seconds after which the next backup is overdue., example: 93600}
+      responses:
+        "200": {description: The node has noted the backup., content: {application/json: {schema: {$ref: "#/components/schemas/LastBackup"}, example: {ageSeconds: 0, overdueAfterSeconds: 93600}}}}
         "400": {$ref: "#/components/responses/bad"}
         "503": {$ref: "#/components/responses/unavailable"}
   /v1/restore:

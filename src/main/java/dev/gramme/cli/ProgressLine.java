@@ -31,4 +31,11 @@ public final class ProgressLine {
             System.err.println(text);
         }
     }
+
+    /** Removes the line from a terminal. */
+    public void clear() {
+        if (terminal != null) {
+            show("");
+        }
+    }
 }

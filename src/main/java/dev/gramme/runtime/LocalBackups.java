@@ -1,5 +1,6 @@
 package dev.gramme.runtime;
 
+import dev.gramme.api.backup.LastBackup;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.message.Message;
@@ -8,6 +9,8 @@ import dev.gramme.protocol.node.admin.BackupReply;
 import dev.gramme.protocol.node.admin.BackupRequest;
 import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.protocol.node.admin.RestoreOutcome;
+import dev.gramme.protocol.snapshot.SnapshotReply;
+import dev.gramme.protocol.snapshot.SnapshotStep;
 import dev.gramme.runtime.beans.Backups;
 import dev.gramme.runtime.loops.DataLoop;
 import dev.gramme.runtime.loops.DataLoops;
@@ -26,16 +29,52 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads pages for a backup, and restores such pages. Each restored state goes to the loop of its partition, and the
  * caller gets one answer when all loops have answered.
- *
- * @param partitions Q
  */
-record LocalBackups(int partitions, DataLoops loops, NodeStorage storage, TransactionLoop transactions)
-        implements Backups {
+final class LocalBackups implements Backups {
     /**
      * The number of waiting hints, for all owners together, beyond which this node restores nothing more. A restore
      * creates a hint for every other owner of every key, so it must not go faster than the node delivers them.
      */
     static final long MAX_WAITING_HINTS = 50_000;
+
+    /** A snapshot may take one in so many bytes of the heap. */
+    private static final int HEAP_PER_SNAPSHOT = 8;
+
+    private final int partitions;
+    private final DataLoops loops;
+    private final NodeStorage storage;
+    private final TransactionLoop transactions;
+    private final BackupAge age;
+
+    /** @param partitions Q */
+    LocalBackups(int partitions, DataLoops loops, NodeStorage storage, TransactionLoop transactions, BackupAge age) {
+        this.partitions = partitions;
+        this.loops = loops;
+        this.storage = storage;
+        this.transactions = transactions;
+        this.age = age;
+    }
+
+    @Override
+    public Uni<SnapshotReply> snapshot(long id, SnapshotStep step) {
+        long maxBytes = Runtime.getRuntime().maxMemory()
+                / HEAP_PER_SNAPSHOT
+                / loops.all().size();
+        List<Uni<SnapshotReply>> asked = loops.all().stream()
+                .map(loop -> loop.<SnapshotReply>ask(request -> new Event.Snapshot(request, id, step, maxBytes), null))
+                .toList();
+        return transactions
+                .apply(step, id)
+                .chain(isWriting -> Uni.join()
+                        .all(asked)
+                        .andFailFast()
+                        .map(replies -> SnapshotReply.ofMember(step, isWriting, replies)));
+    }
+
+    @Override
+    public Uni<LastBackup> completed(long overdueAfterSeconds) {
+        return age.completed(overdueAfterSeconds);
+    }
 
     @Override
     public Uni<BackupReply> read(BackupRequest asked) {

@@ -98,6 +98,7 @@ final class RunningNode {
     private final TrafficTimer trafficTimer;
     private final NewKeyWatch newKeyWatch;
     private final StorageWatch storageWatch;
+    private final BackupAge backupAge;
     private final OpenAccess openAccess;
 
     private volatile boolean draining;
@@ -201,6 +202,7 @@ final class RunningNode {
         seeds = new SeedResolver(
                 settings.initialMembership().seeds(), addresses -> control.execute(new Event.SeedsResolved(addresses)));
         antiEntropy = new LocalAntiEntropy(settings.self(), control, loops, storage, environment.reports());
+        backupAge = new BackupAge(dataDirectory, vertx);
         storageWatch = new StorageWatch(dataDirectory, storage, antiEntropy, metrics, vertx);
         environment.onNewView(storageWatch::lookAtRebuild);
         following = Optional.ofNullable(settings.followed())
@@ -278,6 +280,7 @@ final class RunningNode {
         new BackgroundMetrics(background, metrics).register();
         antiEntropy.purges().register(metrics);
         openAccess.register(metrics);
+        backupAge.register(metrics);
         following.ifPresent(loop -> loop.register(metrics));
         metrics.gauge(
                 "gramme.changes.lag.seconds",
@@ -341,7 +344,7 @@ final class RunningNode {
     }
 
     Backups backups() {
-        return new LocalBackups(settings.partitions(), loops, storage, environment.transactions());
+        return new LocalBackups(settings.partitions(), loops, storage, environment.transactions(), backupAge);
     }
 
     NodeId id() {
@@ -408,7 +411,8 @@ final class RunningNode {
     private NodeFacts facts() {
         List<NodeProblem> problems =
                 problems().stream().map(text -> ruleOf(text).problem(text)).toList();
-        return NodeFacts.read(storage, loops.changesLagMillis(), control.sites(), antiEntropy.purges(), problems);
+        return NodeFacts.read(
+                storage, loops.changesLagMillis(), control.sites(), antiEntropy.purges(), problems, backupAge.last());
     }
 
     /** Finds the rule for one of the {@link #problems} by its source. */

@@ -25,7 +25,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 class UrlsAsPathsTest {
-    private static final String URL = "s3://backups/gramme";
+    private static final String URL = "gs://backups/gramme";
     private static final String REFUSAL = "must be a local path";
     private static final Set<String> LABELS = Set.of("FILE", "DIR");
 

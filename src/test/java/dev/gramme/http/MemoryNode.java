@@ -1,5 +1,6 @@
 package dev.gramme.http;
 
+import dev.gramme.api.backup.LastBackup;
 import dev.gramme.api.cluster.Scrub;
 import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.AccessKeyChange;
@@ -60,6 +61,8 @@ import dev.gramme.protocol.node.admin.KeyComparison;
 import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.protocol.node.admin.RestoreOutcome;
 import dev.gramme.protocol.node.admin.SiteStatus;
+import dev.gramme.protocol.snapshot.SnapshotReply;
+import dev.gramme.protocol.snapshot.SnapshotStep;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.Backups;
@@ -808,5 +811,15 @@ public class MemoryNode
     @Override
     public long changesLagMillis() {
         return 0;
+    }
+
+    @Override
+    public Uni<SnapshotReply> snapshot(long id, SnapshotStep step) {
+        return Uni.createFrom().item(SnapshotReply.failed("it has no snapshot"));
+    }
+
+    @Override
+    public Uni<LastBackup> completed(long overdueAfterSeconds) {
+        return Uni.createFrom().item(new LastBackup(0, overdueAfterSeconds));
     }
 }

@@ -70,6 +70,7 @@ final class ArchitectureRules {
         rules.add(stateMachineUses("antientropy", "bulk"));
         rules.add(stateMachineUses("transfer", "hints", "bulk", "antientropy"));
         rules.add(stateMachineUses("transaction", "strong", "outbox"));
+        rules.add(stateMachineUses("snapshot", "transaction", "replica", "index"));
         rules.add(stateMachineUses("index", "outbox"));
         rules.add(stateMachineUses("changes", "outbox"));
         rules.add(stateMachineUses("table", "catalogue", "deletion"));

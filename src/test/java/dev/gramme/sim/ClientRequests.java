@@ -13,6 +13,7 @@ import dev.gramme.protocol.node.admin.BackupReply;
 import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
 import dev.gramme.protocol.node.admin.Explanation;
 import dev.gramme.protocol.node.admin.RestoreOutcome;
+import dev.gramme.protocol.snapshot.SnapshotReply;
 import dev.gramme.sim.history.Bucket;
 import java.util.List;
 import java.util.SortedMap;
@@ -32,6 +33,7 @@ final class ClientRequests {
     private final PendingRequests<Explanation> explanations = new PendingRequests<>();
     private final PendingRequests<ClusterCommandOutcome> commands = new PendingRequests<>();
     private final PendingRequests<BackupReply> backups = new PendingRequests<>();
+    private final PendingRequests<SnapshotReply> snapshots = new PendingRequests<>();
     private final PendingRequests<RestoreOutcome> restores = new PendingRequests<>();
     /**
      * Idempotency keys of the puts that other nodes coordinate. Those nodes must answer them before they report that
@@ -70,6 +72,11 @@ final class ClientRequests {
 
     long administer(Consumer<ClusterCommandOutcome> requester) {
         commands.add(++lastId, NodeProcess.CONTROL, requester);
+        return lastId;
+    }
+
+    long snapshot(int loop, Consumer<SnapshotReply> requester) {
+        snapshots.add(++lastId, loop, requester);
         return lastId;
     }
 
@@ -142,6 +149,10 @@ final class ClientRequests {
         answer(done, backups.remove(done.request()), done.answer());
     }
 
+    void answer(Effect.SnapshotDone done) {
+        answer(done, snapshots.remove(done.request()), done.answer());
+    }
+
     void answer(Effect.RestoreDone done) {
         answer(done, restores.remove(done.request()), done.outcome());
     }
@@ -162,6 +173,7 @@ final class ClientRequests {
                 + explanations.count()
                 + commands.count()
                 + backups.count()
+                + snapshots.count()
                 + restores.count();
     }
 

@@ -96,6 +96,7 @@ final class EffectRunner {
             case Effect.GetDone done -> requests.answer(done);
             case Effect.ListDone done -> requests.answer(done);
             case Effect.ExplainDone done -> requests.answer(done);
+            case Effect.SnapshotDone done -> requests.answer(done);
             case Effect.BackedUp done -> requests.answer(done);
             case Effect.RestoreDone done -> requests.answer(done);
             case Effect.CaughtUp report -> {

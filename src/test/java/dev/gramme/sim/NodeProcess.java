@@ -40,6 +40,8 @@ import dev.gramme.protocol.node.background.BackgroundAdmission;
 import dev.gramme.protocol.node.background.BackgroundController;
 import dev.gramme.protocol.node.background.BackgroundPace;
 import dev.gramme.protocol.node.reads.DiskRead;
+import dev.gramme.protocol.snapshot.SnapshotReply;
+import dev.gramme.protocol.snapshot.SnapshotStep;
 import dev.gramme.protocol.transaction.Transactions;
 import dev.gramme.sim.changes.StreamsOfProcess;
 import dev.gramme.sim.clients.BulkDeleter;
@@ -302,6 +304,21 @@ public final class NodeProcess {
     public void backUp(int partition, BackupSection section, @Nullable Key after, Consumer<BackupReply> answer) {
         int loop = DataPlane.loopOf(partition, planes.size());
         post(loop, new Event.BackUp(requests.backUp(loop, answer), new BackupRequest(partition, section, after)));
+    }
+
+    /** Takes a step of a snapshot in all loops. */
+    public void snapshot(long id, SnapshotStep step, long maxBytes, Consumer<SnapshotReply> answer) {
+        boolean isWriting = step.applyTo(transactions(), id);
+        List<SnapshotReply> replies = new ArrayList<>();
+        Consumer<SnapshotReply> collect = reply -> {
+            replies.add(reply);
+            if (replies.size() == planes.size()) {
+                answer.accept(SnapshotReply.ofMember(step, isWriting, replies));
+            }
+        };
+        for (int loop = 0; loop < planes.size(); loop++) {
+            post(loop, new Event.Snapshot(requests.snapshot(loop, collect), id, step, maxBytes));
+        }
     }
 
     /** @param records all states of the partition */

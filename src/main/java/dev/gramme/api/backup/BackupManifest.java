@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
  * @param unanswered the members that did not answer
  * @param missing the partitions that no owner delivered
  * @param duringTransactions whether the backup may hold a part of a transaction; null in manifests of older versions
+ * @param consistent whether its strong keys come from a snapshot, which holds every transaction whole or not at all
+ * @param incomplete whether the command that made it has reported that records may be missing
  */
 @RegisterForReflection
 public record BackupManifest(
@@ -32,6 +34,8 @@ public record BackupManifest(
         List<Integer> missing,
         List<String> warnings,
         @Nullable Boolean duringTransactions,
+        boolean consistent,
+        boolean incomplete,
         List<File> files) {
 
     /**
@@ -39,6 +43,7 @@ public record BackupManifest(
      *
      * @param file holds the whole partition, as it was when the file was written
      * @param records in the file
+     * @param root of the Merkle tree over them, in hexadecimal digits; before format 3, it is in the name instead
      * @param stamp the file's fence. Its records were no older when the backup read them or found them unchanged
      *     ({@link dev.gramme.protocol.core.PurgeFences}). Manifests of older versions lack the field; their files count
      *     as older than any purge.
@@ -52,6 +57,7 @@ public record BackupManifest(
             long records,
             long bytes,
             String sha256,
+            @Nullable String root,
             long stamp,
             List<String> from,
             @Nullable Changes changes) {

@@ -10,6 +10,8 @@ import java.util.List;
  * @param newFiles the number of files that this backup had to create
  * @param incomplete the partitions that may lack records
  * @param duringTransactions whether the backup may hold a part of a transaction
+ * @param consistent whether it is certain not to
+ * @param removed the backups that {@code --keep} has removed
  */
 @RegisterForReflection
 public record BackupResult(
@@ -19,4 +21,6 @@ public record BackupResult(
         long newFiles,
         long newBytes,
         List<Integer> incomplete,
-        boolean duringTransactions) {}
+        boolean duringTransactions,
+        boolean consistent,
+        List<String> removed) {}

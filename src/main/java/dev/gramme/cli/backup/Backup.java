@@ -2,13 +2,14 @@ package dev.gramme.cli.backup;
 
 import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.cli.Workers;
+import dev.gramme.cli.location.Archive;
 import dev.gramme.model.text.Units;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -25,7 +26,7 @@ final class Backup {
     /** How many partitions are compared with the last backup at once, if the nodes accept batched requests. */
     private static final int COMPARED_AT_ONCE = 64;
 
-    private final Path directory;
+    private final Archive archive;
     private final int partitions;
     private final PreviousBackup previous;
     private final LongAdder fetched;
@@ -38,11 +39,11 @@ final class Backup {
     private int total;
 
     /**
-     * @param previous the last backup in this directory
+     * @param previous the last backup in this archive
      * @param fetched counts the bytes of the pages that the sources fetch
      */
-    Backup(Path directory, int partitions, PreviousBackup previous, LongAdder fetched) {
-        this.directory = directory;
+    Backup(Archive archive, int partitions, PreviousBackup previous, LongAdder fetched) {
+        this.archive = archive;
         this.partitions = partitions;
         this.previous = previous;
         this.fetched = fetched;
@@ -73,9 +74,9 @@ final class Backup {
         if (failed != null) {
             String message = String.valueOf(failed.getMessage());
             // The message for a full disk names no file.
-            throw message.contains(directory.toString())
+            throw message.contains(archive.toString())
                     ? failed
-                    : new IOException("can't write to " + directory + ": " + message, failed);
+                    : new IOException("can't write to " + archive + ": " + message, failed);
         }
         return unfinished(requested);
     }
@@ -110,20 +111,15 @@ final class Backup {
     private void work(Queue<Integer> waiting, List<BackupSource> members, boolean allMembers, Semaphore copies) {
         for (Integer next = waiting.poll(); next != null && failure.get() == null; next = waiting.poll()) {
             PartitionBackup partition = new PartitionBackup(
-                    next,
-                    partitions,
-                    Manifest.data(directory),
-                    previous,
-                    members,
-                    allMembers,
-                    copies,
-                    () -> failure.get() != null);
+                    next, partitions, archive, previous, members, allMembers, copies, () -> failure.get() != null);
             try {
                 done(next, partition, partition.run());
             } catch (IOException e) {
                 failure.compareAndSet(null, e);
             } catch (UncheckedIOException e) {
                 failure.compareAndSet(null, e.getCause());
+            } catch (RuntimeException | Error e) {
+                failure.compareAndSet(null, new IOException(e.toString(), e));
             } finally {
                 partition.releaseCopy();
             }
@@ -156,17 +152,6 @@ final class Backup {
         return reads.values().stream().anyMatch(PartitionBackup::hintsMissing);
     }
 
-    /** Returns the size of the files that this backup created. */
-    synchronized long newBytes() {
-        return results.values().stream()
-                .mapToLong(PartitionBackup.Result::newBytes)
-                .sum();
-    }
-
-    synchronized long newFiles() {
-        return results.values().stream().filter(result -> result.newBytes() > 0).count();
-    }
-
     /** Returns, for example, {@code 107 of 256 partitions  120.1 MiB read  12.3 MiB/s  about 6 s left}. */
     synchronized String progress() {
         double seconds = Math.max(0.001, (System.nanoTime() - startNanos) / 1e9);
@@ -186,5 +171,22 @@ final class Backup {
         return results.values().stream()
                 .flatMap(result -> Stream.ofNullable(result.file()))
                 .toList();
+    }
+
+    /** Returns, for each partition, the owners whose records the backup has. */
+    synchronized List<List<String>> contributors() {
+        return reads.values().stream().map(PartitionBackup::contributors).toList();
+    }
+
+    /** Returns the sizes of the files that this backup created, by their names. */
+    synchronized Map<String, Long> newFiles() {
+        Map<String, Long> created = new TreeMap<>();
+        for (PartitionBackup.Result result : results.values()) {
+            if (result.newBytes() > 0 && result.file() instanceof BackupManifest.File file) {
+                created.put(
+                        file.changes() == null ? file.file() : file.changes().file(), result.newBytes());
+            }
+        }
+        return created;
     }
 }

@@ -1,38 +1,37 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.api.backup.BackupManifest;
-import dev.gramme.api.backup.BackupOverview;
+import dev.gramme.api.backup.BackupList;
 import dev.gramme.api.backup.BackupResult;
 import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
-import dev.gramme.cli.MemberAddress;
-import dev.gramme.cli.ProgressLine;
+import dev.gramme.cli.Main;
 import dev.gramme.cli.RestClient;
+import dev.gramme.cli.Table;
+import dev.gramme.cli.location.Address;
+import dev.gramme.cli.location.Archive;
+import dev.gramme.cli.location.ArchiveFlags;
+import dev.gramme.cli.location.Location;
 import dev.gramme.model.text.Units;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.BitSet;
+import java.time.ZoneOffset;
 import java.util.List;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "backup",
         sortOptions = false,
         description = {
-            "Back up a running cluster to a directory.",
+            "Back up a running cluster to a directory or to S3.",
             "Each partition becomes one file, and a manifest lists the files with their checksums. Partitions that"
-                    + " have not changed since an earlier backup in the same directory are not copied again. To continue"
+                    + " have not changed since an earlier backup in the same location are not copied again. To continue"
                     + " an interrupted backup, run the same command again."
         },
         exitCodeList = {
@@ -41,14 +40,51 @@ import picocli.CommandLine.Option;
         })
 public final class BackupCommand extends ClientCommand {
     private static final int MAX_CONCURRENCY = 64;
-    private static final long SECOND_TRY_MILLIS = 2_000;
+    /** Suits daily backups. */
+    private static final Duration DEFAULT_OVERDUE = Duration.ofHours(26);
+
+    private static final int INTERVALS_UNTIL_OVERDUE = 3;
 
     @Option(
             names = "--to",
             paramLabel = "DIR",
             required = true,
-            description = "Directory for the backups of one cluster.")
-    private Path directory = Path.of("");
+            description = "Directory or s3://BUCKET/PATH for the backups of one cluster.")
+    private Address to = new Address("");
+
+    @Option(names = "--list", description = "List the backups there, without contacting the cluster.")
+    private boolean list;
+
+    @Option(
+            names = "--consistent",
+            description = "Include each transaction whole or not at all. Transactions that write wait for a moment.")
+    private boolean consistent;
+
+    @Option(
+            names = "--every",
+            paramLabel = "TIME",
+            converter = TimeSpan.class,
+            description = "Keep running, and begin a backup at this interval, such as 5m.")
+    private @Nullable Duration every;
+
+    @Option(
+            names = "--keep",
+            paramLabel = "TIME",
+            converter = TimeSpan.class,
+            description = "After a complete backup, remove those that are older than this, such as 7d.")
+    private @Nullable Duration keep;
+
+    @Option(
+            names = "--overdue-after",
+            paramLabel = "TIME",
+            converter = TimeSpan.class,
+            description =
+                    "Age of this backup at which the alert and 'gramme doctor' report that the next one is missing"
+                            + " (default: three times --every, or 26h).")
+    private @Nullable Duration overdueAfter;
+
+    @Mixin
+    private ArchiveFlags archiveFlags = new ArchiveFlags();
 
     @Option(names = "--node", description = "Back up only the partitions of the node at --url, not the whole cluster.")
     private boolean nodeAlone;
@@ -60,184 +96,115 @@ public final class BackupCommand extends ClientCommand {
             description = "Number of partitions to copy at once (default: ${DEFAULT-VALUE}).")
     private int concurrency;
 
-    private final LongAdder fetched = new LongAdder();
-    /** The members that did not answer while some partition was read. */
-    private final SortedSet<String> unanswered = new TreeSet<>();
-
-    private boolean isAll;
-
     @Override
     public Integer call() throws IOException, InterruptedException {
         require(
                 concurrency >= 1 && concurrency <= MAX_CONCURRENCY,
                 "--concurrency must be from 1 to " + MAX_CONCURRENCY);
-        Instant began = Instant.now();
-        List<BackupSource> sources = sources();
-        Files.createDirectories(directory);
-        try (FileChannel lock = FileChannel.open(
-                directory.resolve("lock"),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.WRITE,
-                LinkOption.NOFOLLOW_LINKS)) {
-            if (!isAlone(lock)) {
-                throw new IOException("another backup is writing to " + directory + ". Wait until it has finished");
-            }
-            return backUp(began, sources);
+        require(!consistent || !nodeAlone, "--consistent needs the whole cluster, so it can't be combined with --node");
+        require(
+                !list || (every == null && keep == null),
+                "--list changes nothing, so it takes neither --every nor --keep");
+        Archive archive = archiveFlags.open(to);
+        if (list) {
+            return list(archive);
         }
+        return every == null ? backUp(archive) : repeat(archive, every);
     }
 
-    private static boolean isAlone(FileChannel lock) {
-        try {
-            return lock.tryLock() != null;
-        } catch (OverlappingFileLockException another) {
-            return false;
-        } catch (IOException noLocksHere) {
-            // Some network file systems have none.
-            return true;
-        }
-    }
-
-    private int backUp(Instant began, List<BackupSource> sources) throws IOException, InterruptedException {
-        long beganNanos = System.nanoTime();
-        BackupOverview first = sources.getFirst().overview();
-        PreviousBackup previous = prepare(first, began);
-        BitSet wanted = new BitSet();
-        if (nodeAlone) {
-            first.owns().forEach(wanted::set);
-        } else {
-            wanted.set(0, first.partitions());
-        }
-        Backup backup = new Backup(directory, first.partitions(), previous, fetched);
-        ProgressLine line = new ProgressLine();
-        BitSet again = backup.run(wanted, sources, isAll, concurrency, () -> line.show(backup.progress()));
-        if (!again.isEmpty()) {
-            // Perhaps the ring changed, or a node was restarting: try once more, with the current members.
-            Thread.sleep(SECOND_TRY_MILLIS);
-            if (again.equals(wanted)) {
-                unanswered.clear();
-            }
-            List<BackupSource> now = sources();
-            backup.run(wanted, now, isAll, concurrency, () -> line.show(backup.progress()));
-        }
-        BitSet missing = backup.missing(wanted);
-        line.end(backup.progress());
-        if (!BackupFile.fsync(Manifest.data(directory))) {
-            System.err.println("gramme: warning: the file system of " + directory + " can't fsync directories."
-                    + " If its machine loses power in the next minute, back up again");
-        }
-        boolean duringTransactions = first.buckets().stream().anyMatch(bucket -> "strong".equals(bucket.consistency()))
-                && sources.stream().anyMatch(source -> source.hasSeenTransactionSince(beganNanos));
-        Manifest manifest =
-                Manifest.write(directory, began, manifest(first, began, backup, missing, duringTransactions));
-        if (duringTransactions) {
-            System.err.println(
-                    "gramme: transactions ran during this backup or just before it, so it may hold a part of one. For a"
-                            + " consistent backup, stop them and run the same command again");
-        }
-        return report(manifest, backup, missing, duringTransactions);
-    }
-
-    /** Returns the members of the ring that answer, and notes whether these are all. */
-    private List<BackupSource> sources() {
-        isAll = !nodeAlone;
-        if (nodeAlone) {
-            return List.of(new BackupSource(restClient.to(restClient.urls().getFirst()), fetched));
-        }
-        List<BackupSource> sources = new ArrayList<>();
-        for (MemberAddress member : MemberAddress.ofRing(restClient)) {
+    private int repeat(Archive archive, Duration interval) throws InterruptedException {
+        while (true) {
+            long nextNanos = System.nanoTime() + interval.toNanos();
             try {
-                sources.add(new BackupSource(restClient.to(member.url()), fetched));
-            } catch (RestClient.RequestFailedException e) {
-                unanswered.add(member.id());
-                isAll = false;
+                backUp(archive);
+            } catch (IOException | UncheckedIOException | RestClient.RequestFailedException e) {
+                System.err.println(
+                        "gramme: the backup has failed, and the next one begins as planned: " + Main.describe(e));
             }
+            System.out.flush();
+            TimeUnit.NANOSECONDS.sleep(nextNanos - System.nanoTime());
         }
-        if (sources.isEmpty()) {
-            throw new RestClient.RequestFailedException(
-                    "no member of the ring answers at its advertised address. Check the addresses with 'gramme status'",
-                    false);
-        }
-        return sources;
     }
 
-    /**
-     * Creates the directory, or checks that its backups are of the same cluster. The names of data files do not tell.
-     *
-     * @return the last backup in it
-     */
-    private PreviousBackup prepare(BackupOverview overview, Instant now) throws IOException {
-        Manifest.createDirectories(directory);
-        List<String> before = Manifest.names(directory);
-        if (before.isEmpty()) {
-            return new PreviousBackup(directory, null, now);
+    private int backUp(Archive archive) throws IOException, InterruptedException {
+        BackupRun run = new BackupRun(restClient, archive, nodeAlone, concurrency);
+        try (Location.Lock lock = archive.location().tryLock()) {
+            if (lock == null) {
+                throw new IOException("another backup is writing to " + to + ". Wait until it has finished");
+            }
+            BackupRun.Outcome outcome = run.run(lock, consistent);
+            Manifest manifest = outcome.manifest();
+            if (manifest.isComplete() && !nodeAlone) {
+                run.report(overdueAfter(manifest));
+            }
+            print(outcome, manifest.isComplete() && keep != null ? prune(archive, lock, manifest, keep) : List.of());
+            return manifest.isComplete() ? ExitStatus.OK : ExitStatus.FAILED;
         }
-        Manifest last = Manifest.read(directory, before.getLast());
-        if (!last.cluster().equals(overview.cluster()) || last.partitions() != overview.partitions()) {
-            throw new IOException(directory + " holds backups of cluster " + last.cluster() + " with "
-                    + last.partitions() + " partitions. Use another directory for cluster " + overview.cluster()
-                    + " with " + overview.partitions());
-        }
-        return new PreviousBackup(directory, last, now);
     }
 
-    private BackupManifest manifest(
-            BackupOverview overview, Instant began, Backup backup, BitSet missing, boolean duringTransactions) {
-        List<BackupManifest.File> files = backup.files();
-        return new BackupManifest(
-                Manifest.format(files),
-                overview.cluster(),
-                nodeAlone ? "node " + overview.node() : "cluster",
-                began.toString(),
-                Instant.now().toString(),
-                overview.hash(),
-                overview.partitions(),
-                overview.replicas(),
-                overview.ringVersion(),
-                files.stream().mapToLong(BackupManifest.File::recordsInAll).sum(),
-                files.stream().mapToLong(BackupManifest.File::bytesInAll).sum(),
-                overview.buckets(),
-                List.copyOf(unanswered),
-                missing.stream().boxed().toList(),
-                backup.warnings(),
-                duringTransactions,
-                files);
+    private Duration overdueAfter(Manifest manifest) {
+        if (overdueAfter != null || every == null) {
+            return Objects.requireNonNullElse(overdueAfter, DEFAULT_OVERDUE);
+        }
+        Duration took = Duration.between(Instant.parse(manifest.content().began()), manifest.ended());
+        return (took.compareTo(every) > 0 ? took : every).multipliedBy(INTERVALS_UNTIL_OVERDUE);
     }
 
-    private int report(Manifest manifest, Backup backup, BitSet missing, boolean duringTransactions) {
-        backup.warnings().forEach(warning -> System.err.println("gramme: " + warning));
-        if (!unanswered.isEmpty()) {
-            System.err.println("gramme: no answer from " + String.join(", ", unanswered)
-                    + ". Records that no other node has are missing from this backup");
+    private static List<String> prune(Archive archive, Location.Lock lock, Manifest made, Duration keep)
+            throws IOException, InterruptedException {
+        try {
+            return new Pruning(archive, lock).run(made.ended().minus(keep));
+        } catch (IOException e) {
+            throw new IOException(
+                    "backup " + made.name() + " is complete, but old backups can't be removed: " + Main.describe(e), e);
         }
-        if (!missing.isEmpty()) {
-            System.err.println("gramme: partitions " + missing
-                    + " could not be read from any owner and are missing from this backup; the reasons are"
-                    + " above. Run the same command again to fetch them");
-        }
-        if (!backup.moved().isEmpty()) {
-            System.err.println("gramme: the owners of partitions " + backup.moved()
-                    + " changed during the backup, so some of their records may be missing. Run another backup"
-                    + " when the ring has settled");
-        }
-        if (backup.hintsMissing()) {
-            System.err.println(
-                    "gramme: some hints could not be read, so recent writes may be missing. Run another backup when"
-                            + " the hints are delivered");
-        }
-        BitSet incomplete = backup.moved();
-        incomplete.or(missing);
+    }
+
+    private void print(BackupRun.Outcome outcome, List<String> removed) {
+        Manifest manifest = outcome.manifest();
         output.print(
                 new BackupResult(
                         manifest.name(),
                         manifest.records(),
                         manifest.bytes(),
-                        backup.newFiles(),
-                        backup.newBytes(),
-                        incomplete.stream().boxed().toList(),
-                        duringTransactions),
+                        outcome.newFiles(),
+                        outcome.newBytes(),
+                        outcome.incomplete(),
+                        Boolean.TRUE.equals(manifest.content().duringTransactions()),
+                        consistent,
+                        removed),
                 "backup " + manifest.name() + ": " + Units.count(manifest.records(), "record") + ", "
-                        + Units.bytes(manifest.bytes()) + "; new: " + Units.count(backup.newFiles(), "file") + ", "
-                        + Units.bytes(backup.newBytes()) + "\n");
-        return incomplete.isEmpty() && !backup.hintsMissing() ? ExitStatus.OK : ExitStatus.FAILED;
+                        + Units.bytes(manifest.bytes()) + "; new: "
+                        + Units.count(outcome.newFiles(), "file") + ", " + Units.bytes(outcome.newBytes())
+                        + (consistent ? "; consistent" : "")
+                        + (removed.isEmpty() ? "" : "; removed " + Units.count(removed.size(), "old backup")) + "\n");
+    }
+
+    private int list(Archive archive) throws IOException, InterruptedException {
+        List<BackupList.Listed> all = Manifest.readAll(
+                archive,
+                Manifest.names(archive),
+                manifest -> new BackupList.Listed(
+                        manifest.name(),
+                        manifest.content().began(),
+                        manifest.content().ended(),
+                        manifest.content().scope(),
+                        manifest.records(),
+                        manifest.bytes(),
+                        manifest.isComplete(),
+                        manifest.content().consistent()));
+        Table table = new Table().row("BACKUP", "ENDED", "OF", "RECORDS", "SIZE", "STATE");
+        for (BackupList.Listed each : all) {
+            String state = each.consistent() ? "consistent" : "complete";
+            table.row(
+                    each.backup(),
+                    PointInTime.format(Instant.parse(each.ended()), ZoneOffset.UTC),
+                    each.scope(),
+                    Long.toString(each.records()),
+                    Units.bytes(each.bytes()),
+                    each.complete() ? state : "incomplete");
+        }
+        output.print(new BackupList(all), all.isEmpty() ? "there is no backup in " + to + "\n" : table.toString());
+        return ExitStatus.OK;
     }
 }

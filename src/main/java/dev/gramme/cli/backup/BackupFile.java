@@ -1,26 +1,20 @@
 package dev.gramme.cli.backup;
 
+import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.cli.location.Archive;
+import dev.gramme.cli.location.ArchiveReader;
 import dev.gramme.model.encoding.MalformedException;
-import dev.gramme.model.version.Hashes;
+import dev.gramme.model.text.Units;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.message.Message;
-import java.io.BufferedInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.security.DigestInputStream;
-import java.security.MessageDigest;
+import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,12 +23,11 @@ import java.util.regex.Pattern;
  * A file with the records of one partition: eight magic bytes, then pages ({@link BackupPage}), each preceded by its
  * length in four bytes. The last page is marked as the last.
  *
- * <p>The file's name contains the root of the Merkle tree over its records. So a finished file never changes, and
- * partitions with equal content have files of the same name.
+ * <p>Each file has a name of its own, and never changes. Before format 3, the name contained the root of the Merkle
+ * tree over its records.
  *
  * <p>A file of changes holds the records of those leaves of that tree that a later backup found changed. They replace
- * the same leaves in the file of the whole partition. It begins with other magic bytes and a bit for each leaf, and its
- * name contains a part of its SHA-256.
+ * the same leaves in the file of the whole partition. It begins with other magic bytes and a bit for each leaf.
  */
 final class BackupFile {
     /** The largest valid page: a full page and one more state. With N = 1, a value may have up to 1 GiB. */
@@ -43,30 +36,45 @@ final class BackupFile {
     private static final byte[] MAGIC = "GRAMMEB1".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] MAGIC_OF_CHANGES = "GRAMMEC1".getBytes(StandardCharsets.US_ASCII);
     private static final int BITS_BYTES = MerkleTree.LEAVES / Byte.SIZE;
-    private static final int HASH_DIGITS = 16;
-    private static final Pattern NAME = Pattern.compile("p[0-9]{4,}-([0-9a-f]{16})[.]gb");
+
+    private static final Pattern NAME = Pattern.compile("p[0-9]{4,}-([0-9a-f]{16})[.](gb|changes)");
 
     private BackupFile() {}
 
-    /** A summary of a complete file. */
-    record Facts(String name, long records, long bytes, String sha256, LeafTotals leaves) {
+    /**
+     * A summary of a complete file.
+     *
+     * @param plainBytes the size of its pages before compression
+     */
+    record Facts(String name, long records, long plainBytes, long bytes, String sha256, LeafTotals leaves) {
         long root() {
             return leaves.root();
         }
+
+        /** Returns the manifest's entry for a file of a whole partition. */
+        BackupManifest.File entry(int partition) {
+            return new BackupManifest.File(
+                    partition, name, records, bytes, sha256, Long.toHexString(root()), 0, List.of(), null);
+        }
     }
 
-    static String name(int partition, long root) {
-        return String.format(Locale.ROOT, "p%04d-%016x.gb", partition, root);
+    static String newName(int partition, boolean isWhole) {
+        return String.format(
+                Locale.ROOT, "p%04d-%016x.%s", partition, new SecureRandom().nextLong(), isWhole ? "gb" : "changes");
     }
 
-    /** Returns the root in a file's name; 0 if it has none. */
-    static long root(String name) {
-        Matcher matcher = NAME.matcher(name);
-        return matcher.matches() ? Long.parseUnsignedLong(matcher.group(1), 16) : 0;
+    static boolean isName(String name) {
+        return NAME.matcher(name).matches();
     }
 
-    static String nameOfChanges(int partition, String sha256) {
-        return String.format(Locale.ROOT, "p%04d-%s.changes", partition, sha256.substring(0, HASH_DIGITS));
+    /** Returns the root of the Merkle tree over all records that a backup has of a partition; 0 if it is unknown. */
+    static long root(BackupManifest.File file) {
+        String root = file.changes() == null ? file.root() : file.changes().root();
+        if (root != null) {
+            return Long.parseUnsignedLong(root, 16);
+        }
+        Matcher name = NAME.matcher(file.file());
+        return name.matches() ? Long.parseUnsignedLong(name.group(1), 16) : 0;
     }
 
     /** Returns the first bytes of a file. */
@@ -81,12 +89,12 @@ final class BackupFile {
     }
 
     /** Returns which leaves the file replaces; none if it holds a whole partition. */
-    private static BitSet readHeader(InputStream in) throws IOException {
-        byte[] magic = in.readNBytes(MAGIC.length);
+    private static BitSet readHeader(ArchiveReader in) throws IOException {
+        byte[] magic = in.read(MAGIC.length);
         if (Arrays.equals(magic, MAGIC)) {
             return new BitSet();
         }
-        byte[] bits = Arrays.equals(magic, MAGIC_OF_CHANGES) ? in.readNBytes(BITS_BYTES) : new byte[0];
+        byte[] bits = Arrays.equals(magic, MAGIC_OF_CHANGES) ? in.read(BITS_BYTES) : new byte[0];
         if (bits.length < BITS_BYTES) {
             throw new MalformedException("it is not a backup file");
         }
@@ -94,16 +102,17 @@ final class BackupFile {
     }
 
     /** Returns which leaves a file of changes replaces. */
-    static BitSet replacedLeaves(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
+    static BitSet replacedLeaves(Archive archive, String name) throws IOException {
+        try (ArchiveReader in = archive.open(Manifest.DATA + name)) {
             return readHeader(in);
         } catch (MalformedException e) {
-            throw damaged(file, e);
+            throw damaged(archive, name, e);
         }
     }
 
-    private static IOException damaged(Path file, MalformedException what) {
-        return new IOException(file + " is damaged: " + what.getMessage(), what);
+    private static IOException damaged(Archive archive, String name, MalformedException what) {
+        return new IOException(
+                archive.location().describe(Manifest.DATA + name) + " is damaged: " + what.getMessage(), what);
     }
 
     /** Receives the pages of a file. */
@@ -117,12 +126,11 @@ final class BackupFile {
      *
      * @throws IOException naming the file and what is wrong with it
      */
-    static Facts read(Path file, int partition, int partitions, Pages pages) throws IOException {
+    static Facts read(Archive archive, String name, int partition, int partitions, Pages pages) throws IOException {
         LeafTotals leaves = new LeafTotals();
         long records = 0;
-        try (DigestInputStream hashed = new DigestInputStream(
-                        new BufferedInputStream(Files.newInputStream(file)), Hashes.digest("SHA-256"));
-                DataInputStream in = new DataInputStream(hashed)) {
+        long plainBytes = 0;
+        try (ArchiveReader in = archive.open(Manifest.DATA + name)) {
             BitSet replaced = readHeader(in);
             boolean complete = false;
             while (!complete) {
@@ -142,59 +150,35 @@ final class BackupFile {
                     leaves.add(each, partitions);
                 }
                 records += page.records().size();
+                plainBytes += bytes.length;
                 pages.page(page, bytes);
                 complete = page.complete();
             }
-            if (in.read() >= 0) {
+            if (in.read(1).length > 0) {
                 throw new MalformedException("there is more data after the last page");
             }
-            return new Facts(
-                    file.getFileName().toString(), records, Files.size(file), hex(hashed.getMessageDigest()), leaves);
+            Archive.Stored stored = in.finish();
+            return new Facts(name, records, plainBytes, stored.bytes(), stored.sha256(), leaves);
         } catch (MalformedException e) {
-            throw damaged(file, e);
+            throw damaged(archive, name, e);
         }
     }
 
-    /** Returns a file's SHA-256 in hexadecimal digits. */
-    static String sha256(Path file) throws IOException {
-        try (DigestInputStream hashed = new DigestInputStream(Files.newInputStream(file), Hashes.digest("SHA-256"))) {
-            hashed.transferTo(OutputStream.nullOutputStream());
-            return hex(hashed.getMessageDigest());
-        }
-    }
-
-    static String hex(MessageDigest digest) {
-        return HexFormat.of().formatHex(digest.digest());
-    }
-
-    private static byte[] nextPage(DataInputStream in) throws IOException {
-        byte[] length = in.readNBytes(Integer.BYTES);
+    private static byte[] nextPage(ArchiveReader in) throws IOException {
+        byte[] length = in.read(Integer.BYTES);
         int bytes = length.length < Integer.BYTES ? -1 : ByteBuffer.wrap(length).getInt();
         if (bytes < 0 || bytes > MAX_PAGE_BYTES) {
             throw new MalformedException("the length of a page is missing or wrong");
         }
-        // A damaged length must not make this read the rest of the file into memory.
-        byte[] page = bytes > in.available() ? new byte[0] : in.readNBytes(bytes);
+        // A damaged length must not make this read the rest of a large file into memory.
+        if (bytes > Runtime.getRuntime().maxMemory() / 3) {
+            throw new MalformedException(
+                    "the length of a page is wrong, or this process needs a larger heap for its " + Units.bytes(bytes));
+        }
+        byte[] page = in.read(bytes);
         if (page.length < bytes) {
             throw new MalformedException("the end of the file is missing");
         }
         return page;
     }
-
-    /**
-     * Fsyncs a directory. Windows shares and some other network file systems can't do that.
-     *
-     * @return whether it was done
-     */
-    static boolean fsync(Path directory) {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-            return true;
-        } catch (IOException notHere) {
-            return false;
-        }
-    }
-
-    /** Ignores a page, for callers that only check a file. */
-    static void ignore(BackupPage page, byte[] bytes) {}
 }

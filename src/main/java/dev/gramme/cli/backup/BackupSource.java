@@ -10,6 +10,7 @@ import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.core.PageFences;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.snapshot.SnapshotAttempt;
 import java.net.http.HttpHeaders;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -59,6 +60,8 @@ final class BackupSource {
     private boolean hintsKnown = true;
 
     private volatile @Nullable Silence silence;
+    /** Null unless the backup is a consistent one. */
+    private volatile @Nullable SnapshotAttempt snapshot;
 
     /** The node did not answer. This is remembered, so that not every partition waits for it. */
     private record Silence(long sinceNanos, String error) {}
@@ -112,6 +115,19 @@ final class BackupSource {
     /** Returns what the node reported: the cluster's name, Q, N, the ring's version and the buckets' properties. */
     BackupOverview overview() {
         return overview;
+    }
+
+    RestClient client() {
+        return node;
+    }
+
+    /** From now on, strong keys come only from the snapshot. */
+    void use(SnapshotAttempt taken) {
+        snapshot = taken;
+    }
+
+    boolean hasSnapshot() {
+        return snapshot instanceof SnapshotAttempt taken && taken.participants().contains(id());
     }
 
     boolean owns(int partition) {
@@ -212,12 +228,16 @@ final class BackupSource {
      * @param leaves of its Merkle tree whose records are wanted; empty for all
      */
     Cursor states(int partition, BitSet leaves) {
-        return new Cursor(PageRequest.ofStates(partition, leaves));
+        return new Cursor(
+                hasSnapshot() ? PageRequest.ofSnapshot(partition, leaves) : PageRequest.ofStates(partition, leaves));
     }
 
     /** Reads the hints for keys of the partition. */
     BackupPage hints(int partition) throws UnavailableException {
-        return page(partition, fetch(PageRequest.of(partition, "hints")));
+        BackupPage page = page(partition, fetch(PageRequest.of(partition, "hints")));
+        return snapshot == null
+                ? page
+                : new BackupPage(true, SnapshotAttempt.withoutStrongKeys(page.records()), page.complete());
     }
 
     /** Returns the combined fences of the partition's pages that were read since {@link #beginAttempt}. */
@@ -250,7 +270,9 @@ final class BackupSource {
                 }
                 PageClient.Answer answer = fetch(first.next(next));
                 BackupPage page = page(first.partition(), answer);
-                records = page.records();
+                records = snapshot == null || hasSnapshot()
+                        ? page.records()
+                        : SnapshotAttempt.withoutStrongKeys(page.records());
                 taken = 0;
                 next = answer.headers().firstValue("Gramme-Next").orElse(null);
                 if ((next == null) != page.complete()) {

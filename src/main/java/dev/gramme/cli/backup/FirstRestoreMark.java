@@ -22,31 +22,48 @@ import org.jspecify.annotations.Nullable;
  * <p>The backup's directory can't hold this time, because it may be a copy. So the cluster stores a key of its own; the
  * time of that write is what counts.
  *
- * @param target the nodes of the cluster that receives the backup
- * @param source the name of the cluster that the backup was made of
+ * <p>A restore under a new name leaves a mark of its own, which also shows that the copy belongs to it.
  */
-record FirstRestoreMark(RestClient target, String source) {
+final class FirstRestoreMark {
     static final String BUCKET = "gramme-restores";
     private static final int OK = 200;
     private static final int SIBLINGS = 300;
     private static final int NOT_FOUND = 404;
     private static final int CONFLICT = 412;
 
+    private final RestClient target;
+    private final String source;
+    private final String path;
+
     /**
-     * Returns the time of the first restore, or records that it is now.
-     *
-     * @return null if this is the first restore
+     * @param target the nodes of the cluster that receives the backup
+     * @param source the name of the cluster that the backup was made of
      */
-    @Nullable
-    Instant findOrRecord() {
+    FirstRestoreMark(RestClient target, String source) {
+        this.target = target;
+        this.source = source;
         // One copy is enough: the cluster may consist of a single node, and the time matters only after a day or more.
-        String path = "/v1/kv/" + BUCKET + "/" + KeyArguments.encode(source) + "?r=1&w=1";
+        this.path = "/v1/kv/" + BUCKET + "/" + KeyArguments.encode(source) + "?r=1&w=1";
+    }
+
+    /** Returns the time of the first restore; null if there has been none. */
+    @Nullable
+    Instant find() {
         HttpResponse<byte[]> known = target.send(path, RequestFlags.DEFAULT_PATIENCE, request -> request);
         if (known.statusCode() == OK || known.statusCode() == SIBLINGS) {
             return time(known);
         }
         if (known.statusCode() != NOT_FOUND) {
             throw refused(known);
+        }
+        return null;
+    }
+
+    /** Like {@link #find}, but records that the first restore is now if there has been none. */
+    @Nullable
+    Instant findOrRecord() {
+        if (find() instanceof Instant first) {
+            return first;
         }
         String text = "Written when a backup of cluster " + source
                 + " was first restored into this one. Do not delete it: gramme restore needs it.\n";

@@ -1,11 +1,10 @@
 package dev.gramme.cli.backup;
 
-import dev.gramme.model.version.Hashes;
+import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.message.Message;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The Merkle tree of a backup file, computed as the partition's owners compute theirs, and the number of records in
@@ -13,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeafTotals {
     private static final int HASH_BYTES = MerkleTree.LEAVES * Long.BYTES;
-    private static final int CHECKED_BYTES = HASH_BYTES + MerkleTree.LEAVES * Integer.BYTES;
-    static final int ENCODED_BYTES = CHECKED_BYTES + Integer.BYTES;
+    static final int ENCODED_BYTES = HASH_BYTES + MerkleTree.LEAVES * Integer.BYTES;
 
     private final MerkleTree tree;
     private final int[] records;
@@ -70,22 +68,17 @@ final class LeafTotals {
         for (int count : records) {
             out.putInt(count);
         }
-        return out.putInt(checksum(out)).flip();
+        return out.flip();
     }
 
-    /** Returns null if the bytes are damaged. */
-    static @Nullable LeafTotals decode(ByteBuffer in) {
-        if (in.getInt(CHECKED_BYTES) != checksum(in)) {
-            return null;
+    static LeafTotals decode(ByteBuffer in) {
+        if (in.remaining() != ENCODED_BYTES) {
+            throw new MalformedException("the leaves have the wrong size");
         }
         long[] leaves = new long[MerkleTree.LEAVES];
         in.asLongBuffer().get(leaves);
         int[] records = new int[MerkleTree.LEAVES];
         in.position(HASH_BYTES).asIntBuffer().get(records);
         return new LeafTotals(new MerkleTree(leaves), records);
-    }
-
-    private static int checksum(ByteBuffer encoded) {
-        return Hashes.crc32c(encoded.array(), CHECKED_BYTES);
     }
 }

@@ -5,20 +5,26 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.api.Json;
 import dev.gramme.api.backup.BackupManifest;
-import dev.gramme.cli.NewFile;
+import dev.gramme.cli.Workers;
+import dev.gramme.cli.location.Archive;
+import dev.gramme.cli.location.Location;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.restore.BackedUpTransactions;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The manifest of one backup: its files with their checksums, and the properties of the cluster.
@@ -27,50 +33,41 @@ import java.util.stream.Stream;
  * without white space. It is written last, so an interrupted backup has none.
  */
 record Manifest(String name, BackupManifest content) {
-    /** The newest format, in which a partition may have a second file, with what has changed. */
-    static final int FORMAT = 2;
+    /** Format 2 added the files of changes, and format 3 compression and encryption. */
+    static final int FORMAT = 3;
 
-    private static final int FORMAT_WITHOUT_CHANGES = 1;
+    static final String FOLDER = "manifests/";
+    static final String DATA = "data/";
 
     private static final DateTimeFormatter NAME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
     private static final String EXTENSION = ".json";
 
-    static Path directory(Path backup) {
-        return backup.resolve("manifests");
+    static String file(String name) {
+        return FOLDER + name + EXTENSION;
     }
 
-    static Path data(Path backup) {
-        return backup.resolve("data");
+    /** Names a backup after its beginning in UTC, or later if that is needed to sort it after the last one. */
+    static String nameAfter(@Nullable Manifest last, Instant began) {
+        Instant earliest = last == null ? began : timeOf(last.name).plusSeconds(1);
+        return NAME.format(began.isBefore(earliest) ? earliest : began);
     }
 
-    /** Creates the directories of a backup if there are none. Only their owner may enter them: they hold all values. */
-    static void createDirectories(Path backup) throws IOException {
-        for (Path each : List.of(data(backup), directory(backup))) {
-            Files.createDirectories(each, NewFile.permissions(backup, "rwx------"));
+    /** Returns the time in a backup's name; the epoch if somebody has renamed it. */
+    static Instant timeOf(String name) {
+        try {
+            return NAME.parse(name, Instant::from);
+        } catch (DateTimeParseException renamed) {
+            return Instant.EPOCH;
         }
     }
 
-    /** Returns the oldest format that can describe these files, so that older versions can read the backup. */
-    static int format(List<BackupManifest.File> files) {
-        return files.stream().anyMatch(file -> file.changes() != null) ? FORMAT : FORMAT_WITHOUT_CHANGES;
-    }
-
-    /** Writes a manifest and names it after the given time in UTC. */
-    static Manifest write(Path backup, Instant time, BackupManifest content) throws IOException {
-        String name = NAME.format(time);
-        write(backup, name, Json.tree(content));
-        return new Manifest(name, content);
-    }
-
-    static void write(Path backup, String name, JsonNode content) throws IOException {
+    static void write(Archive backup, String name, JsonNode content) throws IOException {
         ObjectNode document = JsonNodeFactory.instance.objectNode();
         document.set("manifest", content);
         document.put("sha256", checksum(content));
-        Path file = directory(backup).resolve(name + EXTENSION);
-        NewFile.writeAtomically(
-                file, file.resolveSibling(name + ".part"), document.toPrettyString() + "\n", StandardCharsets.UTF_8);
-        BackupFile.fsync(directory(backup));
+        backup.write(file(name), Bytes.utf8(document.toPrettyString() + "\n").array());
+        backup.location().sync(FOLDER);
     }
 
     /**
@@ -78,15 +75,12 @@ record Manifest(String name, BackupManifest content) {
      *
      * @throws IOException naming the file and what is wrong with it
      */
-    static Manifest read(Path backup, String name) throws IOException {
-        Path file = directory(backup).resolve(name + EXTENSION);
-        if (!Files.exists(file)) {
-            throw new IOException(
-                    "there is no backup '" + name + "' in " + backup + ". Available backups: " + names(backup));
-        }
+    static Manifest read(Archive backup, String name) throws IOException {
+        String file = backup.location().describe(file(name));
+        byte[] json = backup.read(file(name));
         JsonNode document;
         try {
-            document = Json.tree(Files.readAllBytes(file));
+            document = Json.tree(json);
         } catch (IOException e) {
             throw new IOException(file + " is damaged: it is not valid JSON", e);
         }
@@ -96,7 +90,7 @@ record Manifest(String name, BackupManifest content) {
             throw new IOException(file + " is damaged: its checksum does not match");
         }
         int format = content.path("format").asInt();
-        if (format < FORMAT_WITHOUT_CHANGES || format > FORMAT) {
+        if (format < 1 || format > FORMAT) {
             throw new IOException(file + " has format " + content.path("format").asText()
                     + ", which this version of gramme can't read");
         }
@@ -104,17 +98,29 @@ record Manifest(String name, BackupManifest content) {
     }
 
     /** Returns the names of all backups, the oldest first. */
-    static List<String> names(Path backup) throws IOException {
-        if (!Files.isDirectory(directory(backup))) {
-            return List.of();
-        }
-        try (Stream<Path> files = Files.list(directory(backup))) {
-            return files.map(file -> file.getFileName().toString())
-                    .filter(file -> file.endsWith(EXTENSION))
-                    .map(file -> file.substring(0, file.length() - EXTENSION.length()))
-                    .sorted()
-                    .toList();
-        }
+    static List<String> names(Archive backup) throws IOException {
+        return backup.location().list(FOLDER).stream()
+                .map(Location.Entry::name)
+                .filter(file -> file.endsWith(EXTENSION))
+                .map(file -> file.substring(0, file.length() - EXTENSION.length()))
+                .sorted()
+                .toList();
+    }
+
+    /**
+     * Reads all manifests, several at a time, and keeps a part of each. Those that are removed meanwhile are left out.
+     */
+    static <T> List<T> readAll(Archive backup, List<String> names, Function<Manifest, T> part)
+            throws IOException, InterruptedException {
+        Map<String, T> parts = Collections.synchronizedSortedMap(new TreeMap<>());
+        Workers.forEach(names, "manifests read", name -> {
+            try {
+                parts.put(name, part.apply(read(backup, name)));
+            } catch (NoSuchFileException removed) {
+                // It is no longer a backup.
+            }
+        });
+        return List.copyOf(parts.values());
     }
 
     private static String checksum(JsonNode content) {
@@ -137,6 +143,9 @@ record Manifest(String name, BackupManifest content) {
 
     /** Whether the backup may hold a part of a transaction. If an older version made it, only its records can tell. */
     boolean isDuring(BackedUpTransactions transactions) {
+        if (content.consistent()) {
+            return false;
+        }
         Boolean recorded = content.duringTransactions();
         return transactions.hasUnfinished()
                 || (recorded != null
@@ -155,5 +164,21 @@ record Manifest(String name, BackupManifest content) {
 
     List<BackupManifest.File> files() {
         return content.files();
+    }
+
+    boolean isComplete() {
+        return !content.incomplete() && content.missing().isEmpty();
+    }
+
+    Instant ended() {
+        return Instant.parse(content.ended());
+    }
+
+    /** The names of its files in {@link #DATA}. */
+    Stream<String> fileNames() {
+        return files().stream()
+                .flatMap(file -> file.changes() == null
+                        ? Stream.of(file.file())
+                        : Stream.of(file.file(), file.changes().file()));
     }
 }

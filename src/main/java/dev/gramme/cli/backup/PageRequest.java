@@ -2,6 +2,7 @@ package dev.gramme.cli.backup;
 
 import dev.gramme.protocol.message.LeafRanges;
 import java.util.BitSet;
+import java.util.List;
 
 /**
  * A backup asks a node for a page of a partition.
@@ -19,13 +20,17 @@ record PageRequest(int partition, String part, String leaves, String after) {
         return new PageRequest(partition, "states", LeafRanges.text(leaves), "");
     }
 
+    static PageRequest ofSnapshot(int partition, BitSet leaves) {
+        return new PageRequest(partition, "snapshot", LeafRanges.text(leaves), "");
+    }
+
     PageRequest next(String position) {
         return new PageRequest(partition, part, leaves, position);
     }
 
     /** Whether the answer is short as a rule: anything but the records of a whole partition. */
     boolean isSmall() {
-        return !leaves.isEmpty() || !part.equals("states") && !part.equals("digests");
+        return !leaves.isEmpty() || !List.of("states", "snapshot", "digests").contains(part);
     }
 
     /** The path of this request alone. */

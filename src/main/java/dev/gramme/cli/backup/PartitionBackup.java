@@ -2,13 +2,12 @@ package dev.gramme.cli.backup;
 
 import dev.gramme.api.backup.BackupManifest;
 import dev.gramme.cli.backup.BackupSource.UnavailableException;
+import dev.gramme.cli.location.Archive;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.core.PageFences;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -40,7 +39,7 @@ final class PartitionBackup {
 
     private final int partition;
     private final int partitions;
-    private final Path data;
+    private final Archive archive;
     private final PreviousBackup previous;
     private final List<BackupSource> members;
     private final boolean allMembers;
@@ -51,6 +50,8 @@ final class PartitionBackup {
     private boolean ownerMissing;
     private boolean moved;
     private Copy copy = Copy.NONE;
+    /** The owners that have not failed, in groups of which only one must be read. */
+    private List<List<BackupSource>> groups = List.of();
 
     /**
      * Whether this holds a permit of {@link #copies}. The permit is kept until the end, so that no attempt waits twice.
@@ -70,7 +71,7 @@ final class PartitionBackup {
     record Result(BackupManifest.@Nullable File file, long newBytes) {}
 
     /**
-     * @param previous the last backup in the same directory
+     * @param previous the last backup in the same archive
      * @param members the members that answer
      * @param allMembers whether those are all members of the ring
      * @param copies has a permit for each whole partition that may be copied at the same time
@@ -79,7 +80,7 @@ final class PartitionBackup {
     PartitionBackup(
             int partition,
             int partitions,
-            Path data,
+            Archive archive,
             PreviousBackup previous,
             List<BackupSource> members,
             boolean allMembers,
@@ -87,7 +88,7 @@ final class PartitionBackup {
             BooleanSupplier hasFailed) {
         this.partition = partition;
         this.partitions = partitions;
-        this.data = data;
+        this.archive = archive;
         this.previous = previous;
         this.members = members;
         this.allMembers = allMembers;
@@ -174,6 +175,7 @@ final class PartitionBackup {
             members.forEach(member -> member.beginAttempt(partition));
             byRoot = owners(false);
         }
+        groups = groups(byRoot.values());
         if (byRoot.isEmpty()) {
             return null;
         }
@@ -190,7 +192,22 @@ final class PartitionBackup {
         if (changes == null && copy == Copy.NONE) {
             copy = copies.tryAcquire() ? Copy.PERMITTED : Copy.WAITS;
         }
-        return copy == Copy.WAITS || hasFailed.getAsBoolean() ? null : fetch(byRoot.values(), hints, changes);
+        return copy == Copy.WAITS || hasFailed.getAsBoolean() ? null : fetch(groups, hints, changes);
+    }
+
+    /** Owners that hold the same now may have differed when their snapshots were taken. */
+    private List<List<BackupSource>> groups(Collection<List<BackupSource>> byRoot) {
+        if (members.stream().noneMatch(BackupSource::hasSnapshot)) {
+            return new ArrayList<>(byRoot);
+        }
+        List<List<BackupSource>> singles = new ArrayList<>();
+        byRoot.forEach(same -> same.forEach(owner -> singles.add(new ArrayList<>(List.of(owner)))));
+        return singles;
+    }
+
+    /** Returns the owners whose records are in the result. */
+    List<String> contributors() {
+        return groups.stream().flatMap(same -> ids(same).stream()).toList();
     }
 
     /**
@@ -256,48 +273,34 @@ final class PartitionBackup {
         if (root == 0) {
             return new Result(null, 0);
         }
-        Path file = data.resolve(BackupFile.name(partition, root));
         BackupManifest.File last = previous.of(partition);
-        try {
-            if (last != null && root == rootOf(last)) {
-                if (previous.isUnchanged(last)) {
-                    return reusing(last, owners, last.changes(), 0);
-                }
-                warnings.add("a file of partition " + partition + " in the last backup, " + last.file()
-                        + " or the one with its changes, is damaged; fetching the partition again");
+        if (last != null && root == BackupFile.root(last)) {
+            if (previous.isUnchanged(last)) {
+                return result(last, owners, last.changes(), 0);
             }
-            if (!Files.exists(file)) {
-                return null;
-            }
-            BackupFile.Facts facts = BackupFile.read(file, partition, partitions, BackupFile::ignore);
-            if (facts.root() == root) {
-                return whole(facts, owners, 0);
-            }
-            warnings.add(file + " does not match its name; fetching the partition again");
-        } catch (IOException damaged) {
-            warnings.add(damaged.getMessage() + "; fetching the partition again");
+            warnings.add("a file of partition " + partition + " in the last backup, " + last.file()
+                    + " or the one with its changes, is damaged; fetching the partition again");
         }
-        return null;
+        BackupFile.Facts whole = previous.summary(partition);
+        return whole != null && whole.root() == root && previous.isUnchanged(whole.entry(partition))
+                ? result(whole.entry(partition), owners, null, 0)
+                : null;
     }
 
-    private static long rootOf(BackupManifest.File file) {
-        BackupManifest.Changes changes = file.changes();
-        return changes == null ? BackupFile.root(file.file()) : Long.parseUnsignedLong(changes.root(), 16);
-    }
-
-    private Result whole(BackupFile.Facts file, List<String> from, long newBytes) {
-        return new Result(
-                new BackupManifest.File(
-                        partition, file.name(), file.records(), file.bytes(), file.sha256(), fence(), from, null),
-                newBytes);
-    }
-
-    /** Returns a result that refers to the whole file of the last backup. */
-    private Result reusing(
+    /** Returns a result that refers to a whole file. */
+    private Result result(
             BackupManifest.File last, List<String> from, BackupManifest.@Nullable Changes changes, long newBytes) {
         return new Result(
                 new BackupManifest.File(
-                        partition, last.file(), last.records(), last.bytes(), last.sha256(), fence(), from, changes),
+                        partition,
+                        last.file(),
+                        last.records(),
+                        last.bytes(),
+                        last.sha256(),
+                        last.root(),
+                        fence(),
+                        from,
+                        changes),
                 newBytes);
     }
 
@@ -314,7 +317,7 @@ final class PartitionBackup {
         while (!byRoot.isEmpty()) {
             List<BackupSource> owners = byRoot.stream().map(List::getFirst).toList();
             OwnersMerge merge = new OwnersMerge(owners, partition, wanted);
-            try (BackupFileWriter writer = new BackupFileWriter(data, partition, partitions, wanted)) {
+            try (BackupFileWriter writer = new BackupFileWriter(archive, partition, partitions, wanted)) {
                 merge.write(new TreeMap<>(hints), writer);
                 if (changes == null && writer.isEmpty()) {
                     return new Result(null, 0);
@@ -334,13 +337,13 @@ final class PartitionBackup {
 
     private Result written(BackupFile.Facts file, List<String> from, @Nullable PartitionChanges changes) {
         if (changes != null) {
-            return reusing(changes.before(), from, changes.written(file), file.bytes());
+            return result(changes.before(), from, changes.written(file), file.bytes());
         }
         try {
-            previous.save(partition, file.leaves());
+            previous.save(partition, file);
         } catch (IOException failure) {
-            warnings.add("can't write the file 'leaves', so the next backup will copy whole partitions: " + failure);
+            warnings.add("can't write a summary, so the next backup will copy whole partitions: " + failure);
         }
-        return whole(file, from, file.bytes());
+        return result(file.entry(partition), from, null, file.bytes());
     }
 }

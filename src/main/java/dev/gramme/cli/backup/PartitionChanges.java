@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The leaves of a partition that have changed since its whole file was written, if they are few. A backup then reads
  * only these, and writes them to a file of their own.
  *
- * @param before the partition in the last backup
- * @param leavesBefore those of its whole file
+ * @param before the partition's last whole file
+ * @param leavesBefore those of that file
  * @param leaves that differ from them
  */
 record PartitionChanges(BackupManifest.File before, LeafTotals leavesBefore, BitSet leaves) {
@@ -36,18 +36,16 @@ record PartitionChanges(BackupManifest.File before, LeafTotals leavesBefore, Bit
             PreviousBackup previous,
             Collection<List<BackupSource>> byRoot,
             Set<Key> hinted) {
-        BackupManifest.File before = previous.of(partition);
-        if (before == null
-                || before.bytes() < LEAST_BYTES
+        BackupFile.Facts whole = previous.summary(partition);
+        if (whole == null
+                || whole.plainBytes() < LEAST_BYTES
                 || !byRoot.stream()
                         .flatMap(List::stream)
                         .allMatch(owner -> owner.overview().leaves())) {
             return null;
         }
-        LeafTotals leavesBefore = previous.leaves(partition);
-        if (leavesBefore == null) {
-            return null;
-        }
+        BackupManifest.File before = whole.entry(partition);
+        LeafTotals leavesBefore = whole.leaves();
         BitSet changed = new BitSet();
         hinted.forEach(key -> changed.set(MerkleTree.leafOf(key.token(), partitions)));
         try {

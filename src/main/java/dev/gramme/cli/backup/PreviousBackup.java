@@ -1,59 +1,66 @@
 package dev.gramme.cli.backup;
 
 import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.cli.location.Archive;
+import dev.gramme.cli.location.Location;
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.ByteWriter;
+import dev.gramme.model.encoding.MalformedException;
+import dev.gramme.model.version.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last backup in a directory. The next one reuses the files of partitions that have not changed since.
+ * The last backup in an archive. The next one reuses the files of partitions that have not changed since.
  *
- * <p>The file {@code leaves} holds the Merkle leaves of each partition's last whole file, so that the next backup finds
- * the changes without reading that file. If it is missing or damaged, whole partitions are copied.
+ * <p>Each partition also has a <em>summary</em> of its last whole file, with the leaves of its Merkle tree. So the next
+ * backup finds the changes without reading that file, even if the backup that wrote it was interrupted. If a summary is
+ * missing or damaged, the whole partition is copied. Thread-safe.
  */
 final class PreviousBackup {
     /** Some file systems record modification times only to two seconds. */
     private static final Duration TIME_STEP = Duration.ofSeconds(2);
     /**
-     * Each backup verifies one file in 31, chosen by the hour. Since 31 is prime, backups at any steady interval, such
-     * as a day or a week, eventually verify every file. After more than {@link #RARE}, a backup verifies all files.
+     * The first backup of each hour verifies one file in 31, chosen by the hour. Since 31 is prime, backups at any
+     * steady interval eventually verify every file. After more than {@link #RARE}, a backup verifies all files.
      */
     static final int TURNS = 31;
 
     private static final Duration RARE = Duration.ofDays(8);
 
-    private final Path data;
-    private final Path leavesFile;
+    private final Archive archive;
+    /** The files that this process has written or verified. */
+    private final Set<String> intact = ConcurrentHashMap.newKeySet();
+
     private final Map<Integer, BackupManifest.File> files = new TreeMap<>();
     private final Instant written;
     private final long turn;
     private final boolean readsAll;
+    private final boolean isNewTurn;
 
     /**
      * @param last null if there is none
      * @param now chooses the files to read again
      */
-    PreviousBackup(Path directory, @Nullable Manifest last, Instant now) {
-        this.data = Manifest.data(directory);
-        this.leavesFile = directory.resolve("leaves");
+    PreviousBackup(Archive archive, @Nullable Manifest last, Instant now) {
+        this.archive = archive;
         if (last != null) {
             last.files().forEach(file -> files.put(file.partition(), file));
         }
         this.written = last == null ? Instant.MIN : ended(last);
         this.turn = Duration.between(Instant.EPOCH, now).toHours();
         this.readsAll = written.isBefore(now.minus(RARE));
+        this.isNewTurn = written.plus(TIME_STEP).isBefore(now.truncatedTo(ChronoUnit.HOURS));
     }
 
     private static Instant ended(Manifest manifest) {
@@ -69,28 +76,36 @@ final class PreviousBackup {
         return files.get(partition);
     }
 
-    /** The leaves of the partition's whole file in the last backup; null if they are not known. */
-    @Nullable
-    LeafTotals leaves(int partition) {
-        BackupManifest.File file = of(partition);
-        ByteBuffer bytes = ByteBuffer.allocate(LeafTotals.ENCODED_BYTES);
-        try (FileChannel channel = FileChannel.open(leavesFile, StandardOpenOption.READ)) {
-            channel.position((long) partition * LeafTotals.ENCODED_BYTES);
-            Channels.newInputStream(channel).readNBytes(bytes.array(), 0, bytes.capacity());
-        } catch (IOException missingOrUnreadable) {
+    /** Returns the summary of the partition's last whole file, which may no longer exist; null if there is none. */
+    BackupFile.@Nullable Facts summary(int partition) {
+        try {
+            ByteReader in = new ByteReader(Bytes.of(archive.read(summaryName(partition))));
+            return new BackupFile.Facts(
+                    in.bytes("name").text(),
+                    in.varint("records"),
+                    in.varint("plain size"),
+                    in.varint("size"),
+                    in.bytes("checksum").text(),
+                    LeafTotals.decode(ByteBuffer.wrap(in.bytes("leaves").array())));
+        } catch (IOException | MalformedException missingOrDamaged) {
             return null;
         }
-        LeafTotals leaves = LeafTotals.decode(bytes);
-        return leaves != null && file != null && leaves.root() == BackupFile.root(file.file()) ? leaves : null;
     }
 
-    /** Saves the leaves of a new file of the whole partition, for the next backup. */
-    void save(int partition, LeafTotals ofWholeFile) throws IOException {
-        try (FileChannel channel = FileChannel.open(
-                leavesFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
-            channel.position((long) partition * LeafTotals.ENCODED_BYTES);
-            Channels.newOutputStream(channel).write(ofWholeFile.encode().array());
-        }
+    void save(int partition, BackupFile.Facts whole) throws IOException {
+        intact.add(whole.name());
+        ByteWriter out = new ByteWriter(LeafTotals.ENCODED_BYTES)
+                .bytes(Bytes.utf8(whole.name()))
+                .varint(whole.records())
+                .varint(whole.plainBytes())
+                .varint(whole.bytes())
+                .bytes(Bytes.utf8(whole.sha256()))
+                .bytes(Bytes.of(whole.leaves().encode().array()));
+        archive.write(summaryName(partition), out.toBytes().array());
+    }
+
+    static String summaryName(int partition) {
+        return String.format(Locale.ROOT, "summaries/p%04d", partition);
     }
 
     /**
@@ -100,19 +115,25 @@ final class PreviousBackup {
      */
     boolean isUnchanged(BackupManifest.File file) {
         BackupManifest.Changes changes = file.changes();
-        boolean isItsTurn = readsAll || (file.partition() + turn) % TURNS == 0;
+        boolean isItsTurn = readsAll || (isNewTurn && (file.partition() + turn) % TURNS == 0);
         return isUnchanged(file.file(), file.bytes(), file.sha256(), isItsTurn)
                 && (changes == null || isUnchanged(changes.file(), changes.bytes(), changes.sha256(), isItsTurn));
     }
 
     private boolean isUnchanged(String name, long bytes, String sha256, boolean isItsTurn) {
-        Path file = data.resolve(name);
+        if (intact.contains(name)) {
+            return true;
+        }
         try {
-            BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
-            boolean isUntouched = found.isRegularFile()
-                    && found.lastModifiedTime().toInstant().isBefore(written);
-            return found.size() == bytes
-                    && (isUntouched && !isItsTurn || BackupFile.sha256(file).equals(sha256));
+            Location.Entry found = archive.location().find(Manifest.DATA + name);
+            boolean isUnchanged = found != null
+                    && found.bytes() == bytes
+                    && ((found.modified().isBefore(written) && !isItsTurn)
+                            || archive.sha256(Manifest.DATA + name).equals(sha256));
+            if (isUnchanged) {
+                intact.add(name);
+            }
+            return isUnchanged;
         } catch (IOException missingOrUnreadable) {
             return false;
         }

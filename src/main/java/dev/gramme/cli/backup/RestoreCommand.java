@@ -6,6 +6,8 @@ import dev.gramme.cli.ClientCommand;
 import dev.gramme.cli.ExitStatus;
 import dev.gramme.cli.KnownKey;
 import dev.gramme.cli.ProgressLine;
+import dev.gramme.cli.location.Address;
+import dev.gramme.cli.location.ArchiveFlags;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.text.Printable;
@@ -26,6 +28,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
@@ -51,11 +54,14 @@ public final class RestoreCommand extends ClientCommand {
             names = "--from",
             paramLabel = "DIR",
             required = true,
-            description = "Directory that was given to 'gramme backup'.")
-    private Path directory = Path.of("");
+            description = "Directory or s3:// URL that was given to 'gramme backup'.")
+    private Address from = new Address("");
 
-    @Option(names = "--backup", paramLabel = "NAME", description = "Name of the backup (default: the newest).")
-    private @Nullable String name;
+    @Mixin
+    private RestoreChoice choice = new RestoreChoice();
+
+    @Mixin
+    private ArchiveFlags archiveFlags = new ArchiveFlags();
 
     @Option(names = "--verify-only", description = "Only check the backup's files, without contacting the cluster.")
     private boolean verifyOnly;
@@ -67,9 +73,6 @@ public final class RestoreCommand extends ClientCommand {
                     + " this option, such a restore is refused. Also restores the items of a deleted table into a later"
                     + " table of the same name.")
     private boolean returnDeleted;
-
-    @Option(names = "--skip", paramLabel = "NAME", description = "Skip this bucket or table. Can be repeated.")
-    private List<String> skipped = new ArrayList<>();
 
     @Option(
             names = "--kept",
@@ -97,15 +100,22 @@ public final class RestoreCommand extends ClientCommand {
         require(
                 concurrency >= 1 && concurrency <= MAX_CONCURRENCY && giveUpSeconds >= 0,
                 "--concurrency must be from 1 to " + MAX_CONCURRENCY + ", and --give-up at least 0");
-        StoredBackup backup = StoredBackup.open(directory, name);
+        require(choice.conflict().isEmpty(), choice.conflict());
+        StoredBackup backup = choice.open(archiveFlags.open(from), output.remarks());
+        try (ReaderMark mark = backup.markAsRead()) {
+            return verifyAndRestore(backup);
+        }
+    }
+
+    private int verifyAndRestore(StoredBackup backup) throws IOException, InterruptedException {
         Manifest manifest = backup.manifest();
         ProgressLine line = new ProgressLine();
-        BackupContents contents = verify(backup, line);
+        BackupContents contents = backup.verify();
         backup.warnOfGaps();
         if (manifest.isDuring(contents.transactions())) {
             System.err.println("gramme: warning: transactions ran while backup " + manifest.name()
                     + " was made, so it may hold a part of one. Check the data after a restore, or choose a backup"
-                    + " that was made without them");
+                    + " that was made with --consistent");
         }
         if (verifyOnly) {
             output.print(
@@ -114,7 +124,7 @@ public final class RestoreCommand extends ClientCommand {
                             + Units.bytes(manifest.bytes()) + "\n");
             return ExitStatus.OK;
         }
-        try (KeptKeys kept = new KeptKeys(directory, keptFile)) {
+        try (KeptKeys kept = new KeptKeys(backup.workDirectory(), keptFile)) {
             return restore(backup, contents, kept, line);
         }
     }
@@ -123,7 +133,7 @@ public final class RestoreCommand extends ClientCommand {
             throws IOException, InterruptedException {
         Manifest manifest = backup.manifest();
         RestoreTarget target = RestoreTarget.of(restClient);
-        RestorePlan plan = new RestorePlan(contents, target, skipped, returnDeleted);
+        RestorePlan plan = choice.plan(contents, target, returnDeleted);
         if (!plan.differences().isEmpty()) {
             return fail("backup " + manifest.name() + " does not fit cluster " + target.cluster()
                     + ", so nothing was restored:"
@@ -131,9 +141,19 @@ public final class RestoreCommand extends ClientCommand {
                             .map(difference -> "\n- " + Printable.of(difference))
                             .collect(Collectors.joining()));
         }
+        boolean isCopy = choice.newName() != null;
+        FirstRestoreMark mark = target.firstRestoreOf(manifest.cluster()
+                + (isCopy
+                        ? ", " + manifest.name() + ", " + choice.part() + " as "
+                                + String.join("", plan.detours().values())
+                        : ""));
+        if (plan.isNameTaken() && mark.find() == null) {
+            return fail(choice.newName() + " exists already, so nothing was restored. Give --as a new name");
+        }
         // Files that were sent under another plan must be sent again.
         String destination = target.cluster() + (plan.detours().isEmpty() ? "" : plan.detours());
-        RestoreProgress progress = new RestoreProgress(directory, manifest, destination, target.ringVersion());
+        RestoreProgress progress =
+                new RestoreProgress(backup.workDirectory(), manifest, destination, target.ringVersion());
         if (progress.files() > 0 && !isKnown(backup, plan, progress)) {
             // The progress belongs to a different cluster with the same name.
             progress.forget();
@@ -142,9 +162,8 @@ public final class RestoreCommand extends ClientCommand {
             System.err.println("continuing after " + Units.count(progress.files(), "file"));
         }
         Duration giveUp = Duration.ofSeconds(giveUpSeconds);
-        boolean isSame = target.isSourceOf(manifest);
-        Instant first =
-                isSame ? null : target.firstRestoreOf(manifest.cluster()).findOrRecord();
+        boolean isSame = !isCopy && target.isSourceOf(manifest);
+        Instant first = isSame ? null : mark.findOrRecord();
         ToLongFunction<BackupManifest.File> fences = fences(isSame, first);
         Function<Boolean, Restore> pass = isCheck -> new Restore(
                 backup,
@@ -161,15 +180,15 @@ public final class RestoreCommand extends ClientCommand {
                     ? "backup " + manifest.name() + " was made"
                     : "backups of cluster " + manifest.cluster() + " were first restored into it (" + first + ")";
             String alternative = isSame
-                    ? "Restore a newer backup, or this one into another cluster"
-                    : "Restore it into a new cluster";
+                    ? "Restore a newer backup, or this one into another cluster, or one bucket with --as"
+                    : "Restore it into a new cluster, or with --as under a new name";
             reportOutdated(target.cluster(), since, outdated, progress.files() > 0, alternative);
             return ExitStatus.FAILED;
         }
         warnings(backup, plan, target)
                 .forEach(warning -> System.err.println("gramme: warning: " + Printable.of(warning)));
         for (BucketProperties change : plan.changes()) {
-            target.set(change, contents.declares(change.bucket()), giveUp);
+            target.set(change, isCopy || contents.declares(change.bucket()), giveUp);
         }
         String failure = restore.run(concurrency, () -> line.show(restore.progress()));
         line.end(restore.progress());
@@ -188,7 +207,7 @@ public final class RestoreCommand extends ClientCommand {
             failure = check.run(concurrency, () -> line.show("reading back: " + check.progress()));
             line.end("reading back: " + check.progress());
         }
-        RestorePlan now = new RestorePlan(contents, RestoreTarget.of(restClient), skipped, returnDeleted);
+        RestorePlan now = choice.plan(contents, RestoreTarget.of(restClient), returnDeleted);
         if (failure != null || !now.detours().equals(plan.detours())) {
             return fail(Objects.requireNonNullElse(failure, "a table was deleted or created during the restore")
                     + "\nRun the same command again");
@@ -206,7 +225,8 @@ public final class RestoreCommand extends ClientCommand {
         }
         output.print(
                 result(manifest, contents, target.cluster(), target.receivers().reportKeptKeys() ? kept : null),
-                "restored " + Units.count(manifest.records(), "record") + " of backup " + manifest.name()
+                "restored " + (choice.part().isEmpty() ? Units.count(manifest.records(), "record") : choice.part())
+                        + " of backup " + manifest.name() + (choice.newName() == null ? "" : " as " + choice.newName())
                         + " into cluster " + target.cluster() + "\n" + KeptKeys.describe(kept));
     }
 
@@ -304,28 +324,5 @@ public final class RestoreCommand extends ClientCommand {
                 + "). The backup may contain values that were deleted since, so " + (begun ? "nothing more" : "nothing")
                 + " was restored.\n" + alternative
                 + ". To restore it anyway, add --return-deleted; deleted values may then reappear");
-    }
-
-    /** Checks every file before anything is sent. */
-    private BackupContents verify(StoredBackup backup, ProgressLine line) throws IOException {
-        Manifest manifest = backup.manifest();
-        BackupContents contents =
-                new BackupContents(RestoreTarget.properties(backup.buckets()).values());
-        long bytes = 0;
-        for (BackupManifest.File file : manifest.files()) {
-            backup.read(file, (page, encoded) -> page.records().forEach(contents::add));
-            bytes += file.bytesInAll();
-            line.show("checked " + Units.bytes(bytes) + " of " + Units.bytes(manifest.bytes()));
-        }
-        if (contents.transactions().hasUnfinished()) {
-            line.show("looking for the keys of unfinished transactions");
-            for (BackupManifest.File file : manifest.files()) {
-                backup.read(
-                        file,
-                        (page, encoded) -> page.records()
-                                .forEach(record -> contents.transactions().compare(record, manifest.isOfAllMembers())));
-            }
-        }
-        return contents;
     }
 }

@@ -2,6 +2,8 @@ package dev.gramme.cli.backup;
 
 import dev.gramme.api.Bucket;
 import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.cli.Workers;
+import dev.gramme.cli.location.Archive;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.ConflictPolicy;
@@ -9,31 +11,81 @@ import dev.gramme.model.version.Version;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.codec.BackupPage;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.protocol.restore.BackupContents;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one backup in a directory, without a cluster. */
-public record StoredBackup(Path directory, Manifest manifest) {
+/** Reads one backup in an archive, without a cluster. */
+public final class StoredBackup {
+    /** A name is the time at which its backup began, unless the clocks of two writers differed. */
+    private static final Duration MAX_CLOCK_SKEW = Duration.ofHours(1);
+
+    private final Archive archive;
+    private final Manifest manifest;
+
+    StoredBackup(Archive archive, Manifest manifest) {
+        this.archive = archive;
+        this.manifest = manifest;
+    }
+
     /** Receives a key with the values that readers would see. */
     public interface Values {
         void key(Key key, List<Version> siblings) throws IOException;
     }
 
-    /**
-     * @param directory that was given to {@code gramme backup}
-     * @param name of the backup; null for the newest
-     */
-    public static StoredBackup open(Path directory, @Nullable String name) throws IOException {
-        List<String> names = name == null ? Manifest.names(directory) : List.of(name);
-        if (names.isEmpty()) {
-            throw new IOException("there is no backup in " + directory + ". Create one with 'gramme backup --to'");
+    /** @param name of the backup; null for the newest */
+    public static StoredBackup open(Archive archive, @Nullable String name) throws IOException {
+        List<String> names = names(archive);
+        if (name != null && !names.contains(name)) {
+            throw new IOException("there is no backup '" + name + "' in " + archive + ". The newest is "
+                    + names.getLast() + "; 'gramme backup --list' shows all");
         }
-        return new StoredBackup(directory, Manifest.read(directory, names.getLast()));
+        return new StoredBackup(archive, Manifest.read(archive, name == null ? names.getLast() : name));
+    }
+
+    /** Opens the last complete backup of the whole cluster that had ended at this time. */
+    static StoredBackup endedBy(Archive archive, Instant time) throws IOException {
+        for (String name : names(archive).reversed()) {
+            if (Manifest.timeOf(name).isBefore(time.plus(MAX_CLOCK_SKEW))) {
+                Manifest manifest = Manifest.read(archive, name);
+                if (!manifest.ended().isAfter(time)
+                        && manifest.isComplete()
+                        && manifest.content().scope().equals("cluster")) {
+                    return new StoredBackup(archive, manifest);
+                }
+            }
+        }
+        throw new IOException("no complete backup of the cluster in " + archive + " had ended at " + time
+                + ". 'gramme backup --list' shows all");
+    }
+
+    private static List<String> names(Archive archive) throws IOException {
+        List<String> names = Manifest.names(archive);
+        if (names.isEmpty()) {
+            throw new IOException("there is no backup in " + archive + ". Create one with 'gramme backup --to'");
+        }
+        return names;
+    }
+
+    Manifest manifest() {
+        return manifest;
+    }
+
+    Path workDirectory() {
+        return archive.location().workDirectory();
+    }
+
+    /** Keeps {@code --keep} from removing this backup until the mark is closed. */
+    public ReaderMark markAsRead() throws IOException {
+        return ReaderMark.set(archive.location(), manifest.name());
     }
 
     /** Returns the buckets that have properties of their own. */
@@ -54,12 +106,37 @@ public record StoredBackup(Path directory, Manifest manifest) {
         }
     }
 
+    /** Checks every file, and returns what the backup holds. */
+    BackupContents verify() throws IOException, InterruptedException {
+        BackupContents contents =
+                new BackupContents(RestoreTarget.properties(buckets()).values());
+        readAll("partitions checked", contents::add);
+        if (contents.transactions().hasUnfinished()) {
+            readAll(
+                    "partitions searched for unfinished transactions",
+                    record -> contents.transactions().compare(record, manifest.isOfAllMembers()));
+        }
+        return contents;
+    }
+
+    /** @param records is called by one thread at a time */
+    private void readAll(String progress, Consumer<Message.KeyState> records) throws IOException, InterruptedException {
+        Workers.forEach(
+                manifest.files(),
+                progress,
+                file -> read(file, (page, bytes) -> {
+                    synchronized (this) {
+                        page.records().forEach(records);
+                    }
+                }));
+    }
+
     /** Names the last backup before this one that has the partitions; empty if there is none. */
     private String lastWith(List<Integer> partitions) throws IOException {
-        for (String earlier : Manifest.names(directory).reversed()) {
+        for (String earlier : Manifest.names(archive).reversed()) {
             if (earlier.compareTo(manifest.name()) < 0
                     && Collections.disjoint(
-                            Manifest.read(directory, earlier).content().missing(), partitions)) {
+                            Manifest.read(archive, earlier).content().missing(), partitions)) {
                 return ". The latest earlier backup that has them is " + earlier
                         + ": restore that one too, with --backup " + earlier;
             }
@@ -109,20 +186,20 @@ public record StoredBackup(Path directory, Manifest manifest) {
             read(file.partition(), file.file(), file.records(), file.sha256(), pages);
             return;
         }
-        Path changesFile = Manifest.data(directory).resolve(changes.file());
-        BitSet replaced = BackupFile.replacedLeaves(changesFile);
+        BitSet replaced = BackupFile.replacedLeaves(archive, changes.file());
         BackupFile.Pages unchanged = (page, bytes) -> without(replaced, page, bytes, pages);
         LeafTotals older = read(file.partition(), file.file(), file.records(), file.sha256(), unchanged);
         LeafTotals newer = read(file.partition(), changes.file(), changes.records(), changes.sha256(), pages);
         if (!changes.root().equals(Long.toHexString(older.rootWith(replaced, newer)))) {
-            throw new IOException(changesFile + " does not belong to " + file.file());
+            throw new IOException(
+                    archive.location().describe(Manifest.DATA + changes.file()) + " does not belong to " + file.file());
         }
     }
 
     private LeafTotals read(int partition, String name, long records, String sha256, BackupFile.Pages pages)
             throws IOException {
-        Path path = Manifest.data(directory).resolve(name);
-        BackupFile.Facts facts = BackupFile.read(path, partition, manifest.partitions(), pages);
+        String path = archive.location().describe(Manifest.DATA + name);
+        BackupFile.Facts facts = BackupFile.read(archive, name, partition, manifest.partitions(), pages);
         if (!facts.sha256().equals(sha256) || facts.records() != records) {
             throw new IOException(path + " is damaged: it does not match the manifest of backup " + manifest.name()
                     + " (its SHA-256 is " + facts.sha256() + ")");

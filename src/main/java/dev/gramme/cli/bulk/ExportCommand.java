@@ -8,16 +8,19 @@ import dev.gramme.cli.KeyArguments;
 import dev.gramme.cli.KnownKey;
 import dev.gramme.cli.ProgressLine;
 import dev.gramme.cli.RestClient;
+import dev.gramme.cli.backup.ReaderMark;
 import dev.gramme.cli.backup.StoredBackup;
+import dev.gramme.cli.location.Address;
+import dev.gramme.cli.location.ArchiveFlags;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.text.Units;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.function.DoubleConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -52,9 +55,9 @@ public final class ExportCommand extends ClientCommand {
             paramLabel = "FILE",
             defaultValue = ExportFile.STANDARD_OUTPUT,
             description =
-                    "File to write, compressed if it ends with .gz (default: standard output). It appears when the"
+                    "File or s3:// URL to write, compressed if it ends with .gz (default: standard output). It appears when the"
                             + " export is complete.")
-    private Path file = Path.of("");
+    private Address file = new Address("");
 
     @Option(names = "--table", description = "Export the table of this name, even if a bucket has the same name.")
     private boolean isTable;
@@ -75,11 +78,14 @@ public final class ExportCommand extends ClientCommand {
     @Option(
             names = "--from",
             paramLabel = "DIR",
-            description = "Export from a backup in this directory, which was given to 'gramme backup'.")
-    private @Nullable Path backups;
+            description = "Export from a backup in this directory or s3:// URL, which was given to 'gramme backup'.")
+    private @Nullable Address backups;
 
     @Option(names = "--backup", paramLabel = "NAME", description = "Name of that backup (default: the newest).")
     private @Nullable String backup;
+
+    @Mixin
+    private ArchiveFlags archiveFlags = new ArchiveFlags();
 
     private final ProgressLine progress = new ProgressLine();
     /** Null for an export from the cluster. */
@@ -88,11 +94,21 @@ public final class ExportCommand extends ClientCommand {
     @Override
     public Integer call() throws IOException, InterruptedException {
         require(backup == null || backups != null, "--backup requires --from");
-        if (backups != null) {
-            saved = StoredBackup.open(backups, backup);
-            saved.warnOfGaps();
+        require(
+                backups != null || !archiveFlags.hasKey(),
+                "--encryption-key-file is for reading a backup with --from. Exports are not encrypted");
+        if (backups == null) {
+            return export();
         }
-        try (ExportFile out = ExportFile.open(file.toString())) {
+        saved = StoredBackup.open(archiveFlags.open(backups), backup);
+        saved.warnOfGaps();
+        try (ReaderMark mark = saved.markAsRead()) {
+            return export();
+        }
+    }
+
+    private int export() throws IOException, InterruptedException {
+        try (ExportFile out = ExportFile.open(file, archiveFlags.locations())) {
             if (!isTable && bucket.length() <= MAX_BUCKET_CHARACTERS) {
                 ExportedProperties properties = properties();
                 ExportLines lines = new ExportLines(bucket, properties, null, out);

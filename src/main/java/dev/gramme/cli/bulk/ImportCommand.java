@@ -16,12 +16,13 @@ import dev.gramme.cli.input.RecordReader;
 import dev.gramme.cli.input.TableItems;
 import dev.gramme.cli.input.Text;
 import dev.gramme.cli.input.WrongEncodingException;
+import dev.gramme.cli.location.Address;
+import dev.gramme.cli.location.LocationFlags;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.text.Units;
 import dev.gramme.model.version.Bytes;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,8 +62,14 @@ public final class ImportCommand extends ClientCommand {
     /** Some of the first records may have been skipped, or deleted long ago. */
     private static final int MAX_FIRST_KEYS = 10;
 
-    @Parameters(index = "0", paramLabel = "FILE", description = "File to import, or '-' for standard input.")
-    private Path file = Path.of("");
+    @Parameters(
+            index = "0",
+            paramLabel = "FILE",
+            description = "File or s3:// URL to import, or '-' for standard input.")
+    private Address file = new Address("");
+
+    @Mixin
+    private LocationFlags locations = new LocationFlags();
 
     @Mixin
     private RequestFlags flags = new RequestFlags();
@@ -136,11 +143,10 @@ public final class ImportCommand extends ClientCommand {
         bucket = found.bucket();
         table = found.table();
         restClient.addresses();
-        Input input = Input.of(file.toString());
-        Path path = input.isStream() ? null : input.path();
+        Input input = Input.of(file, locations);
         SortKeyChecks checks = new SortKeyChecks(restClient, bucket, formatFlags.sortAs);
-        Long total = path == null ? null : count(input, checks);
-        ImportProgress progress = path == null ? new ImportProgress("", restClient.urls()) : resume(path);
+        Long total = input.isStream() ? null : count(input, checks);
+        ImportProgress progress = input.isStream() ? new ImportProgress("", restClient.urls()) : resume(input);
         try (Text text = Text.open(input, formatFlags.charset())) {
             Omissions omissions = new Omissions();
             RecordReader reader = read(text, input, checks, omissions, System.err::println);
@@ -265,13 +271,13 @@ public final class ImportCommand extends ClientCommand {
      * Loads the progress of an interrupted import of this file. Only a progress file that the user names must be
      * writable.
      */
-    private ImportProgress resume(Path path) throws IOException {
+    private ImportProgress resume(Input input) throws IOException {
         // An interrupted import without --overwrite may have kept other values, so one with --overwrite must not resume
         // it. All other imports resume any earlier one, because starting over could write equal siblings.
         String overwrites = forExports() == OtherValues.REPLACED ? "0" : "";
-        ImportProgress progress = new ImportProgress(identity(path) + overwrites, restClient.urls());
+        ImportProgress progress = new ImportProgress(identity(input) + overwrites, restClient.urls());
         List<Path> places = progressFile == null
-                ? ImportProgress.defaultFiles(path, identity(path), System::getenv)
+                ? ImportProgress.defaultFiles(input.path(), identity(input), System::getenv)
                 : List.of(progressFile);
         IOException error = progress.useFirstWritable(places, restart);
         if (error != null && progressFile != null) {
@@ -337,9 +343,8 @@ public final class ImportCommand extends ClientCommand {
     }
 
     /** Identifies the import: the file's path, size and modification time, the format and the bucket. */
-    private String identity(Path path) throws IOException {
-        String text = path.toAbsolutePath() + "\n" + Files.size(path) + "\n" + Files.getLastModifiedTime(path) + "\n"
-                + formatFlags + "\n" + bucket;
+    private String identity(Input input) throws IOException {
+        String text = input.identity() + "\n" + formatFlags + "\n" + bucket;
         return HexFormat.of().formatHex(Bytes.utf8(text).sha256().array(), 0, IDENTITY_BYTES);
     }
 }

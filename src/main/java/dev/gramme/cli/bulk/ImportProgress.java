@@ -2,6 +2,7 @@ package dev.gramme.cli.bulk;
 
 import dev.gramme.api.ImportResult;
 import dev.gramme.cli.NewFile;
+import dev.gramme.cli.StateDirectory;
 import dev.gramme.model.text.Units;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -70,19 +71,15 @@ final class ImportProgress {
      * Returns the default places for the progress file: next to the imported file, or else in the user's state
      * directory (XDG Base Directory Specification).
      *
+     * @param file null if it is in S3
      * @param environment returns an environment variable's value, or null
      */
-    static List<Path> defaultFiles(Path file, String identity, UnaryOperator<String> environment) {
+    static List<Path> defaultFiles(@Nullable Path file, String identity, UnaryOperator<String> environment) {
         List<Path> places = new ArrayList<>();
-        places.add(file.resolveSibling(file.getFileName() + ".gramme-import"));
-        String state = environment.apply("XDG_STATE_HOME");
-        String home = environment.apply("HOME");
-        // The specification requires relative paths to be ignored.
-        if (state != null && Path.of(state).isAbsolute()) {
-            places.add(Path.of(state, "gramme", identity + ".gramme-import"));
-        } else if (home != null && !home.isEmpty()) {
-            places.add(Path.of(home, ".local", "state", "gramme", identity + ".gramme-import"));
+        if (file != null) {
+            places.add(file.resolveSibling(file.getFileName() + ".gramme-import"));
         }
+        StateDirectory.of(environment).ifPresent(state -> places.add(state.resolve(identity + ".gramme-import")));
         return places;
     }
 

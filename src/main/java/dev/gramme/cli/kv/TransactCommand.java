@@ -2,6 +2,8 @@ package dev.gramme.cli.kv;
 
 import dev.gramme.cli.input.Input;
 import dev.gramme.cli.input.OperationsFile;
+import dev.gramme.cli.location.Address;
+import dev.gramme.cli.location.LocationFlags;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.nio.charset.Charset;
@@ -38,7 +40,7 @@ public final class TransactCommand extends WriteCommand {
 
     @Override
     public Integer call() throws IOException {
-        byte[] operations = OperationsFile.read(Input.of(file.toString()), encoding);
+        byte[] operations = OperationsFile.read(Input.of(new Address(file.toString()), new LocationFlags()), encoding);
         return send(
                 "/v1/transactions",
                 request -> request.header("Content-Type", "application/json")

@@ -109,6 +109,8 @@ public final class Routes {
         declare("/v1/backup", Map.of("GET", Need.ADMIN));
         declare("/v1/backup/pages", Map.of("GET", Need.ADMIN));
         declare("/v1/backup/{partition}", Map.of("GET", Need.ADMIN));
+        declare("/v1/backups/snapshots/{id}", Map.of("POST", Need.ADMIN));
+        declare("/v1/backups/reports", Map.of("POST", Need.ADMIN));
         declare("/v1/restore", Map.of("POST", Need.ADMIN));
 
         declare("/v1/keys", Map.of("GET", Need.ADMIN, "POST", Need.ADMIN));

@@ -4,12 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.version.Bytes;
+import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +72,30 @@ public record Table(String name, KeySchema key, List<TableIndex> indexes, Object
         kept.withObjectProperty(DESCRIPTION)
                 .retain("TableName", "TableArn", "KeySchema", "AttributeDefinitions", STREAM);
         return StoredItems.bytes(kept).text();
+    }
+
+    /** Returns a new table like this one, but without a stream and without protection against deletion. */
+    public Table copyAs(String newName, long wallMillis) {
+        ObjectNode copy = definition.deepCopy();
+        ObjectNode description = copy.withObjectProperty(DESCRIPTION);
+        String arn = description.path("TableArn").asText().replaceFirst("/[^/]*$", "/") + newName;
+        description
+                .put("TableName", newName)
+                .put("TableArn", arn)
+                .put(
+                        "TableId",
+                        UUID.nameUUIDFromBytes(Bytes.utf8(arn + wallMillis).array())
+                                .toString())
+                .put("CreationDateTime", BigDecimal.valueOf(wallMillis, 3))
+                .put("DeletionProtectionEnabled", false)
+                .remove(STREAM);
+        description
+                .findParents("IndexArn")
+                .forEach(index -> ((ObjectNode) index)
+                        .put(
+                                "IndexArn",
+                                arn + "/index/" + index.path("IndexName").asText()));
+        return of(copy);
     }
 
     public @Nullable TableIndex index(String indexName) {

@@ -41,6 +41,7 @@ import dev.gramme.protocol.replica.DotSource;
 import dev.gramme.protocol.replica.PeerRequestHandler;
 import dev.gramme.protocol.replica.Replica;
 import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.protocol.snapshot.LoopSnapshot;
 import dev.gramme.protocol.strong.Acceptor;
 import dev.gramme.protocol.strong.LocalProposer;
 import dev.gramme.protocol.tombstone.PartitionFences;
@@ -48,6 +49,7 @@ import dev.gramme.protocol.tombstone.TombstonePurge;
 import dev.gramme.protocol.transaction.Sweep;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +77,7 @@ public final class DataPlane {
     private final Notices notices;
     private final IncompletePartitions incompletePartitions;
     private final Sweep sweep;
+    private final LoopSnapshot snapshot;
     private final Outbox outbox;
     private final ExplainOperation explainOperation;
     private final BackupReader backupReader;
@@ -169,6 +172,12 @@ public final class DataPlane {
         this.partitionHandoffs = PartitionHandoffs.of(settings, loop, stores, exchanges, bulkCopies, requests, budgets);
         this.partitionHandoffs.topologyChanged(view.topology());
         this.explainOperation = new ExplainOperation(settings.self(), replica, requests);
+        this.sweep = new Sweep(store::read);
+        this.snapshot = new LoopSnapshot(
+                store,
+                incompletePartitions,
+                sweep,
+                IntStream.range(0, partitions).filter(partition -> loopOf(partition, settings.loops()) == loop));
         this.backupReader = new BackupReader(
                 settings.self(),
                 store,
@@ -176,6 +185,7 @@ public final class DataPlane {
                 hints,
                 incompletePartitions,
                 purge,
+                snapshot,
                 budgets.of(BackgroundWork.BACKUP));
         this.restoreOperation = new RestoreOperation(replica, coordinator);
         this.indexes = new IndexUpkeep(
@@ -187,7 +197,6 @@ public final class DataPlane {
                 outboxStore,
                 requests,
                 budgets.of(BackgroundWork.INDEXES));
-        this.sweep = new Sweep(store::read);
         this.outbox = new Outbox(outboxStore, store::read, loop, settings.loops(), partitions);
         outbox.addUrgent(sweep);
         outbox.addThrottled(indexes, budgets.of(BackgroundWork.INDEXES));
@@ -228,6 +237,7 @@ public final class DataPlane {
                 .add(partitionHandoffs::tick, partitionHandoffs::isBusy)
                 .add(exchanges::tick, exchanges.initiator()::isBusy)
                 .add(context -> backupReader.tick(context, effects()), backupReader::isBusy)
+                .add(snapshot::tick)
                 .add(restoreOperation::tick, restoreOperation::isBusy)
                 .add(purge::tick, purge::isBusy);
     }
@@ -331,6 +341,9 @@ public final class DataPlane {
                 case Event.ListPage list -> coordinator.list(list.request(), list.command(), context);
                 case Event.Explain explain -> explainOperation.explain(explain.request(), explain.key(), context, out);
                 case Event.BackUp backUp -> backupReader.asked(backUp, context, out);
+                case Event.Snapshot asked ->
+                    out.add(new Effect.SnapshotDone(
+                            asked.request(), snapshot.step(asked.id(), asked.step(), asked.maxBytes(), context)));
                 case Event.Restore restore -> restoreOperation.restore(restore, context, out);
                 case Event.Received received -> messages.received(received.from(), received.message(), context, out);
                 case Event.Undeliverable lost -> messages.undeliverable(lost.to(), lost.message(), context);
@@ -394,6 +407,7 @@ public final class DataPlane {
             if (done.get(i) instanceof Effect.Persist(long token, List<Mutation> record)) {
                 purge.written(record, context);
                 loads.written(record);
+                snapshot.beforeWrite(record);
                 done.set(i, new Effect.Persist(token, outbox.extend(token, record, context)));
             }
         }

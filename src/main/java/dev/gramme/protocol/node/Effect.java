@@ -24,6 +24,7 @@ import dev.gramme.protocol.node.admin.RestoreOutcome;
 import dev.gramme.protocol.node.follow.FollowDecision;
 import dev.gramme.protocol.node.reads.DiskRead;
 import dev.gramme.protocol.node.transition.PersistedTopology;
+import dev.gramme.protocol.snapshot.SnapshotReply;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -68,6 +69,9 @@ public sealed interface Effect {
 
     /** Answers {@link Event.BackUp}. */
     record BackedUp(long request, BackupReply answer) implements OfData {}
+
+    /** Answers {@link Event.Snapshot}. */
+    record SnapshotDone(long request, SnapshotReply answer) implements OfData {}
 
     /** Answers {@link Event.Restore}. */
     record RestoreDone(long request, RestoreOutcome outcome) implements OfData {}

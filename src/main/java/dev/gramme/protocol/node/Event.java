@@ -21,6 +21,7 @@ import dev.gramme.protocol.node.admin.ClusterCommand;
 import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.protocol.node.follow.PodObservation;
 import dev.gramme.protocol.node.reads.DiskRead;
+import dev.gramme.protocol.snapshot.SnapshotStep;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -68,6 +69,13 @@ public sealed interface Event {
 
     /** A backup asks for a page of what this node holds. {@link Effect.BackedUp} answers. */
     record BackUp(long request, BackupRequest asked) implements ForData {}
+
+    /**
+     * A backup takes a step of its snapshot. {@link Effect.SnapshotDone} answers.
+     *
+     * @param maxBytes the heap that the snapshot may take in this loop
+     */
+    record Snapshot(long request, long id, SnapshotStep step, long maxBytes) implements ForData {}
 
     /**
      * Bring these states to all owners of their keys. The keys belong to partitions of this loop. {@link

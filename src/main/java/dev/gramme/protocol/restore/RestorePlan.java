@@ -59,6 +59,7 @@ public final class RestorePlan {
     private final Set<String> strong = new HashSet<>();
     private final SortedMap<Key, Message.KeyState> completions;
     private final boolean restoresTransactions;
+    private boolean isNameTaken;
 
     /**
      * @param skipped the names of buckets and tables to leave out
@@ -96,6 +97,69 @@ public final class RestorePlan {
             }
         }
         unknown.forEach(name -> differences.add("the backup has no bucket or table " + name + " to skip"));
+    }
+
+    /**
+     * Plans to restore one bucket or table. The outcomes of transactions are left out, because they concern others too.
+     */
+    public RestorePlan(BackupContents backup, Target target, Selection only, boolean returnsDeleted) {
+        this.backup = backup;
+        this.target = target;
+        this.restoresTransactions = false;
+        this.completions = backup.transactions().completions();
+        backup.names().forEach(bucket -> detours.put(bucket, ""));
+        detours.put(Catalogue.TRANSACTIONS, "");
+        StoredTable table = tables(backup.declared()).get(only.name());
+        if (only.isTable() && table != null) {
+            selectTable(table, only, returnsDeleted);
+        } else if (!only.isTable() && backup.names().contains(only.name()) && !TableBuckets.isReserved(only.name())) {
+            selectBucket(backup.needs(only.name(), target.replicas()), only);
+        } else {
+            differences.add("the backup has no " + (only.isTable() ? "table " : "bucket ") + only.name()
+                    + (table == null ? "" : ", but a table of that name. Use --table"));
+        }
+    }
+
+    private void selectBucket(BucketProperties original, Selection only) {
+        detours.remove(original.bucket());
+        if (only.newName() == null) {
+            compare(original);
+            noteStream(original.bucket());
+        } else {
+            BucketProperties copy = only.copyOf(original);
+            BucketProperties present = target.buckets().get(copy.bucket());
+            isNameTaken = present != null || target.hasValues(copy.bucket(), true);
+            copy(original, present == null ? copy : present, present == null);
+        }
+    }
+
+    private void selectTable(StoredTable original, Selection only, boolean returnsDeleted) {
+        detours.remove(original.bucket.bucket());
+        StoredTable present = tables(target.buckets()).get(Objects.requireNonNullElse(only.newName(), only.name()));
+        if (only.newName() == null) {
+            compare(original, present, returnsDeleted);
+        } else {
+            isNameTaken = present != null;
+            copy(
+                    original.bucket,
+                    present == null ? only.copyOf(original.table, target) : present.bucket,
+                    present == null);
+        }
+    }
+
+    private void copy(BucketProperties original, BucketProperties copy, boolean isNew) {
+        detours.put(original.bucket(), copy.bucket());
+        if (copy.policy() == ConflictPolicy.STRONG) {
+            strong.add(original.bucket());
+        }
+        if (isNew) {
+            changes.add(copy);
+        }
+    }
+
+    /** Whether the new name of a selection is in use. Then only the restore that created it may continue. */
+    public boolean isNameTaken() {
+        return isNameTaken;
     }
 
     private void noteStream(String name) {

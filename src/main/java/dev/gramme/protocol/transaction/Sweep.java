@@ -59,11 +59,13 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
         @Nullable
         KeyLock lock;
 
+        boolean isDecision;
         long dueNanos;
         long rereadNanos;
 
         void seen(Key key, VersionSet state, EventContext event) {
             lock = unfinished(key, state);
+            isDecision = isDecision(key, state);
             rereadNanos = event.nanosIn(StateCodec.sizeHint(state) / REREAD_BYTES_PER_MILLI);
         }
     }
@@ -90,6 +92,18 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
         return record == null || record.content().expiresMillis() != 0
                 ? Register.of(state).lock()
                 : new KeyLock(key.name(), record.dot(), record.dot());
+    }
+
+    /** Whether this is the record of a transaction that is decided, and may not have written all its keys yet. */
+    public static boolean isDecision(Key key, VersionSet state) {
+        return TransactionRecord.isAt(key)
+                && state.latestValue() instanceof Version record
+                && TransactionRecord.stateOf(record.content()) == TransactionRecord.State.DECIDED;
+    }
+
+    /** Whether one of the watched keys is such a record, or has not been read yet. */
+    public boolean mayKnowDecision() {
+        return watched.values().stream().anyMatch(each -> each.isDecision || each.lock == null);
     }
 
     private static Key noteOf(Key key) {

@@ -47,6 +47,7 @@ final class TransactionQueue {
         final Entry entry;
         final List<Key> keys;
         final int slots;
+        final boolean writes;
         final long timeoutNanos;
         final long arrivedNanos;
 
@@ -61,6 +62,7 @@ final class TransactionQueue {
             this.keys = transaction.operations().stream()
                     .map(Transaction.Operation::key)
                     .toList();
+            this.writes = transaction.operations().stream().anyMatch(Transaction.Operation::writes);
             this.slots = Math.min(keys.size() + 2, SLOTS / 3);
             this.timeoutNanos = transaction.timeoutMillis() * EventContext.NANOS_PER_MILLI;
             this.arrivedNanos = nowNanos;
@@ -79,6 +81,7 @@ final class TransactionQueue {
     private int readySlots;
     private int usedSlots;
     private long averageNanos;
+    private long heldUntilNanos = Long.MIN_VALUE;
 
     TransactionQueue(Transactions.Node node) {
         this.node = node;
@@ -119,6 +122,16 @@ final class TransactionQueue {
         }
     }
 
+    /** Starts no transaction that writes until then. */
+    void holdUntil(long nanos) {
+        heldUntilNanos = nanos;
+        startReady();
+    }
+
+    boolean isWriting() {
+        return tickets.values().stream().anyMatch(ticket -> ticket.isRunning && ticket.writes);
+    }
+
     void tick() {
         long nowNanos = node.now().nanos();
         List<Ticket> expired = tickets.values().stream()
@@ -141,7 +154,8 @@ final class TransactionQueue {
         for (Iterator<Ticket> waiting = ready.iterator(); waiting.hasNext() && usedSlots < slots(); ) {
             Ticket ticket = waiting.next();
             long nowNanos = node.now().nanos();
-            if (!hasWaitedTooLong(ticket, nowNanos) && ticket.entry.tryReserve()) {
+            boolean isHeld = ticket.writes && nowNanos < heldUntilNanos;
+            if (!isHeld && !hasWaitedTooLong(ticket, nowNanos) && ticket.entry.tryReserve()) {
                 waiting.remove();
                 readySlots -= ticket.slots;
                 usedSlots += ticket.slots;

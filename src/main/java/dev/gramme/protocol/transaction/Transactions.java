@@ -78,6 +78,7 @@ public final class Transactions {
     };
 
     private long writes;
+    private long lastHold;
     private boolean isTickScheduled;
 
     /** @param runId differs from that of this node's other runs */
@@ -160,6 +161,25 @@ public final class Transactions {
             case Transaction.Failed failed ->
                 failed.mayHaveActed() ? MetricEvent.TRANSACTION_INDETERMINATE : MetricEvent.TRANSACTION_FAILED;
         };
+    }
+
+    /** Lets new transactions that write wait for so long. Repeating a hold does not prolong it. */
+    public void hold(long id, long millis) {
+        if (id != lastHold) {
+            lastHold = id;
+            queue.holdUntil(node.nanosIn(millis));
+        }
+    }
+
+    public void lift(long id) {
+        if (id == lastHold) {
+            queue.holdUntil(Long.MIN_VALUE);
+        }
+    }
+
+    /** Whether a transaction that writes has started here, and has not been answered. */
+    public boolean isWriting() {
+        return queue.isWriting();
     }
 
     /** Settles what the {@link Sweep} has found overdue at {@code key}. If that fails, the sweep reports it again. */

@@ -1,10 +1,13 @@
 package dev.gramme.runtime.beans;
 
+import dev.gramme.api.backup.LastBackup;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.admin.BackupReply;
 import dev.gramme.protocol.node.admin.BackupRequest;
 import dev.gramme.protocol.node.admin.RestoreOptions;
 import dev.gramme.protocol.node.admin.RestoreOutcome;
+import dev.gramme.protocol.snapshot.SnapshotReply;
+import dev.gramme.protocol.snapshot.SnapshotStep;
 import io.smallrye.mutiny.Uni;
 import java.util.List;
 import java.util.SortedMap;
@@ -29,4 +32,10 @@ public interface Backups {
      */
     @Nullable
     Long millisSinceTransaction();
+
+    /** Takes a step of a snapshot in all loops. */
+    Uni<SnapshotReply> snapshot(long id, SnapshotStep step);
+
+    /** Notes that a backup of the cluster has just been completed. */
+    Uni<LastBackup> completed(long overdueAfterSeconds);
 }

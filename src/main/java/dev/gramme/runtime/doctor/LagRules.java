@@ -1,8 +1,10 @@
 package dev.gramme.runtime.doctor;
 
+import dev.gramme.api.backup.LastBackup;
 import dev.gramme.api.cluster.Member;
 import dev.gramme.api.cluster.Site;
 import dev.gramme.model.text.Units;
+import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -10,6 +12,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The rules about background work that has fallen behind. */
@@ -41,6 +44,19 @@ final class LagRules {
                 lag.nodes(),
                 "A change stream is " + lag.longest() + " behind",
                 "Its changes are waiting on " + Findings.names(lag.nodes()) + ". " + remedy);
+    }
+
+    /** A member that was down has missed reports, so the latest one counts. */
+    static void backups(Evidence evidence, Findings findings) {
+        evidence.knownFacts().values().stream()
+                .flatMap(facts -> Stream.ofNullable(facts.lastBackup()))
+                .min(Comparator.comparingLong(LastBackup::ageSeconds))
+                .filter(last -> last.ageSeconds() > last.overdueAfterSeconds())
+                .ifPresent(last -> findings.add(
+                        List.of(),
+                        "The last complete backup is " + Units.seconds(last.ageSeconds()) + " old",
+                        "The next one was due after " + Units.seconds(last.overdueAfterSeconds())
+                                + ". Check the output of the job that runs `gramme backup`."));
     }
 
     static void sites(Evidence evidence, Findings findings) {

@@ -1,5 +1,6 @@
 package dev.gramme.runtime.doctor;
 
+import dev.gramme.api.backup.LastBackup;
 import dev.gramme.api.cluster.ClusterStatus;
 import dev.gramme.api.cluster.Site;
 import dev.gramme.model.ring.NodeId;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A member's report for the rules. It travels as JSON, so a new field is 0 or null in the reports of older versions.
@@ -32,7 +34,8 @@ public record NodeFacts(
         Map<String, Long> siteLagMillis,
         long purgesBlockedMillis,
         List<String> purgesWaitFor,
-        List<NodeProblem> problems) {
+        List<NodeProblem> problems,
+        @Nullable LastBackup lastBackup) {
     public static final ClusterReports.Topic<NodeFacts> TOPIC = new ClusterReports.Topic<>("facts", NodeFacts.class);
 
     /** Reads this node's facts. */
@@ -41,7 +44,8 @@ public record NodeFacts(
             long changesLagMillis,
             List<SiteStatus> sites,
             PurgeStatistics purges,
-            List<NodeProblem> problems) {
+            List<NodeProblem> problems,
+            @Nullable LastBackup lastBackup) {
         Map<String, Long> siteLagMillis = new TreeMap<>();
         sites.forEach(site -> siteLagMillis.put(site.zone(), TimeUnit.NANOSECONDS.toMillis(site.lagNanos())));
         long blockedSinceMillis = purges.heldUpSinceMillis();
@@ -57,7 +61,8 @@ public record NodeFacts(
                 siteLagMillis,
                 blockedSinceMillis == 0 ? 0 : System.currentTimeMillis() - blockedSinceMillis,
                 purgesWaitFor,
-                problems);
+                problems,
+                lastBackup);
     }
 
     /** Returns the facts that the status of any version shows about its own node. */
@@ -69,6 +74,7 @@ public record NodeFacts(
                 status.sites().stream().collect(Collectors.toMap(Site::zone, Site::lagMillis)),
                 0,
                 List.of(),
-                status.problems().stream().map(Rule.NODE_PROBLEM::problem).toList());
+                status.problems().stream().map(Rule.NODE_PROBLEM::problem).toList(),
+                null);
     }
 }

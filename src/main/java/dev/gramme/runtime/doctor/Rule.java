@@ -29,6 +29,7 @@ public enum Rule {
     STREAM_LAG(Level.WARNING, LagRules::streams),
     SITE_LAG(Level.WARNING, LagRules::sites),
     PURGE_BLOCKED(Level.WARNING, LagRules::purges),
+    BACKUP_OVERDUE(Level.WARNING, LagRules::backups),
     RING_CHANGE_BLOCKED(Level.WARNING, RingRules::changeBlocked),
     SCALING_BLOCKED(Level.WARNING, new ReportedProblems("Scaling or stopping has to wait on %s")),
     UNSECURED(Level.WARNING, new ReportedProblems("Access keys or TLS are missing on %s")),

@@ -349,6 +349,7 @@ public final class DataLoop implements AutoCloseable {
             case Effect.GetDone done -> answer(done.request(), done.outcome());
             case Effect.ListDone done -> answer(done.request(), done.outcome());
             case Effect.ExplainDone done -> answer(done.request(), done.explanation());
+            case Effect.SnapshotDone done -> answer(done.request(), done.answer());
             case Effect.BackedUp done -> answer(done.request(), done.answer());
             case Effect.RestoreDone done -> answer(done.request(), done.outcome());
             case Effect.Observed observed -> environment.observed(observed.metricEvent(), observed.amount());

@@ -6,6 +6,7 @@ import dev.gramme.model.version.Now;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.message.TransactionMessage;
 import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.snapshot.SnapshotStep;
 import dev.gramme.protocol.transaction.Sweep;
 import dev.gramme.protocol.transaction.Transaction;
 import dev.gramme.protocol.transaction.Transactions;
@@ -69,6 +70,11 @@ public final class TransactionLoop implements TransactionCoordinator {
         // If it is not finished, the sweep reports it within this time.
         long reportedMillis = Sweep.patienceMillis(environment.view().sites()) * 3 / 2;
         return nanos == null ? null : Math.max(0, (System.nanoTime() - nanos) / 1_000_000 - reportedMillis);
+    }
+
+    /** See {@link SnapshotStep#applyTo}. */
+    public Uni<Boolean> apply(SnapshotStep step, long snapshot) {
+        return LoopRequest.ask(done -> client.run(() -> done.accept(step.applyTo(transactions, snapshot))));
     }
 
     void settle(Effect.Overdue overdue) {

@@ -144,7 +144,8 @@ class BackupAgeTest {
     }
 
     private Manifest last() throws IOException {
-        return Manifest.read(directory, Manifest.names(directory).getLast());
+        return Manifest.read(
+                Archives.in(directory), Manifest.names(Archives.in(directory)).getLast());
     }
 
     private Run restore(String... more) {
@@ -246,7 +247,7 @@ class BackupAgeTest {
         fences[1] = 4;
         JsonNode manifest = Json.tree(backUp().content());
         ((ObjectNode) manifest.path("files").get(0)).remove("stamp");
-        Manifest.write(directory, "20300101T000000Z", manifest);
+        Manifest.write(Archives.in(directory), "20300101T000000Z", manifest);
         assertThat(restore().status()).isZero();
         assertThat(restoreRequests()).containsExactly("POST /v1/restore?stamp=0");
 
@@ -361,7 +362,7 @@ class BackupAgeTest {
         Manifest manifest = backUp();
         RestoreTarget target = RestoreTarget.of(new RestClient().to(first.url()));
         Restore restore = new Restore(
-                new StoredBackup(directory, manifest),
+                new StoredBackup(Archives.in(directory), manifest),
                 target,
                 new RestorePlan(new BackupContents(List.of()), target, List.of(), false),
                 progress(manifest),

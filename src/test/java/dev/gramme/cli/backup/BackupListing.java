@@ -28,19 +28,20 @@ public final class BackupListing {
 
     /** Lists the newest backup in {@code directory}. */
     public static List<String> of(Path directory) throws IOException {
-        Manifest manifest = Manifest.read(directory, Manifest.names(directory).getLast());
+        Manifest manifest = Manifest.read(
+                Archives.in(directory), Manifest.names(Archives.in(directory)).getLast());
         List<String> lines = new ArrayList<>();
         lines.add("backup of " + manifest.cluster() + ": " + manifest.partitions() + " partitions, "
                 + manifest.records() + " records, " + manifest.bytes() + " bytes");
         manifest.content().buckets().forEach(bucket -> lines.add("bucket " + fields(bucket)));
         for (BackupManifest.File file : manifest.files()) {
-            Path whole = Manifest.data(directory).resolve(file.file());
-            BackupFile.Facts facts =
-                    BackupFile.read(whole, file.partition(), manifest.partitions(), (page, bytes) -> {});
+
+            BackupFile.Facts facts = BackupFile.read(
+                    Archives.in(directory), file.file(), file.partition(), manifest.partitions(), (page, bytes) -> {});
             lines.add("partition " + file.partition() + " root=" + Long.toHexString(facts.root()) + " sha256="
                     + facts.sha256() + " stamp=" + file.stamp()
                     + (file.changes() == null ? "" : " " + file.changes()));
-            new StoredBackup(directory, manifest)
+            new StoredBackup(Archives.in(directory), manifest)
                     .read(
                             file,
                             (page, bytes) -> page.records()
@@ -51,10 +52,11 @@ public final class BackupListing {
 
     /** Returns the keys of the newest backup in {@code directory}, with their states. */
     public static Map<Key, VersionSet> states(Path directory) throws IOException {
-        Manifest manifest = Manifest.read(directory, Manifest.names(directory).getLast());
+        Manifest manifest = Manifest.read(
+                Archives.in(directory), Manifest.names(Archives.in(directory)).getLast());
         Map<Key, VersionSet> states = new TreeMap<>();
         for (BackupManifest.File file : manifest.files()) {
-            new StoredBackup(directory, manifest)
+            new StoredBackup(Archives.in(directory), manifest)
                     .read(file, (page, bytes) -> page.records().forEach(each -> states.put(each.key(), each.state())));
         }
         return states;

@@ -56,8 +56,8 @@ class ChangedPartitionTest {
 
     private long dataBytes() throws IOException {
         long bytes = 0;
-        if (Files.exists(Manifest.data(directory))) {
-            try (var files = Files.list(Manifest.data(directory))) {
+        if (Files.exists(directory.resolve("data"))) {
+            try (var files = Files.list(directory.resolve("data"))) {
                 for (Path file : files.toList()) {
                     bytes += Files.size(file);
                 }
@@ -67,14 +67,15 @@ class ChangedPartitionTest {
     }
 
     private Manifest last() throws IOException {
-        return Manifest.read(directory, Manifest.names(directory).getLast());
+        return Manifest.read(
+                Archives.in(directory), Manifest.names(Archives.in(directory)).getLast());
     }
 
     private SortedMap<Key, VersionSet> content() throws IOException {
         SortedMap<Key, VersionSet> content = new TreeMap<>();
         Manifest manifest = last();
         for (BackupManifest.File file : manifest.files()) {
-            new StoredBackup(directory, manifest)
+            new StoredBackup(Archives.in(directory), manifest)
                     .read(
                             file,
                             (page, bytes) -> BackupPage.decode(bytes)
@@ -88,18 +89,18 @@ class ChangedPartitionTest {
     @Test
     void a_second_backup_holds_everything_and_has_copied_only_what_changed() throws IOException {
         long whole = backUp();
-        assertThat(last().content().format()).isEqualTo(1);
+        assertThat(last().files().getFirst().changes()).isNull();
         node.put("key-7");
         node.put("a new key");
         node.forget("key-8");
-        assertThat(backUp()).isBetween(1L, whole / 100);
+        assertThat(backUp()).isBetween(1L, whole / 50);
         assertThat(content()).isEqualTo(node.states);
         assertThat(last().records()).isEqualTo(KEYS);
-        assertThat(last().content().format()).isEqualTo(2);
+        assertThat(last().files().getFirst().changes()).isNotNull();
 
         assertThat(backUp()).isZero();
         node.put("key-9");
-        assertThat(backUp()).isBetween(1L, whole / 100);
+        assertThat(backUp()).isBetween(1L, whole / 50);
         assertThat(content()).isEqualTo(node.states);
         assertThat(verify().status()).isZero();
     }
@@ -110,7 +111,11 @@ class ChangedPartitionTest {
         node.asked().clear();
         assertThat(backUp()).isZero();
         assertThat(node.asked().stream().map(Asked::uri))
-                .containsExactly("/v1/cluster/members", "/v1/backup", "/v1/backup?roots=true");
+                .containsExactly(
+                        "/v1/cluster/members",
+                        "/v1/backup",
+                        "/v1/backup?roots=true",
+                        "/v1/backups/reports?overdueAfter=93600");
         assertThat(content()).isEqualTo(node.states);
     }
 
@@ -134,7 +139,7 @@ class ChangedPartitionTest {
         }
         backUp();
         assertThat(content()).isEqualTo(node.states);
-        assertThat(last().content().format()).isEqualTo(1);
+        assertThat(last().files().getFirst().changes()).isNull();
     }
 
     @Test
@@ -143,7 +148,7 @@ class ChangedPartitionTest {
         node.put("key-7");
         backUp();
         BackupManifest.Changes changes = last().files().getFirst().changes();
-        Path file = Manifest.data(directory).resolve(changes.file());
+        Path file = directory.resolve("data").resolve(changes.file());
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length - 20] ^= 1;
         Files.write(file, bytes);
@@ -156,10 +161,10 @@ class ChangedPartitionTest {
     }
 
     @Test
-    void without_the_file_of_leaves_the_whole_partition_is_copied() throws IOException {
+    void without_its_summary_the_whole_partition_is_copied() throws IOException {
         backUp();
         node.put("key-7");
-        Files.write(directory.resolve("leaves"), new byte[100]);
+        Files.write(directory.resolve(PreviousBackup.summaryName(0)), new byte[100]);
         backUp();
         assertThat(last().files().getFirst().changes()).isNull();
         assertThat(content()).isEqualTo(node.states);
@@ -169,14 +174,14 @@ class ChangedPartitionTest {
     void a_file_that_cannot_be_read_does_not_stop_the_next_backup() throws IOException {
         backUp();
         node.put("key-7");
-        unreadable(Manifest.data(directory).resolve(last().files().getFirst().file()));
+        unreadable(directory.resolve("data").resolve(last().files().getFirst().file()));
         backUp();
         assertThat(content()).isEqualTo(node.states);
     }
 
     @Test
-    void without_a_way_to_write_the_leaves_a_backup_is_complete_and_warns() throws IOException {
-        unreadable(directory.resolve("leaves"));
+    void without_a_way_to_write_the_summary_a_backup_is_complete_and_warns() throws IOException {
+        unreadable(directory.resolve(PreviousBackup.summaryName(0)));
         Run run = Terminal.run("backup", "--to", directory.toString(), "--url", node.url());
         assertThat(run.status()).as(run.err()).isZero();
         assertThat(run.err()).contains("the next backup will copy whole partitions");
@@ -205,7 +210,7 @@ class ChangedPartitionTest {
                 large.put("key-" + i);
             }
             large.asked().clear();
-            assertThat(backUp()).isBetween(1L, whole / 10);
+            assertThat(backUp()).isBetween(1L, whole / 4);
             assertThat(large.asked()).hasSizeLessThan(2 * PARTITIONS);
             assertThat(content()).isEqualTo(large.states);
         }

@@ -42,12 +42,12 @@ class ExportFromBackupTest {
                 node.put("key-" + i);
             }
             backUp(node);
-            first = Manifest.names(directory).getLast();
+            first = Manifest.names(Archives.in(directory)).getLast();
             // Names of backups have seconds.
             Manifest.write(
-                    directory,
+                    Archives.in(directory),
                     "20200101T000000Z",
-                    Json.tree(Manifest.read(directory, first).content()));
+                    Json.tree(Manifest.read(Archives.in(directory), first).content()));
             node.forget("key-7");
             backUp(node);
         }
@@ -117,7 +117,12 @@ class ExportFromBackupTest {
 
     @Test
     void a_damaged_backup_gives_no_file() throws IOException {
-        Path data = directory.resolve("data").resolve(BackupFile.name(0, root(0)));
+        Path data = directory
+                .resolve("data")
+                .resolve(Manifest.read(Archives.in(directory), "20200101T000000Z")
+                        .files()
+                        .getFirst()
+                        .file());
         byte[] bytes = Files.readAllBytes(data);
         bytes[bytes.length / 2] ^= 1;
         Files.write(data, bytes);
@@ -128,14 +133,6 @@ class ExportFromBackupTest {
         assertThat(run.status()).isEqualTo(ExitStatus.FAILED);
         assertThat(run.err()).contains("is damaged", "no file was written");
         assertThat(file).doesNotExist();
-    }
-
-    private long root(int partition) throws IOException {
-        return Manifest.read(directory, "20200101T000000Z").files().stream()
-                .filter(file -> file.partition() == partition)
-                .mapToLong(file -> BackupFile.root(file.file()))
-                .findFirst()
-                .orElseThrow();
     }
 
     @Test

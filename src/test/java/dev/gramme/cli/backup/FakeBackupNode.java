@@ -113,6 +113,9 @@ final class FakeBackupNode implements AutoCloseable {
     }
 
     private Reply answer(Asked asked) {
+        if (asked.uri().startsWith("/v1/backups/")) {
+            return Reply.json("{}");
+        }
         String uri = asked.uri();
         if (uri.equals("/v1/cluster/members")) {
             return Reply.json("{\"members\":[{\"id\":\"n1\",\"http\":\"" + url().substring("http://".length())

@@ -38,8 +38,9 @@ class IncompleteBackupTest {
 
             assertThat(run.status()).as(run.err()).isZero();
             assertThat(run.err()).contains("no answer from n2");
-            Manifest manifest =
-                    Manifest.read(directory, Manifest.names(directory).getLast());
+            Manifest manifest = Manifest.read(
+                    Archives.in(directory),
+                    Manifest.names(Archives.in(directory)).getLast());
             assertThat(manifest.content().unanswered()).containsExactly("n2");
             assertThat(manifest.records()).isEqualTo(100);
         }
@@ -84,12 +85,12 @@ class IncompleteBackupTest {
             Run run = Terminal.run("backup", "--to", directory.toString(), "--url", node.url());
             assertThat(run.status()).as(run.err()).isZero();
         }
-        String whole = Manifest.names(directory).getLast();
-        ObjectNode content =
-                (ObjectNode) Json.tree(Manifest.read(directory, whole).content());
+        String whole = Manifest.names(Archives.in(directory)).getLast();
+        ObjectNode content = (ObjectNode)
+                Json.tree(Manifest.read(Archives.in(directory), whole).content());
         content.putArray("missing").add(3);
         content.putArray("unanswered").add("n2");
-        Manifest.write(directory, "20990101T000000Z", content);
+        Manifest.write(Archives.in(directory), "20990101T000000Z", content);
 
         Run run = Terminal.run("restore", "--from", directory.toString(), "--verify-only");
 

@@ -95,8 +95,12 @@ class LongBackupTest {
     void two_owners() throws IOException {
         first = new Node();
         second = new Node();
-        Files.createDirectories(Manifest.data(directory));
-        backup = new Backup(directory, 1, new PreviousBackup(directory, null, Instant.EPOCH), new LongAdder());
+        Files.createDirectories(directory.resolve("data"));
+        backup = new Backup(
+                Archives.in(directory),
+                1,
+                new PreviousBackup(Archives.in(directory), null, Instant.EPOCH),
+                new LongAdder());
     }
 
     @AfterEach

@@ -3,6 +3,7 @@ package dev.gramme.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.cli.RestClient;
+import dev.gramme.cli.location.Directory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ class PartitionBackupTest {
 
     @BeforeEach
     void three_owners_that_hold_the_same() throws IOException {
-        Files.createDirectories(Manifest.data(directory));
+        Files.createDirectories(directory.resolve("data"));
         first = new FakeBackupNode(1, 100);
         second = new FakeBackupNode(1, 100);
         third = new FakeBackupNode(1, 100);
@@ -50,8 +51,8 @@ class PartitionBackupTest {
         PartitionBackup backup = new PartitionBackup(
                 0,
                 1,
-                Manifest.data(directory),
-                new PreviousBackup(directory, null, Instant.EPOCH),
+                Archives.in(directory),
+                new PreviousBackup(Archives.in(directory), null, Instant.EPOCH),
                 members,
                 true,
                 copies,
@@ -82,8 +83,8 @@ class PartitionBackupTest {
     @Test
     @EnabledOnOs(OS.LINUX)
     void a_file_system_that_cannot_fsync_directories_is_no_failure() {
-        assertThat(BackupFile.fsync(directory)).isTrue();
-        assertThat(BackupFile.fsync(Path.of("/proc/self"))).isFalse();
+        assertThat(new Directory(directory).sync("")).isTrue();
+        assertThat(new Directory(Path.of("/proc/self")).sync("")).isFalse();
     }
 
     @Test

@@ -31,13 +31,13 @@ class PreviousBackupTest {
     @BeforeEach
     void a_backup_with_one_file() throws IOException {
         String sha256 = HexFormat.of().formatHex(Hashes.digest("SHA-256").digest(CONTENT));
-        noted = new BackupManifest.File(7, "p0007.gb", 1, CONTENT.length, sha256, 0, List.of("n1"), null);
-        Files.createDirectories(Manifest.data(directory));
+        noted = new BackupManifest.File(7, "p0007.gb", 1, CONTENT.length, sha256, null, 0, List.of("n1"), null);
+        Files.createDirectories(directory.resolve("data"));
         write(CONTENT, ENDED.minusSeconds(60));
     }
 
     private void write(byte[] content, Instant time) throws IOException {
-        Path file = Manifest.data(directory).resolve(noted.file());
+        Path file = directory.resolve("data").resolve(noted.file());
         Files.write(file, content);
         Files.setLastModifiedTime(file, FileTime.from(time));
     }
@@ -64,8 +64,10 @@ class PreviousBackupTest {
                 List.of(),
                 List.of(),
                 false,
+                false,
+                false,
                 List.of(noted));
-        return new PreviousBackup(directory, new Manifest("last", content), now).isUnchanged(noted);
+        return new PreviousBackup(Archives.in(directory), new Manifest("last", content), now).isUnchanged(noted);
     }
 
     @Test
@@ -102,7 +104,7 @@ class PreviousBackupTest {
     void a_file_of_another_size_or_none_is_not_the_same() throws IOException {
         write(new byte[3], ENDED.minusSeconds(60));
         assertThat(isUnchanged(ENDED)).isFalse();
-        Files.delete(Manifest.data(directory).resolve(noted.file()));
+        Files.delete(directory.resolve("data").resolve(noted.file()));
         assertThat(isUnchanged(ENDED)).isFalse();
     }
 }

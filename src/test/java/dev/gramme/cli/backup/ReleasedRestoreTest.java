@@ -32,11 +32,12 @@ class ReleasedRestoreTest {
     @ParameterizedTest
     @EnumSource
     void a_released_backup_is_restored_whole(Release release, @TempDir Path directory) throws IOException {
-        Manifest manifest =
-                StoredBackup.open(release.unpack("backup", directory), null).manifest();
+        Manifest manifest = StoredBackup.open(Archives.in(release.unpack("backup", directory)), null)
+                .manifest();
         List<Message.KeyState> records = new ArrayList<>();
         for (BackupManifest.File file : manifest.files()) {
-            new StoredBackup(directory, manifest).read(file, (page, bytes) -> records.addAll(page.records()));
+            new StoredBackup(Archives.in(directory), manifest)
+                    .read(file, (page, bytes) -> records.addAll(page.records()));
         }
         BackupContents contents = new BackupContents(
                 RestoreTarget.properties(manifest.content().buckets()).values());

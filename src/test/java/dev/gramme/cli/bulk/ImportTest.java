@@ -10,6 +10,8 @@ import dev.gramme.cli.input.InputLayout;
 import dev.gramme.cli.input.Omissions;
 import dev.gramme.cli.input.Quotes;
 import dev.gramme.cli.input.Text;
+import dev.gramme.cli.location.Address;
+import dev.gramme.cli.location.LocationFlags;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +25,7 @@ class ImportTest {
         Path file = Files.writeString(directory.resolve("words"), "one\ntwo\n");
         InputLayout.Options options =
                 new InputLayout.Options(InputFormat.LINES, null, Quotes.AUTO, null, false, null, null);
-        try (Text text = Text.open(Input.of(file.toString()), null)) {
+        try (Text text = Text.open(Input.of(new Address(file.toString()), new LocationFlags()), null)) {
             ValidRecords records = new ValidRecords(
                     InputLayout.of(text, "words", options).read(text, options, new Omissions()), false, 0);
             OperationBatches batches = new OperationBatches(new RestClient(), "", Duration.ofSeconds(1));

@@ -432,6 +432,7 @@ public final class MiniCluster {
             case Effect.GetDone done -> requireFirst(gets.put(done.request(), done.outcome()));
             case Effect.ListDone done -> requireFirst(lists.put(done.request(), done.outcome()));
             case Effect.ExplainDone done -> explanations.put(done.request(), done.explanation());
+            case Effect.SnapshotDone done -> throw new AssertionError("no snapshot was asked for");
             case Effect.BackedUp done -> backups.put(done.request(), done.answer());
             case Effect.RestoreDone done -> requireFirst(restores.put(done.request(), done.outcome()));
             case Effect.Observed observed -> metrics.merge(observed.metricEvent(), observed.amount(), Long::sum);

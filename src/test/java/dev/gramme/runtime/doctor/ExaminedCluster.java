@@ -1,5 +1,6 @@
 package dev.gramme.runtime.doctor;
 
+import dev.gramme.api.backup.LastBackup;
 import dev.gramme.api.cluster.ClusterStatus;
 import dev.gramme.api.cluster.Diagnosis;
 import dev.gramme.api.cluster.Member;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Three healthy nodes whose figures lie just within the rules' thresholds. A test changes n2, or the whole cluster. */
 public final class ExaminedCluster {
@@ -34,6 +36,10 @@ public final class ExaminedCluster {
     double mergeThrottle = 0.2;
     long changesLagMillis = 14_000;
     long siteLagMillis = 59_000;
+
+    @Nullable
+    LastBackup lastBackup;
+
     long purgesBlockedMillis = 3_500_000;
     final List<NodeProblem> problems = new ArrayList<>();
 
@@ -109,7 +115,8 @@ public final class ExaminedCluster {
                 Map.of("west", siteLagMillis),
                 purgesBlockedMillis,
                 List.of(),
-                problems);
+                problems,
+                lastBackup);
     }
 
     List<Diagnosis.Finding> findings() {

@@ -2,6 +2,7 @@ package dev.gramme.runtime.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gramme.api.backup.LastBackup;
 import dev.gramme.api.cluster.Diagnosis.Finding;
 import dev.gramme.runtime.metrics.DiskSpeed;
 import java.util.List;
@@ -83,6 +84,10 @@ class RulesTest {
             case PURGE_BLOCKED -> {
                 cluster.purgesBlockedMillis = 7_200_000;
                 yield "blocked for 2 h";
+            }
+            case BACKUP_OVERDUE -> {
+                cluster.lastBackup = new LastBackup(7_200, 900);
+                yield "backup is 2 h";
             }
             case RING_CHANGE_BLOCKED -> {
                 cluster.isChanging = true;

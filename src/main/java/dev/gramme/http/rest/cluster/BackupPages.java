@@ -140,7 +140,9 @@ final class BackupPages {
                 throw ProblemKind.PARTITION_LACKING.exception(
                         node.id() + " may have lost a part of partition " + partition);
             default ->
-                throw ProblemKind.NOT_OWNER.exception(node.id() + " does not own partition " + partition + " in ring "
+                throw ProblemKind.NOT_OWNER.exception(node.id()
+                        + (asked.section() == BackupSection.SNAPSHOT ? " has no snapshot of" : " does not own")
+                        + " partition " + partition + " in ring "
                         + ring.view().topology().settled().version());
         }
     }

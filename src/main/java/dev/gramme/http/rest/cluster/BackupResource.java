@@ -163,7 +163,7 @@ public class BackupResource {
         });
     }
 
-    private static void refuseUnknown(MultiMap given, List<String> known) {
+    static void refuseUnknown(MultiMap given, List<String> known) {
         for (String name : given.names()) {
             if (!known.contains(name)) {
                 throw ProblemKind.BAD_PARAMETER.exception(

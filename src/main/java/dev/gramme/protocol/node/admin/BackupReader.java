@@ -26,6 +26,7 @@ import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.node.PlaneEffects;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.protocol.snapshot.LoopSnapshot;
 import dev.gramme.protocol.tombstone.TombstonePurge;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -67,6 +68,7 @@ public final class BackupReader {
     private final Hints hints;
     private final IncompletePartitions incompletePartitions;
     private final TombstonePurge purge;
+    private final LoopSnapshot snapshot;
     private final BackgroundBudget backgroundBudget;
     /** The REST interface limits the number of requests. */
     private final Deque<Event.BackUp> waiting = new ArrayDeque<>();
@@ -80,8 +82,10 @@ public final class BackupReader {
             Hints hints,
             IncompletePartitions incompletePartitions,
             TombstonePurge purge,
+            LoopSnapshot snapshot,
             BackgroundBudget backgroundBudget) {
         this.purge = purge;
+        this.snapshot = snapshot;
         this.self = self;
         this.store = store;
         this.merkleTrees = merkleTrees;
@@ -137,7 +141,7 @@ public final class BackupReader {
         Consumer<EventContext> startOver = at -> read(asked, at, then);
         DiskReads reads = context.out().reads();
         switch (asked.section()) {
-            case STATES, DIGESTS -> {
+            case STATES, SNAPSHOT, DIGESTS -> {
                 // The page is dated by the event in which its read begins.
                 long fence = clusterState.purgeFences().fence(partition);
                 int mostBytes = backgroundBudget.sliceBytes(PAGE_BYTES);
@@ -146,7 +150,7 @@ public final class BackupReader {
                         ReadLane.BACKGROUND,
                         () -> owned(asked, ring.partitions(), mostBytes),
                         context,
-                        (page, at) -> reply.accept(() -> complete(partition, page.get(), fence, context), at),
+                        (page, at) -> reply.accept(() -> states(asked, page.get(), fence, context), at),
                         startOver);
             }
             case ROOT, LEAVES -> {
@@ -164,6 +168,13 @@ public final class BackupReader {
                 reply.accept(() -> answer(partition, hinted(partition, ring), fence, context), context);
             }
         }
+    }
+
+    private BackupReply states(BackupRequest asked, BackupPage read, long fence, EventContext context) {
+        BackupPage page = asked.section() == BackupSection.SNAPSHOT ? snapshot.atCut(read) : read;
+        return page == null
+                ? BackupReply.refused(ReplicaStatus.NOT_OWNER)
+                : complete(asked.partition(), page, fence, context);
     }
 
     private static BackupReply orRefusal(Supplier<BackupReply> answer) {
@@ -189,7 +200,7 @@ public final class BackupReader {
     /** Runs on any thread. */
     private BackupPage owned(BackupRequest asked, int partitions, int mostBytes) {
         int partition = asked.partition();
-        boolean states = asked.section() == BackupSection.STATES;
+        boolean states = asked.section() != BackupSection.DIGESTS;
         LeafScan.Source stored = (after, until, maxBytes) -> store.scan(
                         partition, after, until, maxBytes, ReplicaStore.LEAST_ENTRY_BYTES)
                 .withDigests(states);

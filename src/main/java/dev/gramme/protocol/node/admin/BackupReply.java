@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A page for a backup.
  *
- * @param status OK; NOT_OWNER if the node does not own the partition by the settled ring; STORAGE_BROKEN if it can't
- *     read its store; LACKING if it may have lost some of the partition. Without OK the page is empty
+ * @param status OK; NOT_OWNER if the node does not own the partition by the settled ring, or lacks the snapshot that
+ *     was asked for; STORAGE_BROKEN if it can't read its store; LACKING if it may have lost some of the partition.
+ *     Without OK the page is empty
  * @param fence the records of the page are no older ({@link dev.gramme.protocol.core.PurgeFences})
  * @param purgedFence the node's purged fence
  * @param dated the fence of a backup that all members give now ({@link

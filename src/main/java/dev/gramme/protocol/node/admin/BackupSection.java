@@ -4,6 +4,8 @@ package dev.gramme.protocol.node.admin;
 public enum BackupSection {
     /** The keys that the node holds as an owner, with their states. */
     STATES,
+    /** The same, but strong keys have the states that they had when the current snapshot was taken. */
+    SNAPSHOT,
     /** The same keys with digests of their states. */
     DIGESTS,
     /** The root of the Merkle tree over these keys. Owners with the same root hold the same. */

@@ -1,0 +1,17 @@
+package dev.gramme.api.backup;
+
+import io.quarkus.runtime.annotations.RegisterForReflection;
+import org.eclipse.microprofile.openapi.annotations.media.Schema;
+
+/** A node's answer to a step of a snapshot. */
+@RegisterForReflection
+@Schema
+public record SnapshotState(
+        @Schema(description = "Why the step has failed. Empty if it has succeeded.")
+        String obstacle,
+
+        @Schema(description = "The epoch of the node's topology.")
+        long epoch,
+
+        @Schema(description = "The number of a partition's owners that make a majority.")
+        int majority) {}

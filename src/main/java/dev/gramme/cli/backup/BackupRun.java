@@ -1,0 +1,284 @@
+package dev.gramme.cli.backup;
+
+import dev.gramme.api.Json;
+import dev.gramme.api.backup.BackupManifest;
+import dev.gramme.api.backup.BackupOverview;
+import dev.gramme.api.backup.LastBackup;
+import dev.gramme.cli.Main;
+import dev.gramme.cli.MemberAddress;
+import dev.gramme.cli.ProgressLine;
+import dev.gramme.cli.RestClient;
+import dev.gramme.cli.Workers;
+import dev.gramme.cli.location.Archive;
+import dev.gramme.cli.location.Location;
+import dev.gramme.protocol.core.Backoff;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/** Makes one backup, from the first request to the manifest. The caller holds the lock of the archive. */
+final class BackupRun {
+    private static final long SECOND_TRY_MILLIS = 2_000;
+    /** The pauses between so many attempts outlast the snapshot of a killed backup. */
+    private static final int MAX_SNAPSHOT_ATTEMPTS = 8;
+
+    private final RestClient restClient;
+    private final Archive archive;
+    private final boolean nodeAlone;
+    private final int concurrency;
+    private final Instant began = Instant.now();
+    private final long beganNanos = System.nanoTime();
+    private final LongAdder fetched = new LongAdder();
+    private final ProgressLine line = new ProgressLine();
+    /** The members that did not answer while some partition was read. */
+    private final SortedSet<String> unanswered = new TreeSet<>();
+    /** The sizes of the new files, by their names. */
+    private final Map<String, Long> created = new TreeMap<>();
+
+    private final BitSet wanted = new BitSet();
+    private List<BackupSource> sources;
+    private BackupOverview overview;
+    private boolean isAll;
+
+    /** @param incomplete the partitions that may lack records */
+    record Outcome(Manifest manifest, long newFiles, long newBytes, List<Integer> incomplete) {}
+
+    BackupRun(RestClient restClient, Archive archive, boolean nodeAlone, int concurrency) {
+        this.restClient = restClient;
+        this.archive = archive;
+        this.nodeAlone = nodeAlone;
+        this.concurrency = concurrency;
+        this.sources = sources();
+        this.overview = sources.getFirst().overview();
+        if (nodeAlone) {
+            overview.owns().forEach(wanted::set);
+        } else {
+            wanted.set(0, overview.partitions());
+        }
+    }
+
+    Outcome run(Location.Lock lock, boolean isConsistent) throws IOException, InterruptedException {
+        Manifest last = lastManifest();
+        discardUploads();
+        PreviousBackup previous = new PreviousBackup(archive, last, began);
+        Backup backup = isConsistent ? copySnapshot(previous, last == null) : copy(previous);
+        line.end(backup.progress());
+        if (!archive.location().sync(Manifest.DATA)) {
+            System.err.println("gramme: warning: the file system of " + archive + " can't fsync directories."
+                    + " If its machine loses power in the next minute, back up again");
+        }
+        BitSet incomplete = backup.moved();
+        incomplete.or(backup.missing(wanted));
+        Manifest manifest = new Manifest(
+                Manifest.nameAfter(last, began),
+                content(backup, isConsistent, !incomplete.isEmpty() || backup.hintsMissing()));
+        deleteSuperseded(manifest, lock);
+        publish(manifest, lock);
+        warn(manifest, backup, backup.missing(wanted));
+        return new Outcome(
+                manifest,
+                created.size(),
+                created.values().stream().mapToLong(Long::longValue).sum(),
+                incomplete.stream().boxed().toList());
+    }
+
+    /** Also checks that it is of the same cluster. The names of data files do not tell. */
+    private @Nullable Manifest lastManifest() throws IOException {
+        List<String> names = Manifest.names(archive);
+        if (names.isEmpty()) {
+            return null;
+        }
+        Manifest last = Manifest.read(archive, names.getLast());
+        if (!last.cluster().equals(overview.cluster()) || last.partitions() != overview.partitions()) {
+            throw new IOException(archive + " holds backups of cluster " + last.cluster() + " with "
+                    + last.partitions() + " partitions. Use another location for cluster " + overview.cluster()
+                    + " with " + overview.partitions());
+        }
+        return last;
+    }
+
+    private void discardUploads() {
+        try {
+            archive.location().discardUploads(Manifest.DATA);
+        } catch (IOException e) {
+            System.err.println("gramme: warning: can't remove the uploads of interrupted backups: " + Main.describe(e));
+        }
+    }
+
+    private Backup copy(PreviousBackup previous) throws IOException, InterruptedException {
+        Backup backup = new Backup(archive, overview.partitions(), previous, fetched);
+        BitSet again = read(backup);
+        if (!again.isEmpty()) {
+            // Perhaps the ring changed, or a node was restarting: try once more, with the current members.
+            Thread.sleep(SECOND_TRY_MILLIS);
+            if (again.equals(wanted)) {
+                unanswered.clear();
+            }
+            sources = sources();
+            read(backup);
+        }
+        return backup;
+    }
+
+    private BitSet read(Backup backup) throws IOException, InterruptedException {
+        BitSet again = backup.run(wanted, sources, isAll, concurrency, () -> line.show(backup.progress()));
+        created.putAll(backup.newFiles());
+        return again;
+    }
+
+    /** A snapshot takes memory while it lasts. So if much has to be copied, an ordinary pass comes first. */
+    private Backup copySnapshot(PreviousBackup previous, boolean isFirst) throws IOException, InterruptedException {
+        boolean needsPass = isFirst;
+        Backoff pauses = new Backoff(250, 16_000);
+        for (int attempt = 1; ; attempt++) {
+            if (needsPass) {
+                sources = sources();
+                copy(previous);
+            }
+            unanswered.clear();
+            sources = sources();
+            overview = sources.getFirst().overview();
+            Backup backup = new Backup(archive, overview.partitions(), previous, fetched);
+            String failure;
+            try (SnapshotClient snapshot = new SnapshotClient(sources)) {
+                failure = snapshot.take();
+                needsPass = failure.isEmpty();
+                if (failure.isEmpty()) {
+                    read(backup);
+                    failure = snapshot.verify(backup.contributors());
+                }
+            }
+            if (failure.isEmpty()) {
+                return backup;
+            }
+            if (attempt == MAX_SNAPSHOT_ATTEMPTS) {
+                throw new IOException(
+                        "no consistent backup was made: " + failure + ". Try again later, or without --consistent");
+            }
+            System.err.println("gramme: the snapshot has failed: " + failure + ". Trying again");
+            TimeUnit.MILLISECONDS.sleep(pauses.nextMillis());
+        }
+    }
+
+    /** Returns the members of the ring that answer, and notes whether these are all. */
+    private List<BackupSource> sources() {
+        isAll = !nodeAlone;
+        if (nodeAlone) {
+            return List.of(new BackupSource(restClient.to(restClient.urls().getFirst()), fetched));
+        }
+        List<BackupSource> answering = new ArrayList<>();
+        for (MemberAddress member : MemberAddress.ofRing(restClient)) {
+            try {
+                answering.add(new BackupSource(restClient.to(member.url()), fetched));
+            } catch (RestClient.RequestFailedException e) {
+                unanswered.add(member.id());
+                isAll = false;
+            }
+        }
+        if (answering.isEmpty()) {
+            throw new RestClient.RequestFailedException(
+                    "no member of the ring answers at its advertised address. Check the addresses with 'gramme status'",
+                    false);
+        }
+        return answering;
+    }
+
+    private BackupManifest content(Backup backup, boolean isConsistent, boolean isIncomplete) {
+        boolean duringTransactions = !isConsistent
+                && overview.buckets().stream().anyMatch(bucket -> "strong".equals(bucket.consistency()))
+                && sources.stream().anyMatch(source -> source.hasSeenTransactionSince(beganNanos));
+        List<BackupManifest.File> files = backup.files();
+        return new BackupManifest(
+                Manifest.FORMAT,
+                overview.cluster(),
+                nodeAlone ? "node " + overview.node() : "cluster",
+                began.toString(),
+                Instant.now().toString(),
+                overview.hash(),
+                overview.partitions(),
+                overview.replicas(),
+                overview.ringVersion(),
+                files.stream().mapToLong(BackupManifest.File::recordsInAll).sum(),
+                files.stream().mapToLong(BackupManifest.File::bytesInAll).sum(),
+                overview.buckets(),
+                List.copyOf(unanswered),
+                backup.missing(wanted).stream().boxed().toList(),
+                backup.warnings(),
+                duringTransactions,
+                isConsistent,
+                isIncomplete,
+                files);
+    }
+
+    /** Deletes the files of earlier passes that the last one has replaced. */
+    private void deleteSuperseded(Manifest manifest, Location.Lock lock) throws IOException, InterruptedException {
+        Set<String> superseded = new HashSet<>(created.keySet());
+        manifest.fileNames().forEach(superseded::remove);
+        created.keySet().removeAll(superseded);
+        lock.confirm();
+        Workers.forEach(superseded, "files removed", name -> archive.location().delete(Manifest.DATA + name));
+    }
+
+    /** A writer that has taken the lock may have removed this backup's files, so then its manifest must not stay. */
+    private void publish(Manifest manifest, Location.Lock lock) throws IOException {
+        lock.confirm();
+        Manifest.write(archive, manifest.name(), Json.tree(manifest.content()));
+        try {
+            lock.confirm();
+        } catch (IOException lost) {
+            archive.location().delete(Manifest.file(manifest.name()));
+            throw lost;
+        }
+    }
+
+    /** Tells the members of a complete backup, for their metrics. The alert needs only one of them to know. */
+    void report(Duration overdueAfter) {
+        for (BackupSource source : sources) {
+            try {
+                source.client().post("/v1/backups/reports?overdueAfter=" + overdueAfter.toSeconds(), LastBackup.class);
+            } catch (RestClient.RequestFailedException olderOrAway) {
+                // The next backup tells it again.
+            }
+        }
+    }
+
+    private void warn(Manifest manifest, Backup backup, BitSet missing) {
+        if (Boolean.TRUE.equals(manifest.content().duringTransactions())) {
+            System.err.println(
+                    "gramme: transactions ran during this backup or just before it, so it may hold a part of one."
+                            + " To prevent that, add --consistent");
+        }
+        backup.warnings().forEach(warning -> System.err.println("gramme: " + warning));
+        if (!unanswered.isEmpty()) {
+            System.err.println("gramme: no answer from " + String.join(", ", unanswered)
+                    + ". Records that no other node has are missing from this backup");
+        }
+        if (!missing.isEmpty()) {
+            System.err.println("gramme: partitions " + missing
+                    + " could not be read from any owner and are missing from this backup; the reasons are"
+                    + " above. Run the same command again to fetch them");
+        }
+        if (!backup.moved().isEmpty()) {
+            System.err.println("gramme: the owners of partitions " + backup.moved()
+                    + " changed during the backup, so some of their records may be missing. Run another backup"
+                    + " when the ring has settled");
+        }
+        if (backup.hintsMissing()) {
+            System.err.println(
+                    "gramme: some hints could not be read, so recent writes may be missing. Run another backup when"
+                            + " the hints are delivered");
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package dev.gramme.cli.backup;
+
+import dev.gramme.api.backup.SnapshotState;
+import dev.gramme.cli.ProblemText;
+import dev.gramme.cli.Repeating;
+import dev.gramme.cli.RequestFlags;
+import dev.gramme.cli.RestClient;
+import dev.gramme.protocol.snapshot.LoopSnapshot;
+import dev.gramme.protocol.snapshot.SnapshotAttempt;
+import dev.gramme.protocol.snapshot.SnapshotReply;
+import dev.gramme.protocol.snapshot.SnapshotStep;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Carries the steps of a {@link SnapshotAttempt} to the members, and keeps their snapshots alive until it is closed.
+ */
+final class SnapshotClient implements SnapshotAttempt.Members, AutoCloseable {
+    private final String id = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
+    private final SortedMap<String, BackupSource> sources = new TreeMap<>();
+    private final SnapshotAttempt attempt;
+    private @Nullable Repeating renewals;
+
+    SnapshotClient(List<BackupSource> members) {
+        members.forEach(member -> sources.put(member.id(), member));
+        List<List<String>> owners = IntStream.range(
+                        0, members.getFirst().overview().partitions())
+                .mapToObj(partition -> members.stream()
+                        .filter(member -> member.owns(partition))
+                        .map(BackupSource::id)
+                        .toList())
+                .distinct()
+                .toList();
+        this.attempt = new SnapshotAttempt(sources.keySet(), owners);
+    }
+
+    /** Returns why there is no snapshot; empty if the sources read from one now. */
+    String take() {
+        String failure = attempt.take(this);
+        if (failure.isEmpty()) {
+            sources.values().forEach(source -> source.use(attempt));
+            renewals = new Repeating(
+                    Duration.ofMillis(LoopSnapshot.LEASE_MILLIS / 4),
+                    () -> ask(attempt.participants(), SnapshotStep.KEEP));
+        }
+        return failure;
+    }
+
+    /** See {@link SnapshotAttempt#verify}. */
+    String verify(List<List<String>> contributors) {
+        return attempt.verify(this, contributors);
+    }
+
+    @Override
+    public SortedMap<String, SnapshotReply> ask(Set<String> members, SnapshotStep step) {
+        SortedMap<String, SnapshotReply> replies = Collections.synchronizedSortedMap(new TreeMap<>());
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            members.forEach(member -> threads.execute(() -> replies.put(member, ask(member, step))));
+        }
+        return replies;
+    }
+
+    private SnapshotReply ask(String member, SnapshotStep step) {
+        try {
+            HttpResponse<byte[]> answer = Objects.requireNonNull(sources.get(member))
+                    .client()
+                    .send(
+                            "/v1/backups/snapshots/" + id + "?step=" + step.text(),
+                            RequestFlags.DEFAULT_PATIENCE,
+                            request -> request.POST(HttpRequest.BodyPublishers.noBody()));
+            if (answer.statusCode() != 200) {
+                return SnapshotReply.failed(
+                        answer.statusCode() == 404 ? "it runs a version before 0.5" : ProblemText.describe(answer));
+            }
+            SnapshotState state = RestClient.read(answer.body(), SnapshotState.class);
+            return new SnapshotReply(state.obstacle(), state.epoch(), state.majority());
+        } catch (RestClient.RequestFailedException e) {
+            return SnapshotReply.failed(String.valueOf(e.getMessage()));
+        }
+    }
+
+    @Override
+    public long nowMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    @Override
+    public void pause(long millis) {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+
+    @Override
+    public void close() {
+        if (renewals != null) {
+            renewals.close();
+        }
+        ask(sources.keySet(), SnapshotStep.END);
+    }
+}

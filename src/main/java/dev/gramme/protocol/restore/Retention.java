@@ -1,0 +1,50 @@
+package dev.gramme.protocol.restore;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/** Decides which backups of a location may be removed. */
+public final class Retention {
+    /**
+     * @param scope the cluster, or one of its nodes
+     * @param isOfAllMembers whether every member contributed
+     */
+    public record Backup(
+            String name,
+            Instant ended,
+            String scope,
+            boolean isComplete,
+            boolean isOfAllMembers,
+            boolean isConsistent) {
+        boolean isAsGoodAs(Backup other) {
+            return (scope.equals(other.scope) || isOfAllMembers)
+                    && isComplete
+                    && (isOfAllMembers || !other.isOfAllMembers)
+                    && (isConsistent || !other.isConsistent);
+        }
+    }
+
+    private Retention() {}
+
+    /**
+     * Returns the names of the backups that ended before the cutoff, are not being read, and have a successor that is
+     * at least as good. So the last complete backup stays, and so do the last consistent one and the last of all
+     * members.
+     *
+     * @param all the oldest first
+     */
+    public static List<String> expired(List<Backup> all, Instant cutoff, Set<String> beingRead) {
+        List<String> expired = new ArrayList<>();
+        for (int i = 0; i < all.size(); i++) {
+            Backup backup = all.get(i);
+            if (backup.ended.isBefore(cutoff)
+                    && !beingRead.contains(backup.name)
+                    && all.subList(i + 1, all.size()).stream().anyMatch(later -> later.isAsGoodAs(backup))) {
+                expired.add(backup.name);
+            }
+        }
+        return expired;
+    }
+}

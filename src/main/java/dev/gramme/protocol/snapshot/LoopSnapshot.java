@@ -1,0 +1,177 @@
+package dev.gramme.protocol.snapshot;
+
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.BackupPage;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.IncompletePartitions;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.core.UnreadableException;
+import dev.gramme.protocol.index.Entries;
+import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.replica.ReplicaStore;
+import dev.gramme.protocol.transaction.Sweep;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/** The part of a snapshot that one data loop keeps. A loop has at most one at a time. Not thread-safe. */
+public final class LoopSnapshot {
+    /** The snapshot of a backup that sends no step for so long is given up. */
+    public static final int LEASE_MILLIS = 20_000;
+
+    private static final String LOST_DATA = "partitions are being rebuilt";
+
+    private enum State {
+        /** There is no snapshot, or it has been given up. */
+        NONE,
+        WATCHING,
+        /** Still watching, and saving states. */
+        CUT,
+        /** Only saving states. */
+        CONFIRMED
+    }
+
+    private final ReplicaStore store;
+    private final IncompletePartitions incomplete;
+    private final Sweep sweep;
+    private final int[] partitions;
+
+    private State state = State.NONE;
+    private SavedStates saved = new SavedStates();
+    private long id;
+    private String failure = "it has no snapshot";
+    private long epoch;
+    private long generations;
+    private long maxBytes;
+    private long leaseEndNanos;
+
+    /** @param partitions those of this loop */
+    public LoopSnapshot(ReplicaStore store, IncompletePartitions incomplete, Sweep sweep, IntStream partitions) {
+        this.store = store;
+        this.incomplete = incomplete;
+        this.sweep = sweep;
+        this.partitions = partitions.toArray();
+    }
+
+    /** @param allowedBytes the heap that the saved states of this loop may take */
+    public SnapshotReply step(long snapshot, SnapshotStep step, long allowedBytes, EventContext event) {
+        Topology topology = event.cluster().view().topology();
+        String obstacle;
+        if (state != State.NONE && snapshot != id) {
+            obstacle = "another consistent backup is running";
+        } else if (step == SnapshotStep.HOLD) {
+            obstacle = obstacle(topology);
+        } else if (snapshot != id && step != SnapshotStep.WATCH) {
+            obstacle = "the snapshot was lost in a restart";
+        } else {
+            if (snapshot != id) {
+                watch(snapshot, allowedBytes, topology);
+            }
+            advance(step, topology);
+            leaseEndNanos = event.nanosIn(LEASE_MILLIS);
+            obstacle = failure;
+        }
+        return new SnapshotReply(
+                obstacle, topology.epoch(), Ring.majorityOf(topology.settled().ownersPerPartition()));
+    }
+
+    private String obstacle(Topology topology) {
+        if (topology.target() != null) {
+            return SnapshotReply.RING_CHANGES;
+        }
+        if (isRebuilding()) {
+            return LOST_DATA;
+        }
+        return sweep.mayKnowDecision() ? SnapshotReply.BUSY : "";
+    }
+
+    private void watch(long snapshot, long allowedBytes, Topology topology) {
+        id = snapshot;
+        maxBytes = allowedBytes;
+        epoch = topology.epoch();
+        generations = generations();
+        failure = obstacle(topology);
+        state = failure.isEmpty() ? State.WATCHING : State.NONE;
+    }
+
+    private void advance(SnapshotStep step, Topology topology) {
+        if (step == SnapshotStep.END) {
+            giveUp("the snapshot has ended");
+        } else if (topology.epoch() != epoch) {
+            giveUp(SnapshotReply.RING_CHANGES);
+        } else if (isRebuilding() || generations() != generations) {
+            giveUp(LOST_DATA);
+        } else if (step == SnapshotStep.CUT && state == State.WATCHING) {
+            state = State.CUT;
+        } else if (step == SnapshotStep.CONFIRM && state == State.CUT) {
+            state = State.CONFIRMED;
+        }
+    }
+
+    private boolean isRebuilding() {
+        return IntStream.of(partitions).anyMatch(incomplete::isIncomplete);
+    }
+
+    /** Grows whenever states change without a write, such as by the loss of a file. */
+    private long generations() {
+        return IntStream.of(partitions).mapToLong(store::generation).sum();
+    }
+
+    /** Must see each log record before the store does. */
+    public void beforeWrite(List<Mutation> record) {
+        for (int i = 0; state != State.NONE && i < record.size(); i++) {
+            if (record.get(i) instanceof Mutation.SetState set && set.state().register() != null) {
+                try {
+                    beforeWrite(set, () -> store.read(set.partition(), set.key()));
+                } catch (UnreadableException e) {
+                    giveUp("a partition can't be read");
+                }
+            } else if (record.get(i) instanceof Mutation.Purge purge
+                    && purge.keys().stream()
+                            .map(KeyDigest::key)
+                            .anyMatch(key -> !Entries.isHidden(key.bucket()) && saved.hadValue(key))) {
+                // A page is made from the keys that the store still has.
+                giveUp("a key was deleted and purged during the backup");
+            }
+        }
+    }
+
+    private void beforeWrite(Mutation.SetState set, Supplier<VersionSet> before) {
+        if (state != State.CONFIRMED
+                && (Sweep.isDecision(set.key(), set.state()) || Sweep.isDecision(set.key(), before.get()))) {
+            giveUp(SnapshotReply.BUSY);
+        } else if (state != State.WATCHING) {
+            saved.saveOnce(set.key(), before);
+            if (saved.sizeBytes() > maxBytes) {
+                giveUp("more strong keys changed during the backup than fit into an eighth of the heap");
+            }
+        }
+    }
+
+    /** Returns a page as it was at the cut; null if there is no snapshot. The page must have been read just now. */
+    public @Nullable BackupPage atCut(BackupPage page) {
+        BackupPage earlier = saved.atCut(page);
+        // The sweep does not know of every record right after a start or a rebuild.
+        if (earlier.records().stream().anyMatch(record -> Sweep.isDecision(record.key(), record.state()))) {
+            giveUp(SnapshotReply.BUSY);
+        }
+        return state == State.CONFIRMED ? earlier : null;
+    }
+
+    public void tick(EventContext event) {
+        if (event.nanos() - leaseEndNanos > 0) {
+            giveUp("the backup was silent for too long");
+        }
+    }
+
+    private void giveUp(String why) {
+        if (state != State.NONE) {
+            state = State.NONE;
+            failure = why;
+            saved = new SavedStates();
+        }
+    }
+}

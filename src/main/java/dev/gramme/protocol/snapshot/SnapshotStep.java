@@ -1,0 +1,31 @@
+package dev.gramme.protocol.snapshot;
+
+import dev.gramme.protocol.transaction.Transactions;
+import java.util.Locale;
+
+/** The requests of a backup for a snapshot, in their order. Repeating one does no harm. */
+public enum SnapshotStep {
+    /** Holds back new transactions that write, and tells whether the earlier ones have ended. */
+    HOLD,
+    WATCH,
+    CUT,
+    CONFIRM,
+    /** Lets transactions run again, renews the snapshot's lease, and tells whether it is still whole. */
+    KEEP,
+    END;
+
+    /** The name in the REST API. */
+    public String text() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Holds or frees the transactions of a member, and returns whether one that writes is running. */
+    public boolean applyTo(Transactions transactions, long snapshot) {
+        if (this == HOLD) {
+            transactions.hold(snapshot, SnapshotAttempt.HOLD_MILLIS);
+        } else if (this == KEEP || this == END) {
+            transactions.lift(snapshot);
+        }
+        return transactions.isWriting();
+    }
+}
