@@ -1,6 +1,13 @@
 package dev.gramme.http.dynamodb;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.http.dynamodb.request.Call;
+import dev.gramme.http.dynamodb.request.Capacity;
+import dev.gramme.http.dynamodb.request.Expressions;
+import dev.gramme.http.dynamodb.request.Input;
+import dev.gramme.http.dynamodb.request.OlderParameters;
+import dev.gramme.http.dynamodb.request.Replies;
+import dev.gramme.http.dynamodb.request.WriteParameters;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.expression.Projection;
 import dev.gramme.model.table.Item;

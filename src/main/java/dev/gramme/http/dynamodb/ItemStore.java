@@ -2,6 +2,7 @@ package dev.gramme.http.dynamodb;
 
 import dev.gramme.http.BodyMemory;
 import dev.gramme.http.ProblemException;
+import dev.gramme.http.dynamodb.request.Call;
 import dev.gramme.http.listing.KeyListing;
 import dev.gramme.http.listing.ListPosition;
 import dev.gramme.model.document.RefusedChangeException;

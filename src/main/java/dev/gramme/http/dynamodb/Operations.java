@@ -1,6 +1,7 @@
 package dev.gramme.http.dynamodb;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.http.dynamodb.request.Call;
 import dev.gramme.model.table.Refusal;
 import io.smallrye.mutiny.Uni;
 import java.util.Map;

@@ -1,6 +1,9 @@
 package dev.gramme.http.dynamodb;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.http.dynamodb.request.Call;
+import dev.gramme.http.dynamodb.request.Expressions;
+import dev.gramme.http.dynamodb.request.Input;
 import dev.gramme.http.listing.IndexBuilds;
 import dev.gramme.http.listing.ListPosition;
 import dev.gramme.model.access.Right;

@@ -1,5 +1,9 @@
 package dev.gramme.http.dynamodb;
 
+import dev.gramme.http.dynamodb.request.Capacity;
+import dev.gramme.http.dynamodb.request.Expressions;
+import dev.gramme.http.dynamodb.request.Input;
+import dev.gramme.http.dynamodb.request.OlderParameters;
 import dev.gramme.model.expression.Condition;
 import dev.gramme.model.expression.Path;
 import dev.gramme.model.expression.Projection;

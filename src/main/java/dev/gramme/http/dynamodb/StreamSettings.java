@@ -1,6 +1,7 @@
 package dev.gramme.http.dynamodb;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.http.dynamodb.request.Input;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;

@@ -2,6 +2,9 @@ package dev.gramme.http.dynamodb;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.http.dynamodb.request.Call;
+import dev.gramme.http.dynamodb.request.Input;
+import dev.gramme.http.dynamodb.request.Replies;
 import dev.gramme.http.listing.IndexBuilds;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.bucket.BucketProperties;

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.http.dynamodb.request.Input;
+import dev.gramme.http.dynamodb.request.Replies;
 import dev.gramme.model.table.Refusal;
 import java.util.LinkedHashMap;
 import java.util.List;

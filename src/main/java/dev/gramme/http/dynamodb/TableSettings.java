@@ -2,6 +2,10 @@ package dev.gramme.http.dynamodb;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.http.dynamodb.request.Call;
+import dev.gramme.http.dynamodb.request.Input;
+import dev.gramme.http.dynamodb.request.Replies;
+import dev.gramme.http.dynamodb.request.Signature;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
 import io.smallrye.mutiny.Uni;

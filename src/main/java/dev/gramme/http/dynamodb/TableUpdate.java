@@ -3,6 +3,8 @@ package dev.gramme.http.dynamodb;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.http.dynamodb.request.Input;
+import dev.gramme.http.dynamodb.request.Replies;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
 import java.util.HashSet;

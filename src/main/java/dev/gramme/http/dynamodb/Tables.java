@@ -3,6 +3,8 @@ package dev.gramme.http.dynamodb;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.http.AuditLog;
 import dev.gramme.http.TableChanges;
+import dev.gramme.http.dynamodb.request.Call;
+import dev.gramme.http.dynamodb.request.Replies;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;

@@ -3,6 +3,7 @@ package dev.gramme.http.dynamodb;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gramme.http.dynamodb.request.Replies;
 import dev.gramme.model.item.ItemCall;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetOutcome;

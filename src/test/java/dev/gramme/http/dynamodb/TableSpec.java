@@ -2,6 +2,7 @@ package dev.gramme.http.dynamodb;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.http.dynamodb.request.Replies;
 
 /** Builds a CreateTable request for an on-demand table. A key attribute is written as name, colon and type. */
 final class TableSpec {

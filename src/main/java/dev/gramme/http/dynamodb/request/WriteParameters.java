@@ -1,4 +1,4 @@
-package dev.gramme.http.dynamodb;
+package dev.gramme.http.dynamodb.request;
 
 import dev.gramme.model.expression.Condition;
 import dev.gramme.model.expression.Update;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param item the new item of a put; otherwise the key
  * @param update null unless this is one
  */
-record WriteParameters(
+public record WriteParameters(
         Item item,
         boolean isPut,
         @Nullable Update update,
@@ -26,7 +26,7 @@ record WriteParameters(
         boolean showsOnFailure,
         boolean wantsMetrics,
         Capacity.Wanted capacity) {
-    static WriteParameters of(Call call) {
+    public static WriteParameters of(Call call) {
         Input input = call.input();
         boolean isPut = call.operation().equals("PutItem");
         boolean isUpdate = call.operation().equals("UpdateItem");
@@ -59,11 +59,11 @@ record WriteParameters(
                 item, isPut, update, condition, returnValues, showsOnFailure, wantsMetrics, capacity);
     }
 
-    static boolean wantsMetrics(Input input) {
+    public static boolean wantsMetrics(Input input) {
         return input.get("ReturnItemCollectionMetrics").oneOf("SIZE", "NONE").equals("SIZE");
     }
 
-    void checkAgainst(Table table) {
+    public void checkAgainst(Table table) {
         if (condition != null) {
             condition.paths().forEach(path -> path.checkAgainst(table));
         }
@@ -88,11 +88,11 @@ record WriteParameters(
     }
 
     /** Whether the client needs the read permission too. */
-    boolean tellsWhatIsStored() {
+    public boolean tellsWhatIsStored() {
         return condition != null || returnValues.contains("_");
     }
 
-    ItemWrite toWrite(Table table) {
+    public ItemWrite toWrite(Table table) {
         ItemWrite.Shown shown = new ItemWrite.Shown(
                 returnValues.isEmpty() ? ItemWrite.Returned.NONE : ItemWrite.Returned.valueOf(returnValues),
                 showsOnFailure,

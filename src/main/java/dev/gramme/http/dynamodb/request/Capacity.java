@@ -1,4 +1,4 @@
-package dev.gramme.http.dynamodb;
+package dev.gramme.http.dynamodb.request;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.model.item.ItemResult;
@@ -10,16 +10,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Counts the capacity that DynamoDB would charge for a request to one table. Nothing is limited by it. */
-final class Capacity {
+public final class Capacity {
     private static final int READ_UNIT_BYTES = 4_096;
 
     /** The detail in which a client wants the capacity. */
-    enum Wanted {
+    public enum Wanted {
         NONE,
         TOTAL,
         INDEXES;
 
-        static Wanted of(Input input) {
+        public static Wanted of(Input input) {
             String wanted = input.get("ReturnConsumedCapacity").oneOf("INDEXES", "TOTAL", "NONE");
             return wanted.equals("INDEXES") ? INDEXES : wanted.equals("TOTAL") ? TOTAL : NONE;
         }
@@ -30,17 +30,17 @@ final class Capacity {
     private final Map<TableIndex, Double> ofIndexes = new LinkedHashMap<>();
     private double ofTable;
 
-    Capacity(Table table, Wanted wanted) {
+    public Capacity(Table table, Wanted wanted) {
         this.table = table;
         this.wanted = wanted;
     }
 
-    boolean isWanted() {
+    public boolean isWanted() {
         return wanted != Wanted.NONE;
     }
 
     /** @param index null for the table itself */
-    void read(@Nullable TableIndex index, long bytes, boolean isConsistent) {
+    public void read(@Nullable TableIndex index, long bytes, boolean isConsistent) {
         double units = (double) Math.max(1, Math.ceilDiv(bytes, READ_UNIT_BYTES)) * (isConsistent ? 1 : 0.5);
         if (index == null) {
             ofTable += units;
@@ -49,7 +49,7 @@ final class Capacity {
         }
     }
 
-    void wrote(ItemResult write) {
+    public void wrote(ItemResult write) {
         List<Integer> units = write.units();
         ofTable += units.isEmpty() ? 0 : units.getFirst();
         // A retry may be answered with the units of a table that had more indexes.
@@ -60,12 +60,12 @@ final class Capacity {
         }
     }
 
-    ObjectNode addTo(ObjectNode answer) {
+    public ObjectNode addTo(ObjectNode answer) {
         return isWanted() ? answer.set("ConsumedCapacity", json()) : answer;
     }
 
     /** For an answer about several tables. */
-    void addToList(ObjectNode answer) {
+    public void addToList(ObjectNode answer) {
         if (isWanted()) {
             answer.withArrayProperty("ConsumedCapacity").add(json());
         }
@@ -76,7 +76,7 @@ final class Capacity {
      *
      * @param kind the member that repeats the total
      */
-    void addToList(ObjectNode answer, String kind) {
+    public void addToList(ObjectNode answer, String kind) {
         if (isWanted()) {
             ofTable *= 2;
             ObjectNode json = json();

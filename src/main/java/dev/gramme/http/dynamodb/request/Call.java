@@ -1,4 +1,4 @@
-package dev.gramme.http.dynamodb;
+package dev.gramme.http.dynamodb.request;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.http.BodyMemory;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * @param idempotencyKey the same in all attempts of an SDK's call, and in no other request
  * @param attempt the number of this attempt at an SDK's call, from 1; 0 if the SDK does not tell
  */
-record Call(
+public record Call(
         String operation,
         Input input,
         RoutingContext http,
@@ -45,11 +45,11 @@ record Call(
     private static final Pattern ARN = Pattern.compile("arn:[^:]+:dynamodb:[^:]*:[^:]*:table/([a-zA-Z0-9_.-]{3,255})");
 
     /** Returns the id that all attempts at an SDK's call share; null if there is none. */
-    static @Nullable String invocationOf(HttpServerRequest request) {
+    public static @Nullable String invocationOf(HttpServerRequest request) {
         return sdkHeader(request, "invocation-id");
     }
 
-    static int attemptOf(HttpServerRequest request) {
+    public static int attemptOf(HttpServerRequest request) {
         Matcher attempt = ATTEMPT.matcher(String.valueOf(sdkHeader(request, "request")));
         Matcher retries = RETRIES.matcher(String.valueOf(sdkHeader(request, "retry")));
         return attempt.find()
@@ -67,19 +67,19 @@ record Call(
     }
 
     /** Whether an earlier attempt may have been carried out. */
-    boolean mayBeRetry() {
+    public boolean mayBeRetry() {
         return attempt != 1;
     }
 
     /** Returns the idempotency key in the form of a random UUID. */
-    String id() {
+    public String id() {
         return new StringBuilder(UUID.nameUUIDFromBytes(idempotencyKey.array()).toString())
                 .replace(14, 15, "4")
                 .toString();
     }
 
     /** Returns the name in the parameter TableName. AWS checks it before all others. */
-    String tableName() {
+    public String tableName() {
         Input.Member given = input.get("TableName").required();
         String name = nameIn(given.text());
         if (given.isGiven() && name.equals(given.text())) {
@@ -94,29 +94,29 @@ record Call(
     }
 
     /** Returns the name of a table that is given by its name or its ARN. */
-    static String nameIn(String given) {
+    public static String nameIn(String given) {
         Matcher arn = ARN.matcher(given);
         return arn.matches() ? arn.group(1) : given;
     }
 
     /** Access keys name tables as they name buckets. A prefix of keys concerns partition keys that are texts. */
-    void require(Right right, String table, @Nullable Value partitionKey) {
+    public void require(Right right, String table, @Nullable Value partitionKey) {
         if (client != null) {
             client.require(right, forAccess(table), beginning(partitionKey));
         }
     }
 
     /** The access key may have been rotated, removed or restricted since the request began. */
-    void requireAdminAgain(String table) {
+    public void requireAdminAgain(String table) {
         authentication.get().require(Right.ADMIN, forAccess(table), Bytes.EMPTY);
     }
 
     /** @param partitionKey null for all */
-    boolean mayRead(String table, @Nullable Value partitionKey) {
+    public boolean mayRead(String table, @Nullable Value partitionKey) {
         return client == null || client.may(Right.READ, forAccess(table), beginning(partitionKey));
     }
 
-    boolean mayRead(Table table, Item item) {
+    public boolean mayRead(Table table, Item item) {
         return mayRead(table.name(), item.get(table.key().hash().name()));
     }
 
@@ -129,47 +129,46 @@ record Call(
         return TableBuckets.tableOf(table, Stream::empty).equals(table) ? table : TableBuckets.prefix(table);
     }
 
-    BodyMemory.Share memory() {
+    public BodyMemory.Share memory() {
         return BodyMemory.of(http);
     }
 
     /** The memory of an operation that only reads. */
-    BodyMemory.Share memoryForReads() {
+    public BodyMemory.Share memoryForReads() {
         return memory().forReads();
     }
 
     /** Returns an item for the answer; null if the memory has no room for it. */
-    @Nullable
-    JsonNode shownIfRoom(Item item) {
+    public @Nullable JsonNode shownIfRoom(Item item) {
         Bytes json = WireItems.bytes(item);
         // Twice, because it is copied into the whole answer.
         return memoryForReads().takeItem(2L * json.size()) ? StoredItems.raw(json) : null;
     }
 
     /** @throws ProblemException if the memory has no room for the item */
-    JsonNode shown(Item item) {
+    public JsonNode shown(Item item) {
         return Optional.ofNullable(shownIfRoom(item)).orElseThrow(BodyMemory::exhausted);
     }
 
     /** Whether the client may do anything with the table, and so know of it. */
-    boolean maySee(String table) {
+    public boolean maySee(String table) {
         return client == null
                 || Stream.of(Right.READ, Right.WRITE, Right.ADMIN)
                         .anyMatch(right -> client.mayForSome(right, forAccess(table)));
     }
 
-    void requireToSee(String table) {
+    public void requireToSee(String table) {
         if (!maySee(table)) {
             require(Right.READ, table, null);
         }
     }
 
-    void require(Right right, Table table, Item item) {
+    public void require(Right right, Table table, Item item) {
         require(right, table.name(), item.get(table.key().hash().name()));
     }
 
     /** Counts the parts of a batch or a transaction towards the rate limit of the access key. */
-    void countOperations(int count) {
+    public void countOperations(int count) {
         if (client != null) {
             client.addOperations(count);
         }

@@ -1,4 +1,4 @@
-package dev.gramme.http.dynamodb;
+package dev.gramme.http.dynamodb.request;
 
 import dev.gramme.model.expression.Condition;
 import dev.gramme.model.expression.Operand;
@@ -18,12 +18,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the parameters from before expressions, and says the same with the parts of those. */
-final class OlderParameters {
-    static final String ATTRIBUTES = "AttributesToGet";
+public final class OlderParameters {
+    public static final String ATTRIBUTES = "AttributesToGet";
     static final String EXPECTED = "Expected";
-    static final String JOINED_BY = "ConditionalOperator";
+    public static final String JOINED_BY = "ConditionalOperator";
     static final String UPDATES = "AttributeUpdates";
-    static final String KEY_CONDITIONS = "KeyConditions";
+    public static final String KEY_CONDITIONS = "KeyConditions";
 
     private static final String COMPARISON = "ComparisonOperator";
     private static final String VALUES = "AttributeValueList";
@@ -66,7 +66,7 @@ final class OlderParameters {
 
     private OlderParameters() {}
 
-    static @Nullable Projection projection(Input input) {
+    public static @Nullable Projection projection(Input input) {
         Set<String> names = new LinkedHashSet<>();
         for (Input.Member name :
                 input.get(ATTRIBUTES).length(1, Integer.MAX_VALUE).elements()) {
@@ -81,7 +81,7 @@ final class OlderParameters {
     }
 
     /** @param parameter Expected, QueryFilter or ScanFilter */
-    static @Nullable Condition condition(Input input, String parameter) {
+    public static @Nullable Condition condition(Input input, String parameter) {
         boolean isAny = input.get(JOINED_BY).oneOf("OR", "AND").equals("OR");
         List<Condition> parts = new ArrayList<>();
         input.get(parameter)
@@ -98,7 +98,7 @@ final class OlderParameters {
         return parts.isEmpty() ? null : isAny ? new Condition.Any(parts) : new Condition.All(parts);
     }
 
-    static Map<String, Condition.Test> keyConditions(Input input) {
+    public static Map<String, Condition.Test> keyConditions(Input input) {
         if (!input.has(KEY_CONDITIONS)) {
             throw Refusal.invalid(
                     "Either the KeyConditions or KeyConditionExpression parameter must be specified in the request.");
@@ -187,7 +187,7 @@ final class OlderParameters {
         return new Condition.Test(comparison.operator, operands);
     }
 
-    static Update update(Input input) {
+    public static Update update(Input input) {
         List<Update.Action> actions = new ArrayList<>();
         input.get(UPDATES)
                 .entries()

@@ -1,4 +1,4 @@
-package dev.gramme.http.dynamodb;
+package dev.gramme.http.dynamodb.request;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * An object within a request. Its members are read with their constraints, and {@link #check} then reports all that do
  * not hold at once, as AWS does. JSON of the wrong type is refused at once.
  */
-final class Input {
+public final class Input {
     private static final int MAX_VIOLATIONS = 100;
 
     /** Of a key in a path. The paths of all members within its value repeat it. */
@@ -27,7 +27,7 @@ final class Input {
     private final List<String> violations;
     private final boolean isTerse;
 
-    Input(JsonNode request) {
+    public Input(JsonNode request) {
         this(request, "", new ArrayList<>(), false);
     }
 
@@ -42,25 +42,25 @@ final class Input {
     }
 
     /** Returns this object with AWS's other wording of violations: no value, and names as the request has them. */
-    Input terse() {
+    public Input terse() {
         return new Input(json, path, violations, true);
     }
 
-    boolean has(String name) {
+    public boolean has(String name) {
         return json.hasNonNull(name);
     }
 
-    Member get(String name) {
+    public Member get(String name) {
         return new Member(
                 json.path(name), path + (isTerse ? name : Character.toLowerCase(name.charAt(0)) + name.substring(1)));
     }
 
-    String attributeName() {
+    public String attributeName() {
         return get("AttributeName").required().length(1, 255).text();
     }
 
     /** @throws Refusal if a constraint of any member of the request does not hold */
-    void check() {
+    public void check() {
         if (!violations.isEmpty()) {
             String count = violations.size() + (violations.size() == 1 ? " validation error" : " validation errors");
             throw Refusal.invalid(count + " detected: " + String.join("; ", violations));
@@ -71,7 +71,7 @@ final class Input {
      * A member of an object, or an element of a list or a map. A missing one keeps every constraint but {@link
      * #required}.
      */
-    final class Member {
+    public final class Member {
         private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_.-]+");
 
         private final JsonNode value;
@@ -82,15 +82,15 @@ final class Input {
             this.at = at;
         }
 
-        boolean isGiven() {
+        public boolean isGiven() {
             return !value.isMissingNode();
         }
 
-        JsonNode json() {
+        public JsonNode json() {
             return value;
         }
 
-        Member violates(String constraint) {
+        public Member violates(String constraint) {
             if (violations.size() == MAX_VIOLATIONS) {
                 return this;
             }
@@ -119,12 +119,12 @@ final class Input {
                     : "WriteRequest(...)";
         }
 
-        Member required() {
+        public Member required() {
             return isGiven() ? this : violates("Member must not be null");
         }
 
         /** Of a text, a list or a map. */
-        Member length(int least, int most) {
+        public Member length(int least, int most) {
             int length = value.isTextual() ? value.textValue().length() : value.size();
             if (!value.isTextual() && !value.isContainerNode()) {
                 return this;
@@ -135,7 +135,7 @@ final class Input {
         }
 
         /** Of a table or an index. */
-        Member name() {
+        public Member name() {
             if (isGiven() && !text().isEmpty() && !NAME.matcher(text()).matches()) {
                 violates("Member must satisfy regular expression pattern: " + NAME);
             }
@@ -143,7 +143,7 @@ final class Input {
         }
 
         /** Returns an empty text if the member is missing. */
-        String text() {
+        public String text() {
             if (isGiven() && !value.isTextual()) {
                 throw Refusal.unexpected(value, "String");
             }
@@ -151,18 +151,18 @@ final class Input {
         }
 
         /** Returns an empty text if the member is missing. */
-        String oneOf(String... allowed) {
+        public String oneOf(String... allowed) {
             if (isGiven() && !List.of(allowed).contains(text())) {
                 violates("Member must satisfy enum value set: " + List.of(allowed));
             }
             return text();
         }
 
-        boolean flag(boolean otherwise) {
+        public boolean flag(boolean otherwise) {
             return isGiven() ? WireItems.flag(value) : otherwise;
         }
 
-        long number(long least, long most, long otherwise) {
+        public long number(long least, long most, long otherwise) {
             if (isGiven() && !value.isNumber()) {
                 throw Refusal.unexpected(value, "Long");
             }
@@ -175,11 +175,11 @@ final class Input {
         }
 
         /** A missing one has no members. */
-        Input object() {
+        public Input object() {
             return new Input(value, at + '.', violations, isTerse);
         }
 
-        List<Member> elements() {
+        public List<Member> elements() {
             if (isGiven() && !value.isArray()) {
                 throw Refusal.unexpected(value, "List");
             }
@@ -188,11 +188,11 @@ final class Input {
                     .toList();
         }
 
-        List<Input> objects() {
+        public List<Input> objects() {
             return elements().stream().map(Member::object).toList();
         }
 
-        Map<String, Member> entries() {
+        public Map<String, Member> entries() {
             if (isGiven() && !value.isObject()) {
                 throw Refusal.unexpected(value, "Map");
             }

@@ -1,4 +1,4 @@
-package dev.gramme.http.dynamodb;
+package dev.gramme.http.dynamodb.request;
 
 import dev.gramme.model.expression.Condition;
 import dev.gramme.model.expression.KeyCondition;
@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
  * The conditions, updates and projections of a request, whether it gives them as expressions or as the older
  * parameters.
  */
-final class Expressions {
-    static final String CONDITION = "ConditionExpression";
-    static final String UPDATE = "UpdateExpression";
-    static final String PROJECTION = "ProjectionExpression";
-    static final String FILTER = "FilterExpression";
-    static final String KEY_CONDITION = "KeyConditionExpression";
+public final class Expressions {
+    public static final String CONDITION = "ConditionExpression";
+    public static final String UPDATE = "UpdateExpression";
+    public static final String PROJECTION = "ProjectionExpression";
+    public static final String FILTER = "FilterExpression";
+    public static final String KEY_CONDITION = "KeyConditionExpression";
 
     private static final String NAMES = "ExpressionAttributeNames";
     private static final String VALUES = "ExpressionAttributeValues";
@@ -43,7 +43,7 @@ final class Expressions {
      * @param older the older parameters of the operation
      * @param newer its expressions
      */
-    Expressions(Input input, List<String> older, List<String> newer) {
+    public Expressions(Input input, List<String> older, List<String> newer) {
         this.input = input;
         List<String> givenOlder = older.stream().filter(input::has).toList();
         List<String> givenNewer = newer.stream().filter(input::has).toList();
@@ -110,36 +110,34 @@ final class Expressions {
     }
 
     /** @param older the older parameter for the same: Expected, QueryFilter or ScanFilter */
-    @Nullable
-    Condition condition(String parameter, String older) {
+    public @Nullable Condition condition(String parameter, String older) {
         return input.has(parameter)
                 ? placeholders.condition(parameter, input.get(parameter).text())
                 : OlderParameters.condition(input, older);
     }
 
     /** Returns the tests by their attributes. */
-    Map<String, Condition.Test> keyCondition() {
+    public Map<String, Condition.Test> keyCondition() {
         return input.has(KEY_CONDITION)
                 ? KeyCondition.tests(placeholders.condition(
                         KEY_CONDITION, input.get(KEY_CONDITION).text()))
                 : OlderParameters.keyConditions(input);
     }
 
-    Update update() {
+    public Update update() {
         return input.has(UPDATE)
                 ? placeholders.update(UPDATE, input.get(UPDATE).text())
                 : OlderParameters.update(input);
     }
 
-    @Nullable
-    Projection projection() {
+    public @Nullable Projection projection() {
         return input.has(PROJECTION)
                 ? placeholders.projection(PROJECTION, input.get(PROJECTION).text())
                 : OlderParameters.projection(input);
     }
 
     /** Call this after all expressions were read. */
-    void checkAllUsed() {
+    public void checkAllUsed() {
         placeholders.checkAllUsed();
     }
 }

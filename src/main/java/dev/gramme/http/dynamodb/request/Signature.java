@@ -1,4 +1,4 @@
-package dev.gramme.http.dynamodb;
+package dev.gramme.http.dynamodb.request;
 
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.version.Bytes;
@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param scope the date, the region, the service and {@code aws4_request}, with slashes between them
  * @param headers the names of the signed headers, with semicolons between them
  */
-record Signature(String keyName, String scope, String headers, String hex) {
+public record Signature(String keyName, String scope, String headers, String hex) {
     private static final String ALGORITHM = "AWS4-HMAC-SHA256";
     private static final Pattern FORM = Pattern.compile(
             ALGORITHM
@@ -39,17 +39,17 @@ record Signature(String keyName, String scope, String headers, String hex) {
     private static final Duration MAX_SKEW = Duration.ofMinutes(15);
 
     /** Returns null if the header is something else. */
-    static @Nullable Signature parse(@Nullable String authorization) {
+    public static @Nullable Signature parse(@Nullable String authorization) {
         Matcher form = FORM.matcher(authorization == null ? "" : authorization);
         return form.matches() ? new Signature(form.group(1), form.group(2), form.group(3), form.group(4)) : null;
     }
 
-    String region() {
+    public String region() {
         return scope.split("/", -1)[1];
     }
 
     /** @throws Refusal if the request is not for this API or not from now, or leaves its operation unsigned */
-    void checkScope(HttpServerRequest request, Instant now) {
+    public void checkScope(HttpServerRequest request, Instant now) {
         Instant signed = timeOf(request);
         String time = TIME.format(signed);
         List<String> names = List.of(headers.split(";", -1));
@@ -89,7 +89,7 @@ record Signature(String keyName, String scope, String headers, String hex) {
     }
 
     /** Returns the host and port that the client has asked. HTTP/2 has no header Host. */
-    static String hostOf(HttpServerRequest request) {
+    public static String hostOf(HttpServerRequest request) {
         return Objects.requireNonNullElseGet(request.getHeader("Host"), () -> String.valueOf(request.authority()));
     }
 
@@ -110,7 +110,7 @@ record Signature(String keyName, String scope, String headers, String hex) {
     }
 
     /** @throws Refusal unless one of the secrets has signed this request */
-    void verify(HttpServerRequest request, Bytes body, List<String> secrets) {
+    public void verify(HttpServerRequest request, Bytes body, List<String> secrets) {
         String time = TIME.format(timeOf(request));
         String behindPath = canonicalBehindPath(request, body);
         List<String> texts = pathsOf(request).stream()

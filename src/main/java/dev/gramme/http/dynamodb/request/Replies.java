@@ -1,4 +1,4 @@
-package dev.gramme.http.dynamodb;
+package dev.gramme.http.dynamodb.request;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -18,7 +18,7 @@ import java.util.zip.CRC32;
 import org.jboss.logging.Logger;
 
 /** Makes the answers of the API, and words Gramme's failures as errors that SDKs know whether to retry. */
-final class Replies {
+public final class Replies {
     private static final Logger LOG = Logger.getLogger(Replies.class);
     private static final String TYPE = "application/x-amz-json-1.0";
 
@@ -27,7 +27,7 @@ final class Replies {
 
     private Replies() {}
 
-    static ObjectNode object() {
+    public static ObjectNode object() {
         return JsonNodeFactory.instance.objectNode();
     }
 
@@ -35,11 +35,11 @@ final class Replies {
         return text.length() <= mostCharacters ? text : text.substring(0, mostCharacters) + "...";
     }
 
-    static Reply of(ObjectNode answer) {
+    public static Reply of(ObjectNode answer) {
         return reply(200, Reply.Ending.OK, answer);
     }
 
-    static Reply of(Refusal refusal) {
+    public static Reply of(Refusal refusal) {
         Refusal.Kind kind = refusal.kind();
         // SDKs read the message of this error from a member with a capital letter.
         ObjectNode error = describe(
@@ -74,20 +74,20 @@ final class Replies {
                 .header("x-amz-crc32", Long.toString(checksum(body)));
     }
 
-    static long checksum(byte[] bytes) {
+    public static long checksum(byte[] bytes) {
         CRC32 crc = new CRC32();
         crc.update(bytes);
         return crc.getValue();
     }
 
-    static boolean isAboutAccess(Refusal refusal) {
+    public static boolean isAboutAccess(Refusal refusal) {
         return switch (refusal.kind()) {
             case MISSING_TOKEN, INCOMPLETE_SIGNATURE, INVALID_SIGNATURE, UNRECOGNIZED_CLIENT, ACCESS_DENIED -> true;
             default -> false;
         };
     }
 
-    static Refusal refusalOf(Throwable failure) {
+    public static Refusal refusalOf(Throwable failure) {
         String message = String.valueOf(failure.getMessage());
         return switch (failure) {
             case Refusal refusal -> refusal;
