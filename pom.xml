@@ -641,6 +641,18 @@
                       <mapper><type>perm</type><filemode>644</filemode><user>root</user><group>root</group></mapper>
                     </data>
                     <data>
+                      <type>file</type><src>deploy/systemd/gramme-backup.service</src><dst>/lib/systemd/system/gramme-backup.service</dst>
+                      <mapper><type>perm</type><filemode>644</filemode><user>root</user><group>root</group></mapper>
+                    </data>
+                    <data>
+                      <type>file</type><src>deploy/systemd/gramme-backup.timer</src><dst>/lib/systemd/system/gramme-backup.timer</dst>
+                      <mapper><type>perm</type><filemode>644</filemode><user>root</user><group>root</group></mapper>
+                    </data>
+                    <data>
+                      <type>file</type><src>deploy/systemd/backup.env</src><dst>/etc/gramme/backup.env</dst><conffile>true</conffile>
+                      <mapper><type>perm</type><filemode>600</filemode><user>root</user><group>root</group></mapper>
+                    </data>
+                    <data>
                       <type>file</type><src>src/main/packages/gramme.env</src><dst>/etc/gramme/gramme.env</dst><conffile>true</conffile>
                       <mapper><type>perm</type><filemode>644</filemode><user>root</user><group>root</group></mapper>
                     </data>

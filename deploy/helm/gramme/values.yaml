@@ -65,6 +65,26 @@ podAnnotations: {}
 # Lets only the pods of this cluster reach the bridge port.
 networkPolicy: true
 
+# Scheduled backups: docs/scheduled-backups.md.
+backup:
+  # An s3:// URL, or a directory below /backups on the volume of existingClaim. Empty for no backups.
+  to: ""
+  schedule: "17 * * * *"
+  keep: 7d
+  # The age of the last backup at which the alert fires.
+  overdueAfter: 3h
+  consistent: false
+  existingClaim: ""
+  # A secret whose entries become variables, such as AWS_ACCESS_KEY_ID, AWS_REGION and AWS_ENDPOINT_URL.
+  envSecret: ""
+  # A service account with a role at AWS, instead of keys.
+  serviceAccountName: ""
+  # A secret whose entry "key" encrypts the backups.
+  encryptionKeySecret: ""
+  resources:
+    requests: {cpu: 200m, memory: 1Gi}
+    limits: {memory: 1Gi}
+
 # See docs/monitoring.md. The pod monitor and the alerts need the Prometheus Operator.
 monitoring:
   podMonitor: false

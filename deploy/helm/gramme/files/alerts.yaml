@@ -171,6 +171,14 @@ groups:
           summary: "The clock of {{ $labels.instance }} differs from that of Prometheus"
           runbook_url: docs/alerts.md#clock-skew
 
+      - alert: GrammeBackupOverdue
+        expr: min by (job) ((gramme_backup_age_seconds >= 0) - gramme_backup_overdue_after_seconds) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The next backup is overdue
+          runbook_url: docs/alerts.md#backup-overdue
+
       - alert: GrammeCertificateExpiring
         expr: gramme_tls_certificate_seconds < 14 * 24 * 3600
         for: 5m

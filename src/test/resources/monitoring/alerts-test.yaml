@@ -405,3 +405,21 @@ tests:
             exp_annotations:
               summary: a spends over 25% of its time in garbage collection
               runbook_url: docs/alerts.md#memory-pressure
+
+  - interval: 1m
+    input_series:
+      - {series: 'gramme_backup_age_seconds{job="gramme",instance="a"}', values: 0+60x120}
+      - {series: 'gramme_backup_overdue_after_seconds{job="gramme",instance="a"}', values: 900+0x120}
+      - {series: 'gramme_backup_age_seconds{job="gramme",instance="new"}', values: -1+0x120}
+      - {series: 'gramme_backup_overdue_after_seconds{job="gramme",instance="new"}', values: 0+0x120}
+      - {series: 'gramme_backup_age_seconds{job="gramme-healthy",instance="a"}', values: 300+0x120}
+      - {series: 'gramme_backup_overdue_after_seconds{job="gramme-healthy",instance="a"}', values: 900+0x120}
+    alert_rule_test:
+      - {alertname: GrammeBackupOverdue, eval_time: 15m}
+      - alertname: GrammeBackupOverdue
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: gramme}
+            exp_annotations:
+              summary: The next backup is overdue
+              runbook_url: docs/alerts.md#backup-overdue

@@ -157,7 +157,11 @@ public final class SimCluster {
 
     /** Returns a cluster, not yet started, that has no faults and no clients of its own, and purges nothing. */
     public static SimCluster withoutPurges(Randomness dice) {
-        Scenario scenario = Scenario.of("no purges").withNodes(3, 4);
+        return withoutPurges(dice, 4);
+    }
+
+    public static SimCluster withoutPurges(Randomness dice, int mostNodes) {
+        Scenario scenario = Scenario.of("no purges").withNodes(3, mostNodes);
         return LongStream.generate(dice::next)
                 .mapToObj(seed -> new SimCluster(scenario, seed, Tampering.NONE, new Trace(null)))
                 .filter(cluster -> !cluster.purging && cluster.hintLimits.equals(HintLimits.DEFAULT))

@@ -98,6 +98,8 @@ class HelmChartIT {
     private void install() throws Exception {
         List<Integer> ports = TestCluster.freePorts(2);
         String notes = tools.run("helm install gramme " + KubernetesTools.CHART
+                // The API server validates the CronJob. No job is run.
+                + " --set backup.to=s3://backups/shop,backup.encryptionKeySecret=key,backup.schedule=@yearly"
                 + " --set cluster.partitions=8,ports.http=" + ports.get(0) + ",ports.bridge=" + ports.get(1));
         assertThat(notes).contains("https://gramme.shop.svc:" + ports.get(0));
         client = new PodClient(api, directory, ports.get(0));

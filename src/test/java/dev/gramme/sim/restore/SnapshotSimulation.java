@@ -71,7 +71,7 @@ final class SnapshotSimulation implements SnapshotAttempt.Members {
     private SnapshotSimulation(long seed, Flaw flaw) {
         this.dice = new Randomness(seed);
         this.flaw = flaw;
-        this.driven = new DrivenCluster(dice.fork("cluster"), this::pause);
+        this.driven = new DrivenCluster(SimCluster.withoutPurges(dice.fork("cluster"), 7), dice, this::pause);
         this.cluster = driven.cluster;
     }
 
