@@ -11,10 +11,12 @@ public final class ProgressLine {
     private static final long LINE_EVERY_NANOS = 10_000_000_000L;
 
     private final @Nullable Console terminal = System.console();
+    private boolean isShown;
     private long shownNanos = System.nanoTime();
 
     public void show(String text) {
         if (terminal != null) {
+            isShown = true;
             terminal.writer().print("\r" + text + "\u001b[K");
             terminal.writer().flush();
         } else if (System.nanoTime() - shownNanos >= LINE_EVERY_NANOS) {
@@ -34,7 +36,7 @@ public final class ProgressLine {
 
     /** Removes the line from a terminal. */
     public void clear() {
-        if (terminal != null) {
+        if (isShown) {
             show("");
         }
     }

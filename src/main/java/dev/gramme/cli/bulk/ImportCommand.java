@@ -18,6 +18,7 @@ import dev.gramme.cli.input.Text;
 import dev.gramme.cli.input.WrongEncodingException;
 import dev.gramme.cli.location.Address;
 import dev.gramme.cli.location.LocationFlags;
+import dev.gramme.cli.migration.MigrationFlags;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.text.Units;
@@ -29,6 +30,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -51,10 +53,15 @@ import picocli.CommandLine.Parameters;
                     + " replaces another only if both the key and the sort key match.",
             "The output of gramme export is restored exactly, except that keys whose values have changed keep their"
                     + " current values. An empty bucket gets the properties of the exported one.",
+            "With --table, FILE may be the folder of a whole export of DynamoDB, full or incremental.",
             "Each record is retried until it is acknowledged. To continue an interrupted import, run the same command"
                     + " again."
         },
-        exitCodeList = {"0:every record was acknowledged", "4:the import has stopped; the same command continues it"})
+        exitCodeList = {
+            "0:every record was acknowledged",
+            "1:--verify has found differences",
+            "4:the import has stopped; the same command continues it"
+        })
 public final class ImportCommand extends ClientCommand {
     private static final int MAX_CONCURRENCY = 8_192;
     private static final int IDENTITY_BYTES = 12;
@@ -76,6 +83,9 @@ public final class ImportCommand extends ClientCommand {
 
     @Mixin
     private ImportTarget importTarget = new ImportTarget();
+
+    @Mixin
+    private MigrationFlags migration = new MigrationFlags();
 
     @Mixin
     private InputFormatFlags formatFlags = new InputFormatFlags();
@@ -139,9 +149,30 @@ public final class ImportCommand extends ClientCommand {
                 "--concurrency must be from 1 to " + MAX_CONCURRENCY + ", and --give-up at least 0");
         String conflict = formatFlags.conflict(importTarget.isTable());
         require(conflict == null, String.valueOf(conflict));
+        Address export = importTarget.isTable() ? MigrationFlags.exportAt(file, locations) : null;
+        require(export != null || !migration.verifies(), "--verify needs --table and the folder of a whole export");
+        require(
+                !migration.creates() || (importTarget.isTable() && !migration.verifies()),
+                "--create-from needs --table, and can't be combined with --verify");
+        require(
+                export == null || !(skipBadRows || keepSiblings || progressFile != null),
+                "a whole export is imported exactly, so it takes none of --skip-bad-rows, --progress-file and --keep-siblings");
+        Duration giveUp = Duration.ofSeconds(giveUpSeconds);
+        if (migration.creates() && ImportTarget.table(importTarget.tableName(), restClient) == null) {
+            migration.create(importTarget.tableName(), restClient, giveUp);
+        }
         ImportTarget.Found found = importTarget.find(restClient);
         bucket = found.bucket();
         table = found.table();
+        return export == null
+                ? importFile()
+                : migration.report(
+                        migration.run(
+                                export, locations, Objects.requireNonNull(table), bucket, restClient, giveUp, restart),
+                        output);
+    }
+
+    private int importFile() throws IOException, InterruptedException {
         restClient.addresses();
         Input input = Input.of(file, locations);
         SortKeyChecks checks = new SortKeyChecks(restClient, bucket, formatFlags.sortAs);

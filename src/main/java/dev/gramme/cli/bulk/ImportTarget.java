@@ -32,6 +32,10 @@ final class ImportTarget {
     /** @param table null unless the input has the items of one */
     record Found(String bucket, @Nullable Table table) {}
 
+    String tableName() {
+        return Objects.requireNonNull(table);
+    }
+
     boolean isTable() {
         return table != null;
     }
@@ -50,7 +54,7 @@ final class ImportTarget {
         Found found = table(table, nodes);
         if (found == null) {
             throw new IOException("there is no table " + table
-                    + ". Create it first, with the key and the indexes that it has in DynamoDB");
+                    + ". Create it first, with the key and the indexes that it has in DynamoDB, or add --create-from");
         }
         return found;
     }

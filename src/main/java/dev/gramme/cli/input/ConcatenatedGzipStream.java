@@ -8,8 +8,8 @@ import java.io.PushbackInputStream;
  * Lets the JDK read gzip data with several members, as {@code cat a.gz b.gz} makes it. The JDK stops after a member if
  * {@link #available} returns 0, which a pipe does whenever its writer pauses.
  */
-final class ConcatenatedGzipStream extends PushbackInputStream {
-    ConcatenatedGzipStream(InputStream in) {
+public final class ConcatenatedGzipStream extends PushbackInputStream {
+    public ConcatenatedGzipStream(InputStream in) {
         super(in);
     }
 

@@ -9,12 +9,15 @@ import dev.gramme.cli.ProgressLine;
 import dev.gramme.cli.RestClient;
 import dev.gramme.cli.Subcommand;
 import dev.gramme.cli.Table;
+import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.text.Printable;
 import dev.gramme.model.text.Units;
+import dev.gramme.model.version.Bytes;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.StringJoiner;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -175,10 +178,31 @@ public final class LsCommand extends Subcommand {
             BucketList page = restClient.get(path, BucketList.class);
             for (BucketList.BucketSize size : page.buckets()) {
                 lines.append(Json.tree(size)).append('\n');
-                table.row(size.bucket(), String.format(Locale.ROOT, "%,d", size.keys()), Units.bytes(size.bytes()));
+                table.row(
+                        json ? size.bucket() : shownName(size.bucket()),
+                        String.format(Locale.ROOT, "%,d", size.keys()),
+                        Units.bytes(size.bytes()));
             }
             path = page.next();
         }
         System.out.print(json ? lines : table);
+    }
+
+    /** The name of a table's bucket has only the beginning of the table's name, so that comes from its definition. */
+    private String shownName(String bucket) {
+        if (!TableBuckets.isReserved(bucket)) {
+            return bucket;
+        }
+        String definition;
+        try {
+            definition = restClient.bucket(bucket).table();
+        } catch (RestClient.RequestFailedException mayNotRead) {
+            return bucket;
+        }
+        return definition == null
+                ? TableBuckets.tableOf(bucket, Stream::empty) + " (deleted table)"
+                : RestClient.parse(Bytes.utf8(definition).array())
+                                .at("/Table/TableName")
+                                .asText() + " (table)";
     }
 }

@@ -1,6 +1,7 @@
 package dev.gramme.cli.location;
 
 import dev.gramme.runtime.settings.LocalPath;
+import java.nio.file.Path;
 import java.util.regex.Pattern;
 
 /** A path or an {@code s3://} URL, as the user has given it. */
@@ -35,6 +36,13 @@ public record Address(String text) {
     /** Returns the address without its {@link #fileName}. */
     public Address folder() {
         return new Address(text.substring(0, text.length() - fileName().length()));
+    }
+
+    /** Returns the folder in which this folder lies. A whole S3 bucket is its own parent. */
+    public Address parent() {
+        return isInS3()
+                ? new Address(text.replaceFirst("/+$", "")).folder()
+                : new Address(Path.of(text).resolve("..").toString());
     }
 
     @Override

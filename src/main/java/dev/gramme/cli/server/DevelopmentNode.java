@@ -25,14 +25,25 @@ final class DevelopmentNode {
 
     private final Path temporary = Path.of(System.getProperty("java.io.tmpdir"), "gramme-dev-" + UUID.randomUUID());
     private final Map<Setting<?>, String> defaults = Map.of(
-            Settings.NODE_ID, "dev",
+            Settings.NODE_ID,
+            "dev",
             // As a given value, it takes precedence over QUARKUS_HTTP_HOST.
-            Settings.HTTP, Settings.HTTP.preset(),
-            Settings.BRIDGE, "127.0.0.1:0",
-            Settings.DATA, temporary.toString(),
-            Settings.PARTITIONS, "8",
-            Settings.REPLICAS, "1",
-            Settings.DYNAMODB, "true");
+            Settings.HTTP,
+            Settings.HTTP.preset(),
+            Settings.BRIDGE,
+            "127.0.0.1:0",
+            Settings.DATA,
+            temporary.toString(),
+            Settings.PARTITIONS,
+            "8",
+            Settings.REPLICAS,
+            "1",
+            Settings.DYNAMODB,
+            "true",
+            Settings.ENCRYPTED_VOLUMES,
+            "true",
+            Settings.SCHEDULED_BACKUPS,
+            "true");
 
     Optional<Given> defaultOf(Setting<?> setting) {
         return Given.of(defaults.get(setting), "--dev");

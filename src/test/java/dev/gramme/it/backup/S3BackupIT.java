@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.gramme.api.Json;
 import dev.gramme.cli.Workers;
 import dev.gramme.cli.location.Archive;
+import dev.gramme.cli.location.Directory;
 import dev.gramme.cli.location.Location;
 import dev.gramme.cli.location.Upload;
 import dev.gramme.it.harness.Program;
@@ -27,6 +28,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Backups, exports and imports with a real S3 server, and with kills of the command and of that server. */
 @Tag("native-in-ci")
@@ -51,7 +54,7 @@ class S3BackupIT {
     @BeforeAll
     static void start() throws IOException {
         s3 = new S3Server(directory.resolve("s3"));
-        cluster = TestCluster.start(directory, 1, "--replicas", "1", "--partitions", "16");
+        cluster = TestCluster.start(directory, 1, "--replicas", "1", "--partitions", "16", "--dynamodb");
         Files.writeString(directory.resolve("key"), "0123456789abcdef0123456789abcdef\n");
     }
 
@@ -191,5 +194,48 @@ class S3BackupIT {
                 IntStream.range(1_000, 2_010).mapToObj(Integer::toString).toList();
         Workers.forEach(names, "files", name -> location.create(name).commit());
         assertThat(names(location, "")).isEqualTo(names);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_live_table_is_moved_by_a_full_export_and_its_increments(boolean isInS3) throws Exception {
+        String root = isInS3
+                ? "s3://backups/AWSDynamoDB"
+                : directory.resolve("AWSDynamoDB").toString();
+        Location location = isInS3 ? s3.location(root) : new Directory(Path.of(root));
+        String command = "import --table orders-" + isInS3 + " " + root;
+        List<String> items = IntStream.range(0, 1_100)
+                .mapToObj(i -> "{'Item':{'id':{'N':'" + i + "'},'tags':{'SS':['b','a']}}}")
+                .toList();
+        DynamoDbExports.write(location, "full", -1, 1, items);
+        DynamoDbExports.write(
+                location,
+                "first",
+                1,
+                2,
+                List.of("{'Keys':{'id':{'N':'1'}}}", "{'Keys':{'id':{'N':'2'}},'NewImage':{'id':{'N':'2'}}}"));
+        DynamoDbExports.write(
+                location, "second", 2, 3, List.of("{'Keys':{'id':{'N':'-1'}},'NewImage':{'id':{'N':'-1'}}}"));
+        Files.write(directory.resolve("table.json"), DynamoDbExports.json("""
+        {'Table':{'KeySchema':[{'AttributeName':'id','KeyType':'HASH'}],'LocalSecondaryIndexes':[],
+         'AttributeDefinitions':[{'AttributeName':'id','AttributeType':'N'}],
+         'ProvisionedThroughput':{'ReadCapacityUnits':0,'WriteCapacityUnits':0}}}"""));
+        try (InputStream other = location.open("data/first.json.gz")) {
+            DynamoDbExports.put(location, "full/data/full.json.gz", other.readNBytes(30));
+        }
+        assertThat(begin(command + "/full --create-from table.json").awaitStatus(4))
+                .contains("full.json.gz is damaged");
+        DynamoDbExports.write(location, "full", -1, 1, items);
+
+        assertThat(begin(command + "/first").awaitStatus(4)).contains("Import the full export first");
+        assertThat(run(command + "/full")).contains("imported 1100 records");
+        assertThat(run(command + "/full")).contains("continuing after record 1100");
+        run(command + "/full --verify");
+        assertThat(begin(command + "/second").awaitStatus(4)).contains("gap");
+        run(command + "/first/");
+        assertThat(run(command + "/second/manifest-summary.json")).contains("2027-01-12T03:00:00Z");
+        assertThat(begin(command + "/first").awaitStatus(4)).contains("already past");
+        assertThat(begin(command + "/full --verify").awaitStatus(1)).contains("1 missing, 1 different, 1 extra");
+        assertThat(run("ls")).contains("orders-" + isInS3 + " (table)");
     }
 }

@@ -1,0 +1,46 @@
+package dev.gramme.cli.migration;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.cli.input.Input;
+import dev.gramme.cli.input.Text;
+import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.version.Bytes;
+import java.io.IOException;
+import java.io.StringWriter;
+
+/** Turns the output of DescribeTable into a request for CreateTable. */
+final class TableDescription {
+    private TableDescription() {}
+
+    /** The stream stays off, because its readers would take each imported item for a new write. */
+    static ObjectNode toRequest(Input file, String name) throws IOException {
+        StringWriter json = new StringWriter();
+        try (Text text = Text.open(file, null)) {
+            text.reader().transferTo(json);
+        }
+        JsonNode output = StoredItems.parse(Bytes.utf8(json.toString()));
+        if (!((output.has("Table") ? output.path("Table") : output) instanceof ObjectNode table)
+                || !table.has("KeySchema")) {
+            throw new IOException(file.name() + " must hold the output of 'aws dynamodb describe-table --output json'");
+        }
+        boolean isOnDemand =
+                table.at("/ProvisionedThroughput/ReadCapacityUnits").asLong() == 0
+                        || table.at("/BillingModeSummary/BillingMode").asText().equals("PAY_PER_REQUEST");
+        ObjectNode request = table.deepCopy()
+                .retain(
+                        "KeySchema",
+                        "AttributeDefinitions",
+                        "ProvisionedThroughput",
+                        "DeletionProtectionEnabled",
+                        Table.LOCAL_INDEXES,
+                        Table.GLOBAL_INDEXES);
+        request.removeIf(member -> member.isArray() && member.isEmpty());
+        if (isOnDemand) {
+            request.path(Table.GLOBAL_INDEXES).forEach(index -> ((ObjectNode) index).remove("ProvisionedThroughput"));
+            request.put("BillingMode", "PAY_PER_REQUEST").remove("ProvisionedThroughput");
+        }
+        return request.put("TableName", name);
+    }
+}

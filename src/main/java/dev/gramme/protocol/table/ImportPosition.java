@@ -1,0 +1,63 @@
+package dev.gramme.protocol.table;
+
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far a table has been filled from the exports of a table in DynamoDB, and which export may come next.
+ *
+ * <p>An incremental export has the last state of each item that changed in its window, but nothing about an item that
+ * was both created and deleted in it. So the windows must meet exactly: a gap loses writes, and an overlap can lose a
+ * delete.
+ *
+ * @param export the last one that was begun
+ * @param recordsDone its records, in order, that are certainly applied
+ */
+public record ImportPosition(Export export, long recordsDone) {
+    /**
+     * @param source the id of the table in DynamoDB
+     * @param from where the window begins; null for a full export
+     * @param to the moment whose state the export gives
+     */
+    public record Export(String id, String source, @Nullable Instant from, Instant to, long records) {}
+
+    /** Returns why a table without a position can't take this export; empty if it can. */
+    public static String objectionToFirst(Export next, boolean isTableEmpty) {
+        if (next.from != null) {
+            return "it is incremental, and no full export has been imported. Import the full export first";
+        }
+        return isTableEmpty ? "" : "the table has items already, which a full export would not remove. Use a new table";
+    }
+
+    /** Returns why this export can't come next; empty if it can, or if it continues this one. */
+    public String objectionTo(Export next) {
+        if (next.equals(export)) {
+            return "";
+        }
+        if (!next.source.equals(export.source)) {
+            return "it is of another table in DynamoDB than the earlier exports";
+        }
+        if (recordsDone < export.records) {
+            return "the import of " + export.id + " is unfinished. Run that one again first";
+        }
+        if (export.to.equals(next.from)) {
+            return "";
+        }
+        String remedy = ". The next one must be incremental, with the ExportFromTime " + export.to;
+        if (next.from == null) {
+            return "the table has a full export already" + remedy;
+        }
+        if (next.from.isAfter(export.to)) {
+            return "it would leave a gap until " + next.from + remedy;
+        }
+        return (next.to.isAfter(export.to)
+                        ? "it overlaps the last one, and so may lack deletes"
+                        : "the table is already past it")
+                + remedy;
+    }
+
+    /** Returns the position at which an accepted export begins or continues. */
+    public ImportPosition at(Export next) {
+        return next.equals(export) ? this : new ImportPosition(next, 0);
+    }
+}

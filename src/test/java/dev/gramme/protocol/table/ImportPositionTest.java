@@ -1,0 +1,62 @@
+package dev.gramme.protocol.table;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Offers a table random exports of a random history, some of them interrupted, and compares it with that history. */
+class ImportPositionTest {
+    private static final int MOMENTS = 6;
+    private static final List<Integer> KEYS = List.of(0, 1, 2, 3);
+
+    /** Returns whether the table has the right state after each finished import. The value 0 stands for no item. */
+    private static boolean staysRight(long seed, String ignoredObjection) {
+        Random random = new Random(seed);
+        int[][] history = new int[MOMENTS][];
+        Arrays.setAll(history, moment -> random.ints(KEYS.size(), 0, 3).toArray());
+        int[] table = history[0].clone();
+        ImportPosition position = new ImportPosition(new ImportPosition.Export("full", "t", null, Instant.EPOCH, 0), 0);
+        for (int offer = 0; offer < 100; offer++) {
+            int to = random.nextInt(1, MOMENTS);
+            int from = random.nextInt(to);
+            // An export says nothing of an item that exists at neither end of its window.
+            List<Integer> records = KEYS.stream()
+                    .filter(key -> history[from][key] + history[to][key] > 0)
+                    .filter(key ->
+                            IntStream.range(from, to).anyMatch(moment -> history[moment][key] != history[to][key]))
+                    .toList();
+            ImportPosition.Export export = new ImportPosition.Export(
+                    from + "-" + to, "t", Instant.ofEpochSecond(from), Instant.ofEpochSecond(to), records.size());
+            String objection = position.objectionTo(export);
+            if (objection.isEmpty() || objection.contains(ignoredObjection)) {
+                int start = (int) position.at(export).recordsDone();
+                int end = random.nextBoolean() ? records.size() : random.nextInt(start, records.size() + 1);
+                records.subList(start, end).forEach(key -> table[key] = history[to][key]);
+                position = new ImportPosition(export, end);
+                if (end == records.size() && !Arrays.equals(table, history[to])) {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+
+    @Test
+    void the_table_has_the_state_of_the_last_export_that_it_accepted() {
+        assertThat(LongStream.range(0, 500)).allMatch(seed -> staysRight(seed, "no objection"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"gap", "overlaps", "already past", "unfinished"})
+    void each_objection_is_needed(String objection) {
+        assertThat(LongStream.range(0, 500)).anyMatch(seed -> !staysRight(seed, objection));
+    }
+}
