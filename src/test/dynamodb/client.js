@@ -1,6 +1,7 @@
 // Uses each operation once with AWS's SDK for JavaScript. Arguments: a node's address, an access key id and its secret.
 import assert from "node:assert/strict";
 import { DynamoDB, paginateQuery, waitUntilTableExists } from "@aws-sdk/client-dynamodb";
+import { DynamoDBStreams } from "@aws-sdk/client-dynamodb-streams";
 
 const [endpoint, accessKeyId, secretAccessKey] = process.argv.slice(2);
 const clientWith = (secret) =>
@@ -56,6 +57,29 @@ await assert.rejects(client.transactWriteItems({ TransactItems }), {
 });
 const { Responses } = await client.transactGetItems({ TransactItems: [1, 21].map((nr) => ({ Get: { TableName, Key: key(nr) } })) });
 assert.deepEqual(Responses.map(({ Item }) => Item?.likes.N), ["2", undefined]);
+
+const StreamSpecification = { StreamEnabled: true, StreamViewType: "NEW_IMAGE" };
+const StreamArn = (await client.updateTable({ TableName, StreamSpecification })).TableDescription.LatestStreamArn;
+const insert = (nr) => ({ Statement: "INSERT INTO chat VALUE {'room': ?, 'nr': ?}", Parameters: Object.values(key(nr)) });
+await client.executeStatement(insert(30));
+await assert.rejects(client.executeStatement(insert(30)), { name: "DuplicateItemException" });
+const batch = await client.batchExecuteStatement({ Statements: [30, 31].map(insert) });
+assert.deepEqual(batch.Responses.map(({ Error }) => Error?.Code), ["DuplicateItem", undefined]);
+await client.executeTransaction({ TransactStatements: [32, 33].map(insert) });
+const selected = await client.executeStatement({ Statement: "SELECT nr FROM chat WHERE room = 'lobby' AND nr > 30 ORDER BY nr DESC" });
+assert.deepEqual(selected.Items.map(({ nr }) => nr.N), ["33", "32", "31"]);
+
+const streams = new DynamoDBStreams({ endpoint, region: "us-east-1", credentials: { accessKeyId, secretAccessKey } });
+assert.deepEqual((await streams.listStreams({ TableName })).Streams.map((each) => each.StreamArn), [StreamArn]);
+const { Shards } = (await streams.describeStream({ StreamArn })).StreamDescription;
+let iterators = await Promise.all(Shards.map(({ ShardId }) => streams.getShardIterator({ StreamArn, ShardId, ShardIteratorType: "TRIM_HORIZON" })));
+const inserted = [];
+while (inserted.length < 4) {
+  const pages = await Promise.all(iterators.map((iterator) => streams.getRecords(iterator)));
+  inserted.push(...pages.flatMap(({ Records }) => Records.map(({ dynamodb }) => dynamodb.NewImage.nr.N)));
+  iterators = pages.map((page) => ({ ShardIterator: page.NextShardIterator }));
+}
+assert.deepEqual(inserted.sort(), ["30", "31", "32", "33"]);
 
 await assert.rejects(clientWith("wrong").listTables({}), { name: "InvalidSignatureException" });
 await client.deleteTable({ TableName });

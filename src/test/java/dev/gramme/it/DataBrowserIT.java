@@ -319,6 +319,14 @@ class DataBrowserIT {
         putItem("stock", "'sku':{'S':'tea'},'left':{'N':'6'}");
         tab.see("#tail tr", "\"left\":6");
         tab.see("#tail small", "\"left\":7");
+
+        open("prefix", "");
+        tab.type("#bucket", "stock");
+        tab.click("#open-bucket button");
+        tab.click("#tab-partiql");
+        tab.type("#statement", "UPDATE stock SET left = left + 36 WHERE sku = 'tea' RETURNING ALL NEW *");
+        tab.click("#execute");
+        tab.see("#items", "42");
     }
 
     @Test

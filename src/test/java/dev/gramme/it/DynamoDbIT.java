@@ -4,11 +4,13 @@ import static dev.gramme.it.harness.DynamoDb.assertRefused;
 import static dev.gramme.it.harness.DynamoDb.n;
 import static dev.gramme.it.harness.DynamoDb.s;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.gramme.http.dynamodb.RawClient;
 import dev.gramme.it.harness.DynamoDb;
 import dev.gramme.it.harness.Members;
 import dev.gramme.it.harness.Retries;
+import dev.gramme.it.harness.Shell;
 import dev.gramme.it.harness.TestCluster;
 import dev.gramme.it.harness.TestNode;
 import dev.gramme.testing.JavaScript;
@@ -16,6 +18,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -55,6 +58,7 @@ import software.amazon.awssdk.services.dynamodb.model.WriteRequest;
  */
 @org.junit.jupiter.api.Tag("native-in-ci")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@org.junit.jupiter.api.Tag("native-in-ci")
 class DynamoDbIT {
     private static final Map<String, AttributeValue> ANN = Map.of("id", s("ann"));
 
@@ -69,7 +73,17 @@ class DynamoDbIT {
         directory = temporary;
         Path firstKey = Files.writeString(directory.resolve("first.key"), TestNode.SECRET);
         cluster = TestCluster.start(
-                directory, 3, "--dynamodb", "--partitions", "16", "--first-key-file", firstKey.toString());
+                directory,
+                3,
+                "--dynamodb",
+                "--encrypted-volumes",
+                "--scheduled-backups",
+                "--dynamodb-origins",
+                "https://shop.example",
+                "--partitions",
+                "16",
+                "--first-key-file",
+                firstKey.toString());
         Members.awaitAllUp(cluster);
         Members.awaitComplete(cluster);
         secret = addKey("shop", "[\"read\",\"write\",\"admin\"]", "*", true).getString("dynamodbSecret");
@@ -298,5 +312,51 @@ class DynamoDbIT {
                                 List.of("node", "client.js", cluster.node(1).url(), "shop", secret))
                         .printed())
                 .contains("all operations work");
+    }
+
+    @Test
+    void only_the_named_origin_may_use_the_api_from_a_browser_and_nothing_else() {
+        HttpResponse<String> preflight = fromPage("OPTIONS", "/", "https://shop.example");
+        assertThat(preflight.statusCode()).isEqualTo(200);
+        assertThat(preflight.headers().firstValue("Access-Control-Allow-Origin"))
+                .contains("https://shop.example");
+        assertThat(fromPage("POST", "/", "https://shop.example").body()).contains("__type");
+        assertThat(fromPage("POST", "/", "https://other.example").statusCode()).isEqualTo(403);
+        assertThat(fromPage("POST", "/v1/batch", "https://shop.example").statusCode())
+                .isEqualTo(403);
+    }
+
+    private HttpResponse<String> fromPage(String method, String path, String origin) {
+        return cluster.node(1)
+                .send(
+                        path,
+                        request -> request.header("Origin", origin)
+                                .method(method, HttpRequest.BodyPublishers.ofString("{}")));
+    }
+
+    @Test
+    void opentofu_creates_a_production_table_and_then_plans_no_change() throws Exception {
+        String home = System.getenv("OPENTOFU_HOME");
+        assumeTrue(home != null, "needs OPENTOFU_HOME");
+        Path project = Files.createDirectory(directory.resolve("tofu"));
+        Files.copy(Path.of("src/test/dynamodb/table.tf"), project.resolve("table.tf"));
+        for (String step :
+                List.of("init -plugin-dir=" + home + "/plugins", "apply -auto-approve", "plan -detailed-exitcode")) {
+            Shell.run(
+                    "env",
+                    "-i",
+                    "CHECKPOINT_DISABLE=1",
+                    "AWS_EC2_METADATA_DISABLED=true",
+                    "AWS_ACCESS_KEY_ID=shop",
+                    "AWS_SECRET_ACCESS_KEY=" + secret,
+                    "AWS_ENDPOINT_URL=" + cluster.node(1).url(),
+                    "HOME=" + project,
+                    "sh",
+                    "-c",
+                    "cd && exec timeout 300 " + home + "/bin/tofu " + step + " -no-color -input=false");
+        }
+        assertThat(second.describeContinuousBackups(table -> table.tableName("production"))
+                        .toString())
+                .contains("RecoveryPeriodInDays=7");
     }
 }

@@ -50,6 +50,8 @@ public class AccessFilter {
     private final AuditLog auditLog;
     private final Routes routes = new Routes();
     private final WrongKeys wrongKeys = new WrongKeys();
+    private static final String ALLOWED_ORIGIN = "gramme.allowed-origin";
+
     private final ForeignPages foreignPages = new ForeignPages(ConfigProvider.getConfig()
             .getOptionalValue("quarkus.http.cors.enabled", Boolean.class)
             .orElse(false));
@@ -67,10 +69,17 @@ public class AccessFilter {
         filters.register(this::check, KeyPathFilter.PRIORITY - 1);
     }
 
+    /** Exempts a request from the refusal of other sites' pages. An earlier filter must call it. */
+    public static void allowOrigin(RoutingContext http) {
+        http.put(ALLOWED_ORIGIN, true);
+    }
+
     private void check(RoutingContext http) {
         AccessKeyTable table;
         try {
-            foreignPages.check(http.request());
+            if (http.get(ALLOWED_ORIGIN) == null) {
+                foreignPages.check(http.request());
+            }
             table = keys.table();
         } catch (ProblemException foreign) {
             refuse(http, foreign);
@@ -88,7 +97,9 @@ public class AccessFilter {
      */
     private void checkAtStart(RoutingContext http, NotReadyException starting) {
         Routes.Route route = routes.of(http.normalizedPath());
-        if (route != null && route.need(http.request().method().name()) == Need.NOTHING) {
+        // DynamoDB's API looks at the keys when it has the body, and has its own format of errors.
+        if ((isForDynamoDb(http) && !isRead(http.request()))
+                || (route != null && route.need(http.request().method().name()) == Need.NOTHING)) {
             http.next();
         } else {
             ProblemReply.send(starting, http);

@@ -14,12 +14,14 @@ import dev.gramme.http.RestLimits;
 import dev.gramme.http.access.AccessFilter;
 import dev.gramme.http.access.Routes;
 import dev.gramme.http.dynamodb.request.Call;
+import dev.gramme.http.dynamodb.request.Compression;
 import dev.gramme.http.dynamodb.request.Input;
 import dev.gramme.http.dynamodb.request.Replies;
 import dev.gramme.http.dynamodb.request.Signature;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.RequestJson;
 import dev.gramme.model.table.RequestTypes;
+import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.settings.NodeConfig;
@@ -38,6 +40,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +49,7 @@ import org.jspecify.annotations.Nullable;
 public class Endpoint {
     private static final List<String> TARGETS = List.of("DynamoDB_20120810.", "DynamoDBStreams_20120810.");
     private static final String DEFAULT_REGION = "us-east-1";
+    private static final Set<String> WITHOUT_ANSWER = Set.of("TagResource", "UntagResource");
 
     private final Map<String, Function<Call, Uni<ObjectNode>>> operations = new HashMap<>();
     private final boolean isOn;
@@ -203,7 +207,11 @@ public class Endpoint {
                         region,
                         idempotencyKey,
                         invocation == null ? 1 : Call.attemptOf(request)))
-                .map(Replies::of);
+                .chain(answer -> Compression.reply(
+                        WITHOUT_ANSWER.contains(name)
+                                ? new byte[0]
+                                : StoredItems.bytes(answer).array(),
+                        http));
     }
 
     private Reply refuse(RoutingContext http, Throwable failure) {

@@ -50,11 +50,15 @@ record ItemOperations(Tables tables, ItemStore items) implements Operations {
         input.check();
         Item key = WireItems.item(given.json());
         Projection projection = projection(input);
-        StoredTable stored = tables.require(call, name);
-        stored.table().checkKey(key);
-        projection.paths().forEach(path -> path.checkAgainst(stored.table()));
-        call.require(Right.READ, stored.table(), key);
-        return items.get(stored, stored.keyOf(key), isConsistent, call.memoryForReads())
+        return get(call, new ItemRead(tables.require(call, name), key, projection, List.of()), isConsistent, wanted);
+    }
+
+    /** Checks the read at once, and carries it out at the subscription. */
+    Uni<ObjectNode> get(Call call, ItemRead read, boolean isConsistent, Capacity.Wanted wanted) {
+        StoredTable stored = read.stored();
+        read.checkAgainstTable();
+        call.require(Right.READ, stored.table(), read.key());
+        return items.get(stored, stored.keyOf(read.key()), isConsistent, call.memoryForReads())
                 .map(found -> {
                     Capacity capacity = new Capacity(stored.table(), wanted);
                     capacity.read(
@@ -62,7 +66,7 @@ record ItemOperations(Tables tables, ItemStore items) implements Operations {
                             capacity.isWanted() ? found.map(Item::itemBytes).orElse(0) : 0,
                             isConsistent);
                     ObjectNode answer = Replies.object();
-                    found.ifPresent(item -> answer.set("Item", call.shown(projection.of(item))));
+                    found.flatMap(read::shown).ifPresent(item -> answer.set("Item", call.shown(item)));
                     return capacity.addTo(answer);
                 });
     }
@@ -70,7 +74,11 @@ record ItemOperations(Tables tables, ItemStore items) implements Operations {
     private Uni<ObjectNode> write(Call call) {
         String name = call.tableName();
         WriteParameters asked = WriteParameters.of(call);
-        StoredTable stored = tables.require(call, name);
+        return write(call, tables.require(call, name), asked);
+    }
+
+    /** Checks the write at once, and carries it out at the subscription. */
+    Uni<ObjectNode> write(Call call, StoredTable stored, WriteParameters asked) {
         Table table = stored.table();
         asked.checkAgainst(table);
         call.require(Right.WRITE, table, asked.item());

@@ -16,14 +16,12 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.KeySchema;
 import dev.gramme.model.table.Refusal;
-import dev.gramme.model.table.StoredItems;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableIndex;
-import dev.gramme.model.table.Value;
-import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.index.Entries;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,43 +34,6 @@ import org.jspecify.annotations.Nullable;
 @Singleton
 record PageOperations(Tables tables, ItemStore items, IndexBuilds builds) implements Operations {
     private static final int MAX_SEGMENTS = 1_000_000;
-
-    /** The sort keys of a table's items. */
-    private static final KeyCondition.Order OF_ITEMS = new KeyCondition.Order() {
-        @Override
-        public Bytes first(Value.Scalar value) {
-            return value.ordered();
-        }
-
-        @Override
-        public Bytes behind(Value.Scalar value) {
-            return value.ordered().next();
-        }
-
-        @Override
-        public @Nullable Bytes behindPrefix(Value.Scalar prefix) {
-            return prefix.ordered().afterPrefix();
-        }
-    };
-
-    /** The sort keys of an index's entries, which go on behind the value. */
-    private static final KeyCondition.Order OF_ENTRIES = new KeyCondition.Order() {
-        @Override
-        public Bytes first(Value.Scalar value) {
-            return Entries.beginningOfSortKeys(Bytes.utf8(StoredItems.text(value)), value instanceof Value.Decimal);
-        }
-
-        @Override
-        public Bytes behind(Value.Scalar value) {
-            return Objects.requireNonNull(first(value).afterPrefix());
-        }
-
-        @Override
-        public @Nullable Bytes behindPrefix(Value.Scalar prefix) {
-            Bytes behind = Bytes.utf8(StoredItems.text(prefix)).afterPrefix();
-            return behind == null ? null : Entries.beginningOfSortKeys(behind, false);
-        }
-    };
 
     @Override
     public Map<String, Function<Call, Uni<ObjectNode>>> byName() {
@@ -96,36 +57,55 @@ record PageOperations(Tables tables, ItemStore items, IndexBuilds builds) implem
                             ? "The provided starting key does not match the range key predicate"
                             : "The provided starting key is outside query boundaries based on provided conditions");
         }
-        call.require(Right.READ, name, index != null && index.isGlobal() ? null : condition.hash());
-        if (index == null) {
-            return key.range() == null
-                    ? only(call, stored, condition, asked)
-                    : new Page(
-                                    call,
-                                    asked,
-                                    stored.table(),
-                                    null,
-                                    collection(stored, condition, start, backwards, asked.isConsistent()))
-                            .read();
+        if (start != null && index == null && key.range() == null) {
+            throw Refusal.invalid("The query can return at most one row and cannot be restarted");
         }
-        KeyRange all = KeyRange.ofRecords(
-                Entries.bucketOf(stored.bucket().bucket(), stored.inBucket(index)),
-                Entries.keyOf(Bytes.utf8(StoredItems.text(condition.hash()))),
-                condition.from(OF_ENTRIES),
-                condition.to(OF_ENTRIES),
-                backwards);
+        return query(call, stored, asked, List.of(condition), backwards);
+    }
+
+    /** Reads a page of the items of several conditions, one after the other. The starting key belongs to the first. */
+    Uni<ObjectNode> query(
+            Call call, StoredTable stored, PageParameters asked, List<KeyCondition> conditions, boolean backwards) {
+        Table table = stored.table();
+        TableIndex index = asked.indexIn(table);
+        List<Walk> walks = new ArrayList<>();
+        for (KeyCondition condition : conditions) {
+            call.require(Right.READ, table.name(), index != null && index.isGlobal() ? null : condition.hash());
+            Item start = walks.isEmpty() ? asked.start() : null;
+            walks.add(
+                    index == null
+                            ? collection(stored, condition, start, backwards, asked.isConsistent())
+                            : entries(stored, index, condition, start, backwards, asked.isConsistent()));
+        }
+        Walk all = new ChainedWalk(walks);
+        Page page = new Page(call, asked, table, index, all);
+        if (index != null) {
+            return whenBuilt(stored, index, page);
+        }
+        // A table without sort keys has one item for a partition key, so no page follows.
+        boolean isOnlyItem = table.key().range() == null && walks.size() == 1;
+        return page.read().map(answer -> isOnlyItem ? answer.without("LastEvaluatedKey") : answer);
+    }
+
+    private Walk entries(
+            StoredTable stored,
+            TableIndex index,
+            KeyCondition condition,
+            @Nullable Item start,
+            boolean backwards,
+            boolean isConsistent) {
+        KeyRange all = KeyRanges.ofEntries(stored, index, condition, backwards);
         KeyRange entries = start == null
                 ? all
                 : all.behind(
                         Objects.requireNonNull(stored.entryOf(start, index)).fullName());
-        KeyCondition whole = new KeyCondition(condition.hash(), null, condition.whole());
-        Walk walk = asked.isConsistent()
+        KeyCondition whole = new KeyCondition(condition.hashes(), List.of(), null, condition.whole());
+        return isConsistent
                 ? new SortingWalk(
                         () -> collection(stored, whole, null, false, true),
                         item -> stored.entryOf(item, index),
                         entries)
                 : new IndexWalk(items, stored, index, first(entries, stored), condition.whole());
-        return whenBuilt(stored, index, new Page(call, asked, stored.table(), index, walk));
     }
 
     private static void checkFilter(PageParameters asked, KeySchema key, String parameter) {
@@ -140,16 +120,12 @@ record PageOperations(Tables tables, ItemStore items, IndexBuilds builds) implem
                 });
     }
 
-    /** A table without sort keys has one item for a partition key, so no page follows. */
-    private Uni<ObjectNode> only(Call call, StoredTable stored, KeyCondition condition, PageParameters asked) {
-        if (asked.start() != null) {
-            throw Refusal.invalid("The query can return at most one row and cannot be restarted");
-        }
+    private Walk only(StoredTable stored, KeyCondition condition, boolean isConsistent) {
         Key key = new Key(stored.bucket().bucket(), Table.nameOf(condition.hash()));
-        Walk walk = new Walk() {
+        return new Walk() {
             @Override
             public Uni<Stream<Item>> next(int wanted, Reservation memory) {
-                return items.get(stored, key, asked.isConsistent(), memory).map(Optional::stream);
+                return items.get(stored, key, isConsistent, memory).map(Optional::stream);
             }
 
             @Override
@@ -157,17 +133,14 @@ record PageOperations(Tables tables, ItemStore items, IndexBuilds builds) implem
                 return true;
             }
         };
-        return new Page(call, asked, stored.table(), null, walk).read().invoke(page -> page.remove("LastEvaluatedKey"));
     }
 
     private Walk collection(
             StoredTable stored, KeyCondition condition, @Nullable Item start, boolean backwards, boolean isConsistent) {
-        KeyRange all = KeyRange.ofRecords(
-                stored.bucket().bucket(),
-                Table.nameOf(condition.hash()),
-                condition.from(OF_ITEMS),
-                condition.to(OF_ITEMS),
-                backwards);
+        if (stored.table().key().range() == null) {
+            return start == null ? only(stored, condition, isConsistent) : new ChainedWalk(List.of());
+        }
+        KeyRange all = KeyRanges.ofItems(stored, condition, backwards);
         return new TableWalk(
                 items,
                 stored,
@@ -195,8 +168,11 @@ record PageOperations(Tables tables, ItemStore items, IndexBuilds builds) implem
         int segment = (int) call.input().get("Segment").number(0, MAX_SEGMENTS - 1, 0);
         PageParameters asked = PageParameters.of(call.input(), false);
         checkSegment(call.input(), segment, segments);
-        StoredTable stored = tables.require(call, name);
-        call.require(Right.READ, name, null);
+        return scan(call, tables.require(call, name), asked, segment, segments);
+    }
+
+    Uni<ObjectNode> scan(Call call, StoredTable stored, PageParameters asked, int segment, int segments) {
+        call.require(Right.READ, stored.table().name(), null);
         TableIndex index = asked.indexIn(stored.table());
         asked.paths().forEach(path -> path.checkAgainst(stored.table()));
         // The entries of a local index may lag, so a consistent scan takes the items of the table that belong to it.

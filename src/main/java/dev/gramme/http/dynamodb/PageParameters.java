@@ -5,6 +5,7 @@ import dev.gramme.http.dynamodb.request.Expressions;
 import dev.gramme.http.dynamodb.request.Input;
 import dev.gramme.http.dynamodb.request.OlderParameters;
 import dev.gramme.model.expression.Condition;
+import dev.gramme.model.expression.KeyCondition;
 import dev.gramme.model.expression.Path;
 import dev.gramme.model.expression.Projection;
 import dev.gramme.model.table.Item;
@@ -62,6 +63,9 @@ record PageParameters(
                         ? List.of(Expressions.PROJECTION, Expressions.FILTER, Expressions.KEY_CONDITION)
                         : List.of(Expressions.PROJECTION, Expressions.FILTER));
         Map<String, Condition.Test> keyTests = isQuery ? expressions.keyCondition() : Map.of();
+        if (indexName.isEmpty()) {
+            KeyCondition.checkCount(keyTests.size(), 2);
+        }
         Condition filter = expressions.condition(Expressions.FILTER, olderFilter);
         Projection projection = expressions.projection();
         expressions.checkAllUsed();

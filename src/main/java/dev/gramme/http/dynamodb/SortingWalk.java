@@ -17,8 +17,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Goes through items in the order of a local index without its entries, which lag. So each step reads all items of the
- * partition key, and keeps the first of them.
+ * Serves a consistent query of a local index. The index's entries may lag, so this does without them: each step reads
+ * all items of the partition key from the table, and selects the next few in the index's order, as {@code ORDER BY}
+ * with {@code LIMIT} would.
  */
 final class SortingWalk implements Walk {
     /** As JSON, and one item in any case. */
@@ -28,8 +29,6 @@ final class SortingWalk implements Walk {
     private final Function<Item, @Nullable Key> entryOf;
     private KeyRange left;
     private boolean isOver;
-    private long keptBytes;
-    private long reservedBytes;
 
     /**
      * @param collection begins a walk through all items of the partition key
@@ -43,43 +42,60 @@ final class SortingWalk implements Walk {
 
     @Override
     public Uni<Stream<Item>> next(int wanted, Reservation memory) {
-        NavigableMap<FullName, Bytes> first = new TreeMap<>(left.order());
+        FirstItems first = new FirstItems(wanted, memory);
         Walk all = collection.get();
-        isOver = true;
-        keptBytes = 0;
-        reservedBytes = 0;
         return BodyMemory.during(
-                        memory,
-                        step -> all.next(Page.MAX_STEP, step).invoke(some -> {
-                            some.forEach(item -> keepFirst(item, wanted, first));
-                            BodyMemory.require(memory, Math.max(0, keptBytes - reservedBytes));
-                            reservedBytes = Math.max(reservedBytes, keptBytes);
-                        }))
+                        memory, step -> all.next(Page.MAX_STEP, step).invoke(some -> some.forEach(first::offer)))
                 .replaceWith(all)
                 .repeat()
                 .whilst(some -> !all.isOver())
                 .collect()
                 .last()
-                .map(last -> {
-                    StoredTable.reserveToDecode(first.values().stream(), memory);
-                    left = first.isEmpty() ? left : left.behind(first.lastKey());
-                    return first.values().stream().map(StoredItems::decode);
-                });
+                .map(done -> moveBehind(first, memory));
     }
 
-    private void keepFirst(Item item, int wanted, NavigableMap<FullName, Bytes> first) {
-        Key entry = entryOf.apply(item);
-        // Nothing may follow one that was dropped.
-        if (entry != null
-                && left.contains(entry)
-                && (isOver || left.order().compare(entry.fullName(), first.lastKey()) < 0)) {
-            Bytes json = StoredItems.encode(item);
-            first.put(entry.fullName(), json);
-            keptBytes += json.size();
+    private Stream<Item> moveBehind(FirstItems first, Reservation memory) {
+        StoredTable.reserveToDecode(first.kept.values().stream(), memory);
+        isOver = !first.hasDropped;
+        left = first.kept.isEmpty() ? left : left.behind(first.kept.lastKey());
+        return first.kept.values().stream().map(StoredItems::decode);
+    }
+
+    /** Of the items offered so far, those that come first in the index, up to a number and a size. */
+    private final class FirstItems {
+        private final NavigableMap<FullName, Bytes> kept = new TreeMap<>(left.order());
+        private final int wanted;
+        private final Reservation memory;
+        private long keptBytes;
+        private long reservedBytes;
+        private boolean hasDropped;
+
+        FirstItems(int wanted, Reservation memory) {
+            this.wanted = wanted;
+            this.memory = memory;
         }
-        while (first.size() > wanted || (keptBytes > MAX_KEPT_BYTES && first.size() > 1)) {
-            keptBytes -= first.pollLastEntry().getValue().size();
-            isOver = false;
+
+        void offer(Item item) {
+            Key entry = entryOf.apply(item);
+            if (entry == null || !left.contains(entry) || mayFollowDropped(entry)) {
+                return;
+            }
+            Bytes json = StoredItems.encode(item);
+            kept.put(entry.fullName(), json);
+            keptBytes += json.size();
+            while (kept.size() > wanted || (keptBytes > MAX_KEPT_BYTES && kept.size() > 1)) {
+                keptBytes -= kept.pollLastEntry().getValue().size();
+                hasDropped = true;
+            }
+            if (keptBytes > reservedBytes) {
+                BodyMemory.require(memory, keptBytes - reservedBytes);
+                reservedBytes = keptBytes;
+            }
+        }
+
+        /** Keeping such an item would make the next step begin behind the dropped one. */
+        private boolean mayFollowDropped(Key entry) {
+            return hasDropped && left.order().compare(entry.fullName(), kept.lastKey()) >= 0;
         }
     }
 

@@ -83,15 +83,16 @@ record StreamOperations(Tables tables, Changes changes) implements Operations {
 
     private Uni<ObjectNode> list(Call call) {
         Input input = call.input();
-        Matcher after = ARN.matcher(input.get("ExclusiveStartStreamArn").text());
+        String start = input.get("ExclusiveStartStreamArn").length(37, 1_024).text();
         long limit = input.get("Limit").number(1, MAX_LISTED, MAX_LISTED);
         input.check();
+        Matcher after = start.isEmpty() ? null : partsOf(start);
         List<TableStream> all =
                 input.has("TableName") ? streamsOf(call, call.tableName()) : tables.streams(TableBuckets.PREFIX);
         ObjectNode answer = Replies.object();
         ArrayNode streams = answer.putArray("Streams");
         for (TableStream stream : all) {
-            if (call.maySee(stream.table().name()) && (!after.matches() || isAfter(stream, after))) {
+            if (call.maySee(stream.table().name()) && (after == null || isAfter(stream, after))) {
                 if (streams.size() == limit) {
                     answer.set(
                             "LastEvaluatedStreamArn",
@@ -130,7 +131,12 @@ record StreamOperations(Tables tables, Changes changes) implements Operations {
     private Uni<ObjectNode> describe(Call call) {
         Input input = call.input();
         String arn = input.get("StreamArn").required().text();
-        String after = input.get("ExclusiveStartShardId").text();
+        String after = shardId(input.get("ExclusiveStartShardId"));
+        if (input.has("ShardFilter")) {
+            Input filter = input.get("ShardFilter").object();
+            filter.get("Type").required().oneOf("CHILD_SHARDS");
+            shardId(filter.get("ShardId").required());
+        }
         long limit = input.get("Limit").number(1, MAX_LISTED, MAX_LISTED);
         input.check();
         return require(call, arn)
@@ -152,6 +158,10 @@ record StreamOperations(Tables tables, Changes changes) implements Operations {
                     }
                     return Replies.object().set("StreamDescription", description);
                 }));
+    }
+
+    private static String shardId(Input.Member given) {
+        return given.length(28, 65).text();
     }
 
     /** Finds the positions behind the shards that are closed. */
@@ -192,7 +202,8 @@ record StreamOperations(Tables tables, Changes changes) implements Operations {
     private Uni<ObjectNode> iterator(Call call) {
         Input input = call.input();
         String arn = input.get("StreamArn").required().text();
-        String id = input.get("ShardId").required().text();
+        String id = shardId(input.get("ShardId").required());
+        String number = input.get("SequenceNumber").length(21, 40).text();
         String type = input.get("ShardIteratorType")
                 .required()
                 .oneOf("AFTER_SEQUENCE_NUMBER", "LATEST", "AT_SEQUENCE_NUMBER", "TRIM_HORIZON");
@@ -201,7 +212,7 @@ record StreamOperations(Tables tables, Changes changes) implements Operations {
             throw Refusal.invalid(
                     "SequenceNumber must be given with AT_SEQUENCE_NUMBER and AFTER_SEQUENCE_NUMBER, and only then");
         }
-        String number = input.get("SequenceNumber").text();
+
         return require(call, arn)
                 .chain(stream ->
                         position(stream, id, type, number, call.memory().forStream()))

@@ -42,12 +42,14 @@ class TableOperations implements Operations {
     private final Changes changes;
     private final TableSizes sizes;
     private final IndexBuilds builds;
+    private final DeclaredFeatures declared;
 
-    TableOperations(Tables tables, Changes changes, TableSizes sizes, IndexBuilds builds) {
+    TableOperations(Tables tables, Changes changes, TableSizes sizes, IndexBuilds builds, DeclaredFeatures declared) {
         this.tables = tables;
         this.changes = changes;
         this.sizes = sizes;
         this.builds = builds;
+        this.declared = declared;
     }
 
     @Override
@@ -82,7 +84,7 @@ class TableOperations implements Operations {
                 TableParameters.DEFINITIONS,
                 TableParameters.definitions(
                         input.get(TableParameters.DEFINITIONS).required()));
-        description.set(TableParameters.KEY_SCHEMA, TableParameters.keySchema(input));
+        description.set(TableParameters.KEY_SCHEMA, TableParameters.keySchema(input, false));
         for (String kind : List.of(Table.LOCAL_INDEXES, Table.GLOBAL_INDEXES)) {
             if (input.has(kind)) {
                 description
@@ -101,6 +103,7 @@ class TableOperations implements Operations {
         TableRules.checkDefinition(definition);
         StreamSettings.set(view, definition);
         TableParameters.refuseWhatIsNotThere(input);
+        declared.checkEncryption(input);
         return tables.change(call, name, () -> {
             Table table = Table.of(definition);
             return tables.create(table).map(done -> {
@@ -197,6 +200,7 @@ class TableOperations implements Operations {
     private Uni<ObjectNode> update(Call call) {
         String name = nameOf(call);
         TableUpdate update = new TableUpdate(call.input());
+        declared.checkEncryption(call.input());
         call.require(Right.ADMIN, name, null);
         Uni<?> updated = StreamSettings.viewIn(call.input()).isEmpty()
                 ? tables.update(call, name, Tables.notFound(name), update::applyTo)

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.http.dynamodb.request.Input;
 import dev.gramme.http.dynamodb.request.Replies;
+import dev.gramme.model.table.KeySchema;
 import dev.gramme.model.table.Refusal;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,9 +50,12 @@ final class TableParameters {
         return all;
     }
 
-    static ArrayNode keySchema(Input parent) {
+    static ArrayNode keySchema(Input parent, boolean isOfGlobalIndex) {
         ArrayNode all = JsonNodeFactory.instance.arrayNode();
-        for (Input each : parent.get(KEY_SCHEMA).required().length(1, 2).objects()) {
+        for (Input each : parent.get(KEY_SCHEMA)
+                .required()
+                .length(1, isOfGlobalIndex ? 2 * KeySchema.MAX_OF_ONE_KIND : 2)
+                .objects()) {
             all.addObject()
                     .put("AttributeName", each.attributeName())
                     .put("KeyType", each.get("KeyType").required().oneOf("HASH", "RANGE"));
@@ -79,7 +83,7 @@ final class TableParameters {
     static ObjectNode index(Input given, boolean isGlobal, String tableArn) {
         String name = given.get(INDEX_NAME).required().name().text();
         ObjectNode index = Replies.object().put(INDEX_NAME, name).put("IndexArn", tableArn + "/index/" + name);
-        index.set(KEY_SCHEMA, keySchema(given));
+        index.set(KEY_SCHEMA, keySchema(given, isGlobal));
         Input projection = given.get("Projection").required().object();
         ObjectNode projected = index.putObject("Projection");
         if (projection.has("ProjectionType")) {
@@ -119,6 +123,7 @@ final class TableParameters {
     /** Takes over the settings that only say something about the table, and deletion protection. */
     static void copySettings(Input given, ObjectNode description) {
         copyUnits(given, description);
+        DeclaredFeatures.copyEncryption(given, description);
         if (given.has("TableClass")) {
             description
                     .putObject("TableClassSummary")
@@ -133,10 +138,6 @@ final class TableParameters {
     /** A client that asks for these relies on them. */
     static void refuseWhatIsNotThere(Input given) {
 
-        if (given.get("SSESpecification").object().get("Enabled").flag(false)) {
-            throw Refusal.invalid(
-                    "Gramme does not encrypt tables: encrypt the nodes' disks, and leave SSESpecification out");
-        }
         MISSING.forEach((parameter, feature) -> {
             if (given.has(parameter)) {
                 throw Refusal.invalid("Gramme has no " + feature + ": leave " + parameter + " out");

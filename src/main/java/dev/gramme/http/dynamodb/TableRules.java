@@ -2,8 +2,10 @@ package dev.gramme.http.dynamodb;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.model.table.KeySchema;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,7 +28,7 @@ final class TableRules {
         if (table.path(TableParameters.KEY_SCHEMA).size() > defined.size()) {
             throw Refusal.invalid("Invalid KeySchema: Some index key attribute have no definition");
         }
-        checkKey(table, defined);
+        checkKey(table, defined, false);
         checkDistinct(defined, "AttributeName in AttributeDefinitions");
         checkIndexes(table, defined);
         Set<String> used = usedAttributes(table);
@@ -61,7 +63,7 @@ final class TableRules {
             throw Refusal.invalidParameter("AttributeDefinitions is not specified for index: " + nameOf(index));
         }
         checkDistinct(names(definitions), "AttributeName in AttributeDefinitions");
-        checkKey(index, names(definitions));
+        checkKey(index, names(definitions), true);
         checkProjection(index.path("Projection"));
     }
 
@@ -92,7 +94,7 @@ final class TableRules {
         return used;
     }
 
-    private static List<String> keyOf(JsonNode tableOrIndex) {
+    static List<String> keyOf(JsonNode tableOrIndex) {
         return names(tableOrIndex.path(TableParameters.KEY_SCHEMA));
     }
 
@@ -102,7 +104,7 @@ final class TableRules {
                 .toList();
     }
 
-    private static void checkKey(JsonNode tableOrIndex, List<String> defined) {
+    private static void checkKey(JsonNode tableOrIndex, List<String> defined, boolean isOfGlobalIndex) {
         List<String> key = keyOf(tableOrIndex);
         JsonNode elements = tableOrIndex.path(TableParameters.KEY_SCHEMA);
         if (!defined.containsAll(key)) {
@@ -112,11 +114,19 @@ final class TableRules {
         if (!elements.path(0).path("KeyType").asText().equals("HASH")) {
             throw Refusal.invalid("Invalid KeySchema: The first KeySchemaElement is not a HASH key type");
         }
-        if (key.size() == 2 && key.getFirst().equals(key.getLast())) {
+        if (Set.copyOf(key).size() < key.size()) {
             throw Refusal.invalid("Both the Hash Key and the Range Key element in the KeySchema have the same name");
         }
-        if (key.size() == 2 && !elements.path(1).path("KeyType").asText().equals("RANGE")) {
+        List<String> kinds = elements.findValuesAsText("KeyType");
+        int hashes = Collections.frequency(kinds, "HASH");
+        if (hashes > 1 && !isOfGlobalIndex) {
             throw Refusal.invalid("Invalid KeySchema: The second KeySchemaElement is not a RANGE key type");
+        }
+        if (kinds.lastIndexOf("HASH") >= hashes) {
+            throw Refusal.invalid("Invalid KeySchema: All HASH key attributes must precede the RANGE key attributes");
+        }
+        if (Math.max(hashes, kinds.size() - hashes) > KeySchema.MAX_OF_ONE_KIND) {
+            throw Refusal.invalid("Invalid KeySchema: An index has at most 4 HASH and 4 RANGE key attributes");
         }
     }
 
@@ -157,7 +167,7 @@ final class TableRules {
             throw Refusal.invalidParameter(
                     "Table KeySchema does not have a range key, which is required when specifying a LocalSecondaryIndex");
         }
-        checkKey(index, defined);
+        checkKey(index, defined, false);
         List<String> key = keyOf(index);
         if (key.size() < 2) {
             throw Refusal.invalidParameter("Index KeySchema does not have a range key for index: " + nameOf(index));
@@ -171,7 +181,7 @@ final class TableRules {
     }
 
     private static void checkGlobal(JsonNode index, boolean isOnDemand, List<String> defined) {
-        checkKey(index, defined);
+        checkKey(index, defined, true);
         if (isOnDemand == TableParameters.hasThroughput(index)) {
             throw Refusal.invalidParameter(
                     isOnDemand

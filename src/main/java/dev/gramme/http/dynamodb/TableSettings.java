@@ -27,7 +27,6 @@ record TableSettings(Tables tables) implements Operations {
                 "ListTagsOfResource", this::listTags,
                 "UpdateTimeToLive", this::updateTimeToLive,
                 "DescribeTimeToLive", this::describeTimeToLive,
-                "DescribeContinuousBackups", this::describeBackups,
                 "DescribeEndpoints", TableSettings::describeEndpoints,
                 "DescribeLimits", TableSettings::describeLimits);
     }
@@ -68,7 +67,7 @@ record TableSettings(Tables tables) implements Operations {
                 .replaceWith(Replies.object());
     }
 
-    private static String nameInArn(Call call) {
+    static String nameInArn(Call call) {
         String arn = call.input().get("ResourceArn").required().length(1, 1_283).text();
         call.input().check();
         String name = Call.nameIn(arn);
@@ -135,21 +134,6 @@ record TableSettings(Tables tables) implements Operations {
                 .set(
                         "TimeToLiveDescription",
                         attribute == null ? description : description.put("AttributeName", attribute));
-        return Uni.createFrom().item(answer);
-    }
-
-    /** Answers as AWS does for a table without point-in-time recovery. */
-    private Uni<ObjectNode> describeBackups(Call call) {
-        String name = call.tableName();
-        call.requireToSee(name);
-        if (tables.find(name) == null) {
-            throw new Refusal(Refusal.Kind.TABLE_NOT_FOUND, "Table not found: " + name);
-        }
-        ObjectNode answer = Replies.object();
-        answer.putObject("ContinuousBackupsDescription")
-                .put("ContinuousBackupsStatus", "ENABLED")
-                .putObject("PointInTimeRecoveryDescription")
-                .put("PointInTimeRecoveryStatus", "DISABLED");
         return Uni.createFrom().item(answer);
     }
 

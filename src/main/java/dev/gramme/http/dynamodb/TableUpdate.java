@@ -206,7 +206,7 @@ final class TableUpdate {
             if (table.index(TableRules.nameOf(index)) != null) {
                 throw Refusal.invalid("Attempting to create an index which already exists");
             }
-            checkNotRedefined(description.path(TableParameters.DEFINITIONS));
+            checkNotRedefined(description.path(TableParameters.DEFINITIONS), TableRules.keyOf(index));
             indexes.add(index);
             return;
         }
@@ -226,12 +226,13 @@ final class TableUpdate {
         TableParameters.copyUnits(asked, index);
     }
 
-    private void checkNotRedefined(JsonNode present) {
+    private void checkNotRedefined(JsonNode present, List<String> newKey) {
         for (JsonNode known : present) {
-            if (definitions
-                    .valueStream()
-                    .anyMatch(given ->
-                            given.path("AttributeName").equals(known.path("AttributeName")) && !given.equals(known))) {
+            if (newKey.contains(known.path("AttributeName").asText())
+                    && definitions
+                            .valueStream()
+                            .anyMatch(given -> given.path("AttributeName").equals(known.path("AttributeName"))
+                                    && !given.equals(known))) {
                 throw Refusal.invalidParameter(
                         "Attributes cannot be redefined. Please check that your attribute has the same type as previously defined. Existing definition: "
                                 + known);

@@ -18,7 +18,6 @@ import dev.gramme.model.item.ItemWrite;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
@@ -28,13 +27,17 @@ import dev.gramme.protocol.transaction.Transaction;
 import dev.gramme.runtime.beans.TransactionCoordinator;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -48,18 +51,27 @@ record TransactOperations(
     private static final long REMEMBERED_MILLIS = TimeUnit.MINUTES.toMillis(10);
     private static final String CHECK = "ConditionCheck";
 
-    private record Write(StoredTable stored, ItemCall call, boolean isCheck) {}
+    /**
+     * A write or a check, as the client has asked for it.
+     *
+     * @param wording gives the reason of its failure another name, if it needs one
+     */
+    record Part(StoredTable stored, WriteParameters asked, boolean isCheck, UnaryOperator<Refusal> wording) {}
 
-    private record Read(StoredTable stored, Key key, Projection projection) {}
+    private record Write(StoredTable stored, ItemCall call, boolean isCheck) {}
 
     @Override
     public Map<String, Function<Call, Uni<ObjectNode>>> byName() {
         return Map.of("TransactWriteItems", this::write, "TransactGetItems", this::get);
     }
 
-    private static List<Input> parts(Call call) {
+    static List<Input> parts(Call call, String parameter) {
+        // Their violations are reported together with those of the list.
+        Capacity.Wanted.of(call.input());
+        WriteParameters.wantsMetrics(call.input());
+        call.input().get("ClientRequestToken").length(1, MAX_TOKEN_CHARACTERS);
         List<Input> parts = call.input()
-                .get("TransactItems")
+                .get(parameter)
                 .required()
                 .length(1, Transaction.MAX_OPERATIONS)
                 .objects();
@@ -81,7 +93,7 @@ record TransactOperations(
                 call.attempt());
     }
 
-    private StoredTable strongTable(Call call, String name) {
+    StoredTable strongTable(Call call, String name) {
         StoredTable stored = tables.require(call, name);
         if (stored.table().isAlwaysWritable()) {
             throw Refusal.invalid("The table " + name
@@ -91,39 +103,63 @@ record TransactOperations(
     }
 
     private Uni<ObjectNode> write(Call call) {
+        return write(
+                call,
+                parts(call, "TransactItems").stream()
+                        .map(part -> part(call, part))
+                        .toList(),
+                call.input().get("TransactItems").json());
+    }
+
+    /** @param request must be the same in each retry */
+    Uni<ObjectNode> write(Call call, List<Part> parts, JsonNode request) {
         Capacity.Wanted wanted = Capacity.Wanted.of(call.input());
         boolean wantsMetrics = WriteParameters.wantsMetrics(call.input());
-        String token = call.input()
-                .get("ClientRequestToken")
-                .length(1, MAX_TOKEN_CHARACTERS)
-                .text();
+        String token = call.input().get("ClientRequestToken").text();
         Bytes name = Transaction.nameOf(
                 "DynamoDB " + (call.client() == null ? "" : call.client().name()),
                 token.isEmpty() ? call.idempotencyKey() : Bytes.utf8(token));
-        List<Write> writes = parts(call).stream()
-                .map(part -> write(call, part, name, wanted))
-                .toList();
+        parts.forEach(part -> part.asked.checkNoKeyIsEmpty(part.stored.table()));
+        cancelUnless(parts, part -> part.asked.checkAgainst(part.stored.table()));
+        List<Write> writes =
+                parts.stream().map(part -> write(call, part, name, wanted)).toList();
         checkSize(writes.stream()
                 .mapToLong(write -> write.call.write().item().itemBytes())
                 .sum());
         List<Transaction.Operation> operations = writes.stream()
                 .map(write -> new Transaction.Operation(write.call.command(), !write.isCheck))
                 .toList();
-        Bytes digest =
-                Transaction.hash(canonical(call.input().get("TransactItems").json(), new ByteWriter(256))
-                        .toBytes());
+        Bytes digest = digestOf(request);
         return run(name, digest, operations).map(decided -> {
             if (!decided.isCommitted()) {
                 throw Refusal.canceled(IntStream.range(0, writes.size())
-                        .mapToObj(i ->
-                                reason(call, writes.get(i), decided.outcomes().get(i)))
+                        .mapToObj(i -> reason(
+                                        call, writes.get(i), decided.outcomes().get(i))
+                                .map(parts.get(i).wording))
                         .toList());
             }
-            return answer(call, writes, decided.outcomes(), wanted, wantsMetrics);
+            return answer(call, writes, decided, wanted, wantsMetrics);
         });
     }
 
-    private Write write(Call call, Input part, Bytes name, Capacity.Wanted wanted) {
+    /** Cancels the transaction with the first part that does not fit its table. */
+    private static <T> void cancelUnless(List<T> parts, Consumer<T> fits) {
+        for (int i = 0; i < parts.size(); i++) {
+            try {
+                fits.accept(parts.get(i));
+            } catch (Refusal misfit) {
+                List<Optional<Refusal>> reasons = new ArrayList<>(Collections.nCopies(parts.size(), Optional.empty()));
+                reasons.set(i, Optional.of(misfit));
+                throw Refusal.canceled(reasons);
+            }
+        }
+    }
+
+    static Bytes digestOf(JsonNode request) {
+        return Transaction.hash(canonical(request, new ByteWriter(256)).toBytes());
+    }
+
+    private Part part(Call call, Input part) {
         List<String> kinds =
                 Stream.of(CHECK, "Put", "Update", "Delete").filter(part::has).toList();
         if (kinds.size() != 1) {
@@ -139,8 +175,13 @@ record TransactOperations(
         Call alone = alone(call, (isCheck ? "Delete" : kind) + "Item", input);
         String tableName = alone.tableName();
         WriteParameters asked = WriteParameters.of(alone);
-        StoredTable stored = strongTable(call, tableName);
-        asked.checkAgainst(stored.table());
+        return new Part(strongTable(call, tableName), asked, isCheck, same -> same);
+    }
+
+    private static Write write(Call call, Part part, Bytes name, Capacity.Wanted wanted) {
+        StoredTable stored = part.stored;
+        WriteParameters asked = part.asked;
+        boolean isCheck = part.isCheck;
         call.require(isCheck ? Right.READ : Right.WRITE, stored.table(), asked.item());
         if (asked.condition() != null) {
             call.require(Right.READ, stored.table(), asked.item());
@@ -183,16 +224,20 @@ record TransactOperations(
     }
 
     private ObjectNode answer(
-            Call call, List<Write> writes, List<PutOutcome> outcomes, Capacity.Wanted wanted, boolean wantsMetrics) {
+            Call call, List<Write> writes, Transaction.Decided decided, Capacity.Wanted wanted, boolean wantsMetrics) {
         ObjectNode answer = Replies.object();
         Map<String, Capacity> capacities = new LinkedHashMap<>();
         for (int i = 0; i < writes.size(); i++) {
             Write write = writes.get(i);
             Table table = write.stored.table();
             Item item = write.call.write().item();
-            ItemResult result = write.call.resultOf(outcomes.get(i));
+            ItemResult result = write.call.resultOf(decided.outcomes().get(i));
             items.noteEntries(write.stored, result);
             Capacity capacity = capacities.computeIfAbsent(table.name(), first -> new Capacity(table, wanted));
+            if (decided.isRepeated()) {
+                capacity.readInsteadOf(call.mayRead(table, item) ? result : ItemResult.ofRequest(write.call.write()));
+                continue;
+            }
             if (write.isCheck) {
                 capacity.wrote(new ItemResult(
                         Bytes.EMPTY, result.units().stream().limit(1).toList(), Item.EMPTY));
@@ -206,17 +251,29 @@ record TransactOperations(
                                 .add(metrics));
             }
         }
-        capacities.values().forEach(capacity -> capacity.addToList(answer, "WriteCapacityUnits"));
+        capacities
+                .values()
+                .forEach(capacity ->
+                        capacity.addToList(answer, decided.isRepeated() ? "ReadCapacityUnits" : "WriteCapacityUnits"));
         return answer;
     }
 
     private Uni<ObjectNode> get(Call call) {
+        return get(
+                call,
+                parts(call, "TransactItems").stream()
+                        .map(part -> read(call, part.get("Get").required().object()))
+                        .toList());
+    }
+
+    Uni<ObjectNode> get(Call call, List<ItemRead> reads) {
         Capacity.Wanted wanted = Capacity.Wanted.of(call.input());
-        List<Read> reads = parts(call).stream()
-                .map(part -> read(call, part.get("Get").required().object()))
+        reads.forEach(read -> read.stored().table().key().checkValues(WriteParameters.onlyEmpty(read.key())));
+        cancelUnless(reads, ItemRead::checkAgainstTable);
+        reads.forEach(read -> call.require(Right.READ, read.stored().table(), read.key()));
+        List<Transaction.Operation> operations = reads.stream()
+                .map(read -> Transaction.Operation.get(read.stored().keyOf(read.key())))
                 .toList();
-        List<Transaction.Operation> operations =
-                reads.stream().map(read -> Transaction.Operation.get(read.key)).toList();
         return run(Transaction.hash(idempotencyKeys.of(null)), Bytes.EMPTY, operations)
                 .map(decided -> {
                     ObjectNode answer = Replies.object();
@@ -228,8 +285,8 @@ record TransactOperations(
                     StoredTable.reserveToDecode(found.stream(), call.memoryForReads());
                     long bytes = 0;
                     for (int i = 0; i < reads.size(); i++) {
-                        Read read = reads.get(i);
-                        Table table = read.stored.table();
+                        ItemRead read = reads.get(i);
+                        Table table = read.stored().table();
                         Item item = table.itemIn(found.get(i));
                         int itemBytes = item == null ? 0 : item.itemBytes();
                         bytes += itemBytes;
@@ -240,7 +297,7 @@ record TransactOperations(
                         ObjectNode response =
                                 answer.withArrayProperty("Responses").addObject();
                         if (item != null) {
-                            response.set("Item", call.shown(read.projection.of(item)));
+                            read.shown(item).ifPresent(shown -> response.set("Item", call.shown(shown)));
                         }
                     }
                     capacities.values().forEach(capacity -> capacity.addToList(answer, "ReadCapacityUnits"));
@@ -248,21 +305,17 @@ record TransactOperations(
                 });
     }
 
-    private Read read(Call call, Input get) {
+    private ItemRead read(Call call, Input get) {
         Input.Member given = get.get("Key").required();
         String tableName = alone(call, "GetItem", get).tableName();
         Item key = WireItems.item(given.json());
         Projection projection = ItemOperations.projection(get);
-        StoredTable stored = strongTable(call, tableName);
-        stored.table().checkKey(key);
-        projection.paths().forEach(path -> path.checkAgainst(stored.table()));
-        call.require(Right.READ, stored.table(), key);
-        return new Read(stored, stored.keyOf(key), projection);
+        return new ItemRead(strongTable(call, tableName), key, projection, List.of());
     }
 
     private static void checkSize(long bytes) {
         if (bytes > MAX_BYTES) {
-            throw Refusal.invalid("Transaction request cannot be larger than 4 MB");
+            throw Refusal.invalid("Transaction payload size cannot exceed 4 MB");
         }
     }
 
@@ -276,7 +329,7 @@ record TransactOperations(
                 .map(outcome -> switch (outcome) {
                     case Transaction.Decided decided -> decided;
                     case Transaction.TooLarge large ->
-                        throw Refusal.invalid("Transaction request cannot be larger than 4 MB: " + large.detail());
+                        throw Refusal.invalid("Transaction payload size cannot exceed 4 MB: " + large.detail());
                     case Transaction.Failed failed
                     when failed.failure() == Failure.IDEMPOTENCY_KEY_REUSED ->
                         throw new Refusal(

@@ -23,6 +23,12 @@ public record Index(String name, List<String> fields, long createdTime, boolean 
      */
     public static final String EACH = "/~*";
 
+    /**
+     * Joins the pointers of a composite field, which only the index of a table has. It is invalid in a JSON Pointer
+     * too.
+     */
+    public static final String AND = "/~&";
+
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
     private static final Pattern WHOLE_EACH = Pattern.compile(Pattern.quote(EACH) + "(?=/|\\z)");
 
@@ -44,6 +50,15 @@ public record Index(String name, List<String> fields, long createdTime, boolean 
         return !fields.isEmpty() && fields.getFirst().contains(EACH);
     }
 
+    public boolean isComposite() {
+        return fields.stream().anyMatch(field -> field.contains(AND));
+    }
+
+    /** Returns the pointers of a field: several if it is composite. */
+    public static List<String> pointersOf(String field) {
+        return field.contains(AND) ? List.of(field.split(AND, -1)) : List.of(field);
+    }
+
     public Index built() {
         return new Index(name, fields, createdTime, true);
     }
@@ -54,14 +69,16 @@ public record Index(String name, List<String> fields, long createdTime, boolean 
     }
 
     /** Returns why the index is invalid, as text for the client; empty if it is valid. */
-    String objection() {
+    String objection(boolean isOfTable) {
         if (!NAME.matcher(name).matches()) {
             return "an index's name has 1 to 64 letters, digits, dots, dashes or underscores, not '" + name + "'";
         }
         if (fields.isEmpty() || fields.size() > 2) {
             return "the index " + name + " must name one field or two, such as [\"/customer\",\"/due\"]";
         }
-        for (String field : fields) {
+        for (String field : isOfTable
+                ? fields.stream().flatMap(each -> pointersOf(each).stream()).toList()
+                : fields) {
             if (Bytes.utf8(field).size() > MAX_POINTER_BYTES) {
                 return "a field of the index " + name + " has more than " + MAX_POINTER_BYTES + " bytes";
             }

@@ -39,6 +39,10 @@ public record Indexes(List<Index> all, boolean wereAny) {
         return all.stream().anyMatch(Index::isOverArray);
     }
 
+    public boolean isAnyComposite() {
+        return all.stream().anyMatch(Index::isComposite);
+    }
+
     public @Nullable Index named(String name) {
         return all.stream()
                 .filter(index -> index.name().equals(name))
@@ -86,7 +90,7 @@ public record Indexes(List<Index> all, boolean wereAny) {
             return "a bucket has at most " + MAX_OF_BUCKET + " indexes, not " + all.size();
         }
         return all.stream()
-                .map(Index::objection)
+                .map(index -> index.objection(isOfTable))
                 .filter(objection -> !objection.isEmpty())
                 .findFirst()
                 .orElse("");

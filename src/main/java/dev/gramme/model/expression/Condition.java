@@ -56,18 +56,18 @@ public sealed interface Condition {
             this.text = text;
         }
 
-        static @Nullable Operator written(String text) {
+        public static @Nullable Operator written(String text) {
             return Arrays.stream(values())
                     .filter(operator -> operator.text.equals(text))
                     .findFirst()
                     .orElse(null);
         }
 
-        boolean isComparison() {
+        public boolean isComparison() {
             return compareTo(AT_LEAST) <= 0;
         }
 
-        boolean isFunction() {
+        public boolean isFunction() {
             return compareTo(EXISTS) >= 0;
         }
 

@@ -9,15 +9,19 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The items that a query asks for: one partition key, and maybe a range of sort keys.
  *
- * @param range a test of the sort key against literals; null for all
+ * @param hashes the values of the partition key's attributes
+ * @param fixed the values of the sort key's attributes before the one that {@code range} tests
+ * @param range a test of an attribute of the sort key against literals; null for all
  */
-public record KeyCondition(Value.Scalar hash, Condition.@Nullable Test range, Condition whole) {
+public record KeyCondition(
+        List<Value.Scalar> hashes, List<Value.Scalar> fixed, Condition.@Nullable Test range, Condition whole) {
     private static final Set<Condition.Operator> OF_RANGES = EnumSet.of(
             Condition.Operator.EQUAL,
             Condition.Operator.LESS,
@@ -50,12 +54,11 @@ public record KeyCondition(Value.Scalar hash, Condition.@Nullable Test range, Co
         Map<String, Condition.Test> tests = new LinkedHashMap<>();
         condition.tests().map(KeyCondition::withPathFirst).forEach(test -> {
             if (tests.put(test.attributes().findFirst().orElseThrow(), test) != null) {
-                throw Refusal.invalid("KeyConditionExpressions must only contain one condition per key");
+                throw Refusal.invalid(
+                        "Invalid KeyConditionExpression: KeyConditionExpressions must only contain one condition per key");
             }
         });
-        if (tests.size() > 2) {
-            throw Refusal.invalid("Conditions can be of length 1 or 2 only");
-        }
+
         return tests;
     }
 
@@ -104,24 +107,56 @@ public record KeyCondition(Value.Scalar hash, Condition.@Nullable Test range, Co
 
     /** @throws Refusal unless the tests are about this key */
     public static KeyCondition of(Map<String, Condition.Test> tests, KeySchema key) {
-        Condition.Test ofHash = tests.get(key.hash().name());
-        KeySchema.Attribute range = key.range();
-        Condition.Test ofRange = range == null ? null : tests.get(range.name());
-        if (ofHash == null || (range != null && ofRange == null && tests.size() > 1)) {
-            throw Refusal.invalid("Query condition missed key schema element: "
-                    + (ofHash == null || range == null ? key.hash() : range).name());
-        }
+        checkCount(tests.size(), key.names().size());
+        // The tests must be of the first attributes of the key, without a gap.
+        int hashes = key.hashes().size();
+        List<KeySchema.Attribute> tested = key.attributes()
+                .subList(0, Math.clamp(tests.size(), hashes, key.names().size()));
+        List<Condition.Test> inOrder = tested.stream()
+                .map(attribute -> Optional.ofNullable(tests.get(attribute.name()))
+                        .orElseThrow(() ->
+                                Refusal.invalid("Query condition missed key schema element: " + attribute.name())))
+                .toList();
         if (!tests.values().stream().map(Condition.Test::operator).allMatch(OF_RANGES::contains)) {
             throw Refusal.invalid("Attempted conditional constraint is not an indexable operation");
         }
-        if (tests.size() > key.names().size() || ofHash.operator() != Condition.Operator.EQUAL) {
+        int equalities = Math.max(hashes, inOrder.size() - 1);
+        if (tests.size() > inOrder.size()
+                || inOrder.stream().limit(equalities).anyMatch(test -> test.operator() != Condition.Operator.EQUAL)) {
             throw Refusal.invalid("Query key condition not supported");
         }
-        checkLiterals(ofHash, key.hash(), key);
-        if (range != null && ofRange != null) {
-            checkLiterals(ofRange, range, key);
+        for (int i = 0; i < tested.size(); i++) {
+            checkLiterals(inOrder.get(i), tested.get(i), key);
         }
-        return new KeyCondition(literal(ofHash, 1), ofRange, new Condition.All(List.copyOf(tests.values())));
+        List<Value.Scalar> values =
+                inOrder.stream().map(test -> literal(test, 1)).toList();
+        return new KeyCondition(
+                values.subList(0, hashes),
+                values.subList(hashes, equalities),
+                inOrder.size() > hashes ? inOrder.getLast() : null,
+                new Condition.All(List.copyOf(tests.values())));
+    }
+
+    /** Returns the test with its attribute first if a query could have it; null otherwise. */
+    public static Condition.@Nullable Test asKeyTest(Condition.Test test) {
+        try {
+            return tests(test).values().iterator().next();
+        } catch (Refusal notOfKeys) {
+            return null;
+        }
+    }
+
+    /** @throws Refusal if there are far too many conditions. Two for one attribute have another error */
+    public static void checkCount(int conditions, int attributes) {
+        if (conditions > Math.max(2, attributes)) {
+            throw Refusal.invalid("Invalid KeyConditionExpression: The number of query conditions (" + conditions
+                    + ") exceeds the number of key attributes defined in the schema (" + attributes + ")");
+        }
+    }
+
+    /** The first value of the partition key. */
+    public Value.Scalar hash() {
+        return hashes.getFirst();
     }
 
     private static void checkLiterals(Condition.Test test, KeySchema.Attribute attribute, KeySchema key) {

@@ -93,7 +93,7 @@ public record Path(List<Step> steps) implements Operand {
     }
 
     /** Returns why one expression can't have all these paths; null if it can. */
-    static @Nullable String clash(List<Path> paths) {
+    public static @Nullable String clash(List<Path> paths) {
         // If any two clash, then so do two neighbours in this order.
         List<Path> sorted = paths.stream().sorted(ORDER).toList();
         if (IntStream.range(1, sorted.size()).allMatch(i -> sorted.get(i - 1).clashWith(sorted.get(i)) == null)) {

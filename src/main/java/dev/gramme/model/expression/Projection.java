@@ -22,9 +22,20 @@ public final class Projection {
     }
 
     private final List<Path> paths;
+    private final boolean makesColumns;
     private final Wanted root = new Wanted();
 
     public Projection(List<Path> paths) {
+        this(paths, false);
+    }
+
+    /** Returns a projection that makes an attribute of each path, named after its end, as PartiQL's SELECT does. */
+    public static Projection ofColumns(List<Path> paths) {
+        return new Projection(paths, true);
+    }
+
+    private Projection(List<Path> paths, boolean makesColumns) {
+        this.makesColumns = makesColumns;
         this.paths = paths;
         for (Path path : paths) {
             Wanted wanted = root;
@@ -41,7 +52,22 @@ public final class Projection {
 
     /** Lists keep only the wanted elements, in their order. A map or list without a wanted part is left out. */
     public Item of(Item item) {
+        if (makesColumns) {
+            return columnsOf(item);
+        }
         return select(item, root) instanceof Item selected ? selected : Item.EMPTY;
+    }
+
+    private Item columnsOf(Item item) {
+        Map<String, Value> columns = new LinkedHashMap<>();
+        for (Path path : paths) {
+            String name = "";
+            for (Path.Step step : path.steps()) {
+                name = (step instanceof Path.Name ? "" : name) + step;
+            }
+            columns.computeIfAbsent(name, first -> path.in(item));
+        }
+        return new Item(columns);
     }
 
     private static @Nullable Value select(@Nullable Value value, @Nullable Wanted wanted) {

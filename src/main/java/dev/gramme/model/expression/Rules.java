@@ -8,7 +8,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the parts of an expression from operands that suit them, and remembers the first rule that was broken. */
-final class Rules {
+public final class Rules {
     private static final int MAX_ALTERNATIVES = 100;
     private static final List<String> OF_UPDATES = List.of("if_not_exists", "list_append");
     private static final String SIZE = "size";
@@ -17,18 +17,17 @@ final class Rules {
 
     private @Nullable String firstBroken;
 
-    @Nullable
-    String firstBroken() {
+    public @Nullable String firstBroken() {
         return firstBroken;
     }
 
     /** @param why null if nothing is broken */
-    void broken(@Nullable String why) {
+    public void broken(@Nullable String why) {
         firstBroken = firstBroken == null ? why : firstBroken;
     }
 
     /** A function that stands for a whole condition. */
-    Condition conditionCall(String function, List<Operand> operands) {
+    public Condition conditionCall(String function, List<Operand> operands) {
         Condition.Operator operator = Condition.Operator.written(function);
         if (operator == null || !operator.isFunction()) {
             misplaced(function, false);
@@ -41,7 +40,7 @@ final class Rules {
     }
 
     /** A function that stands for a value. */
-    Operand operandCall(String function, List<Operand> operands, boolean isUpdate) {
+    public Operand operandCall(String function, List<Operand> operands, boolean isUpdate) {
         Operand first = operands.getFirst();
         if (!(isUpdate ? OF_UPDATES.contains(function) : function.equals(SIZE))) {
             misplaced(function, isUpdate);
@@ -89,7 +88,7 @@ final class Rules {
         return operands.size() == wanted;
     }
 
-    Condition test(Condition.Operator operator, List<Operand> operands) {
+    public Condition test(Condition.Operator operator, List<Operand> operands) {
         Operand first = operands.getFirst();
         switch (operator) {
             case LESS, AT_MOST, GREATER, AT_LEAST -> requireTypes(operator.text, operands, ORDERED);
@@ -144,12 +143,12 @@ final class Rules {
         }
     }
 
-    Operand sum(Operand first, Operand second, boolean subtracts) {
+    public Operand sum(Operand first, Operand second, boolean subtracts) {
         requireTypes(subtracts ? "-" : "+", List.of(first, second), Set.of(Value.Type.N));
         return new Operand.Sum(first, second, subtracts);
     }
 
-    Operand addedOrDeleted(Update.Kind kind, Operand operand) {
+    public Operand addedOrDeleted(Update.Kind kind, Operand operand) {
         Value.Type type = operand.required(Item.EMPTY).type();
         if (!SETS.contains(type) && (kind == Update.Kind.DELETE || type != Value.Type.N)) {
             broken("Incorrect operand type for operator or function; operator: " + kind + ", operand type: "

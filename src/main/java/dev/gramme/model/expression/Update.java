@@ -73,6 +73,32 @@ public record Update(List<Action> actions, boolean isExpression) {
                 || actions.stream().anyMatch(action -> action.kind == Kind.SET || action.kind == Kind.ADD);
     }
 
+    /** @throws Refusal if the values that it sets are too large for any item */
+    public void checkSize() {
+        long bytes = 0;
+        for (Action action : actions) {
+            bytes += action.kind == Kind.SET && action.operand instanceof Operand.Literal(Value value)
+                    ? value.sizeBytes()
+                    : 0;
+            if (bytes > Item.MAX_BYTES) {
+                throw Item.tooLargeAfterUpdate();
+            }
+        }
+    }
+
+    /** Returns the whole attributes that it sets whatever the item has. */
+    public Item literals() {
+        Map<String, Value> set = new LinkedHashMap<>();
+        for (Action action : actions) {
+            if (action.kind == Kind.SET
+                    && action.path.steps().size() == 1
+                    && action.operand instanceof Operand.Literal(Value value)) {
+                set.put(action.path.attribute(), value);
+            }
+        }
+        return new Item(set);
+    }
+
     public List<Path> paths() {
         return actions.stream().map(Action::path).toList();
     }

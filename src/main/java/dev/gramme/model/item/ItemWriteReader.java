@@ -2,6 +2,7 @@ package dev.gramme.model.item;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.expression.Condition;
 import dev.gramme.model.expression.Operand;
 import dev.gramme.model.expression.Path;
@@ -43,8 +44,19 @@ final class ItemWriteReader {
     }
 
     private KeySchema key() {
-        List<KeySchema.Attribute> all = list(in, () -> new KeySchema.Attribute(name(), constant(Value.Type.values())));
-        return new KeySchema(all.getFirst(), all.size() > 1 ? all.getLast() : null);
+        List<KeySchema.Attribute> hashes = new ArrayList<>();
+        List<KeySchema.Attribute> ranges = new ArrayList<>();
+        for (int left = in.items("attributes", 1); left > 0; left--) {
+            String name = name();
+            int tag = in.u8("a type");
+            int type = tag & ~ItemWriteWriter.FURTHER_HASH;
+            if (type >= Value.Type.values().length) {
+                throw new MalformedException("a key has the unknown type " + type);
+            }
+            (hashes.isEmpty() || tag != type ? hashes : ranges)
+                    .add(new KeySchema.Attribute(name, Value.Type.values()[type]));
+        }
+        return new KeySchema(hashes, ranges);
     }
 
     private TableIndex index() {

@@ -24,6 +24,9 @@ import java.util.function.Consumer;
  * <p>Expressions can use one long name or value a thousand times. So each has a number, and is written only once.
  */
 final class ItemWriteWriter {
+    /** Marks the type of an attribute that continues the partition key. Since format 15. */
+    static final int FURTHER_HASH = 0x40;
+
     /** Leaves room in a message. */
     private static final int MAX_BYTES = 8 << 20;
 
@@ -60,7 +63,7 @@ final class ItemWriteWriter {
     private void key(KeySchema key) {
         out.list(key.attributes(), attribute -> {
             name(attribute.name());
-            out.u8(attribute.type().ordinal());
+            out.u8(attribute.type().ordinal() | (key.hashes().indexOf(attribute) > 0 ? FURTHER_HASH : 0));
         });
     }
 

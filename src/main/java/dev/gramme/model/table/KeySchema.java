@@ -8,9 +8,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * The key of a table or of an index.
  *
- * @param range null if there is no sort key
+ * <p>Only a global index can have more than one attribute of either kind.
+ *
+ * @param hashes the attributes of the partition key
+ * @param ranges those of the sort key, the most significant first; empty if there is none
  */
-public record KeySchema(Attribute hash, @Nullable Attribute range) {
+public record KeySchema(List<Attribute> hashes, List<Attribute> ranges) {
+    public static final int MAX_OF_ONE_KIND = 4;
+
     private static final int MAX_HASH_BYTES = 2_048;
     private static final int MAX_RANGE_BYTES = 1_024;
 
@@ -24,60 +29,96 @@ public record KeySchema(Attribute hash, @Nullable Attribute range) {
 
     /** @param elements the {@code KeySchema} of a description, whose {@code definitions} have the types */
     static KeySchema of(JsonNode elements, JsonNode definitions) {
-        List<Attribute> all = new ArrayList<>();
+        List<Attribute> hashes = new ArrayList<>();
+        List<Attribute> ranges = new ArrayList<>();
         for (JsonNode element : elements) {
+            List<Attribute> ofKind =
+                    hashes.isEmpty() || element.path("KeyType").asText().equals("HASH") ? hashes : ranges;
             String name = element.path("AttributeName").asText();
             definitions
                     .valueStream()
                     .filter(definition ->
                             definition.path("AttributeName").asText().equals(name))
-                    .forEach(definition -> all.add(new Attribute(
+                    .forEach(definition -> ofKind.add(new Attribute(
                             name,
                             Value.Type.valueOf(definition.path("AttributeType").asText()))));
         }
-        return new KeySchema(all.getFirst(), all.size() > 1 ? all.getLast() : null);
+        if (hashes.isEmpty()) {
+            throw new IllegalArgumentException("a key needs an attribute");
+        }
+        return new KeySchema(List.copyOf(hashes), List.copyOf(ranges));
+    }
+
+    /** The first attribute of the partition key. */
+    public Attribute hash() {
+        return hashes.getFirst();
+    }
+
+    /** The first attribute of the sort key; null if there is none. */
+    public @Nullable Attribute range() {
+        return ranges.isEmpty() ? null : ranges.getFirst();
     }
 
     public List<Attribute> attributes() {
-        return range == null ? List.of(hash) : List.of(hash, range);
+        List<Attribute> all = new ArrayList<>(hashes);
+        all.addAll(ranges);
+        return all;
     }
 
     public List<String> names() {
-        return range == null ? List.of(hash.name) : List.of(hash.name, range.name);
+        return attributes().stream().map(Attribute::name).toList();
     }
 
     /** Whether the item has all attributes of this key. */
     public boolean isIn(Item item) {
-        return hash.of(item) != null && (range == null || range.of(item) != null);
+        for (Attribute attribute : attributes()) {
+            if (attribute.of(item) == null) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Whether the item has all attributes of this key, and their values pass {@link #checkValues}. */
     public boolean isValidIn(Item item) {
-        return fits(hash.of(item), MAX_HASH_BYTES) && (range == null || fits(range.of(item), MAX_RANGE_BYTES));
-    }
-
-    private static boolean fits(@Nullable Value value, int maxBytes) {
-        int bytes = value == null ? 0 : value.sizeBytes();
-        return bytes > 0 && bytes <= maxBytes;
+        return isIn(item) && objection(item) == null;
     }
 
     /** @throws Refusal if one of the item's values for this key is empty or too long */
     public void checkValues(Item item) {
+        if (objection(item) instanceof Refusal refusal) {
+            throw refusal;
+        }
+    }
+
+    private @Nullable Refusal objection(Item item) {
         for (Attribute attribute : attributes()) {
-            Value value = attribute.of(item);
-            if (value != null && value.sizeBytes() == 0) {
-                throw Refusal.invalid(
+            if (attribute.of(item) instanceof Value value && value.sizeBytes() == 0) {
+                return Refusal.invalid(
                         "One or more parameter values are not valid. " + isEmpty(value) + " Key: " + attribute.name);
             }
-            if (value != null && attribute.equals(hash) && value.sizeBytes() > MAX_HASH_BYTES) {
-                throw Refusal.invalidParameter(
-                        "Size of hashkey has exceeded the maximum size limit of" + MAX_HASH_BYTES + " bytes");
-            }
-            if (value != null && attribute.equals(range) && value.sizeBytes() > MAX_RANGE_BYTES) {
-                throw Refusal.invalidParameter("Aggregated size of all range keys has exceeded the size limit of "
-                        + MAX_RANGE_BYTES + " bytes");
-            }
         }
+        if (sizeBytes(hashes, item) > MAX_HASH_BYTES) {
+            return Refusal.invalidParameter(
+                    "Size of hashkey has exceeded the maximum size limit of" + MAX_HASH_BYTES + " bytes");
+        }
+        return sizeBytes(ranges, item) > MAX_RANGE_BYTES
+                ? Refusal.invalidParameter("Aggregated size of all range keys has exceeded the size limit of "
+                        + MAX_RANGE_BYTES + " bytes")
+                : null;
+    }
+
+    private static int sizeBytes(List<Attribute> attributes, Item item) {
+        int bytes = 0;
+        for (Attribute attribute : attributes) {
+            bytes += attribute.of(item) instanceof Value value ? value.sizeBytes() : 0;
+        }
+        return bytes;
+    }
+
+    /** Whether the partition key or the sort key has several attributes. */
+    public boolean isComposite() {
+        return hashes.size() > 1 || ranges.size() > 1;
     }
 
     static String isEmpty(Value value) {

@@ -27,6 +27,12 @@ public final class Refusal extends RuntimeException {
         IN_USE(400, OWN + "ResourceInUseException"),
         LIMIT_EXCEEDED(400, OWN + "LimitExceededException"),
         CONDITION_FAILED(400, OWN + "ConditionalCheckFailedException"),
+        DUPLICATE_ITEM(400, OWN + "DuplicateItemException"),
+        BACKUP_NOT_FOUND(400, OWN + "BackupNotFoundException"),
+        EXPORT_NOT_FOUND(400, OWN + "ExportNotFoundException"),
+        IMPORT_NOT_FOUND(400, OWN + "ImportNotFoundException"),
+        GLOBAL_TABLE_NOT_FOUND(400, OWN + "GlobalTableNotFoundException"),
+        POLICY_NOT_FOUND(400, OWN + "PolicyNotFoundException"),
         TRANSACTION_CANCELED(400, OWN + "TransactionCanceledException"),
         TOKEN_REUSED(400, OWN + "IdempotentParameterMismatchException"),
         TOO_LARGE(413, OF_SERVICES + "RequestEntityTooLargeException"),
@@ -68,8 +74,18 @@ public final class Refusal extends RuntimeException {
     }
 
     public static String codeOf(Optional<Refusal> reason) {
-        return reason.map(why -> why.kind == Kind.CONDITION_FAILED ? "ConditionalCheckFailed" : "ValidationError")
-                .orElse("None");
+        return reason.map(Refusal::code).orElse("None");
+    }
+
+    /** The short name of this error in a transaction or a batch of statements. */
+    public String code() {
+        return switch (kind) {
+            case CONDITION_FAILED -> "ConditionalCheckFailed";
+            case DUPLICATE_ITEM -> "DuplicateItem";
+            case NOT_FOUND -> "ResourceNotFound";
+            case THROTTLING -> "ThrottlingError";
+            default -> "ValidationError";
+        };
     }
 
     public List<Optional<Refusal>> reasons() {

@@ -91,7 +91,10 @@ public final class RequestJson {
     }
 
     private static boolean isAboutItems(String operation) {
-        return operation.contains("Item") || operation.equals("Query") || operation.equals("Scan");
+        return operation.contains("Item")
+                || operation.contains("Execute")
+                || operation.equals("Query")
+                || operation.equals("Scan");
     }
 
     private static Refusal notAnObject() {

@@ -21,7 +21,8 @@ public final class RequestTypes {
                 KeyType ProjectionType BillingMode TableClass Select ReturnValues ReturnConsumedCapacity Action
                 ReturnItemCollectionMetrics ReturnValuesOnConditionCheckFailure ConditionalOperator ComparisonOperator
                 ConditionExpression UpdateExpression ProjectionExpression FilterExpression KeyConditionExpression
-                ClientRequestToken""");
+                ClientRequestToken Statement StreamArn ShardId ShardIterator ShardIteratorType SequenceNumber
+                ExclusiveStartShardId ExclusiveStartStreamArn SSEType KMSMasterKeyId""");
         declare(bytes, "B");
         declare(WireItems::flag, """
                 BOOL NULL ConsistentRead ScanIndexForward Exists Enabled StreamEnabled DeletionProtectionEnabled""");
@@ -35,7 +36,7 @@ public final class RequestTypes {
         declare(listOf(bytes), "BS");
         declare(listOf(structure), """
                 L AttributeValueList AttributeDefinitions KeySchema LocalSecondaryIndexes GlobalSecondaryIndexes
-                GlobalSecondaryIndexUpdates TransactItems""");
+                GlobalSecondaryIndexUpdates TransactItems Parameters Statements TransactStatements""");
         declare(mapOf(text), "ExpressionAttributeNames");
         declare(mapOf(structure), """
                 M Item Key ExclusiveStartKey ExpressionAttributeValues Expected AttributeUpdates KeyConditions

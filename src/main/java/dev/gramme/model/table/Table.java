@@ -7,6 +7,7 @@ import dev.gramme.model.version.Bytes;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
@@ -126,7 +127,12 @@ public record Table(String name, KeySchema key, List<TableIndex> indexes, Object
             }
         }
         key.checkValues(item);
-        indexes.forEach(index -> index.check(item, false));
+        checkIndexKeys(item, false);
+    }
+
+    /** @throws Refusal if one of these attributes belongs to the key of an index that can't take its value */
+    public void checkIndexKeys(Item attributes, boolean isUpdate) {
+        indexes.forEach(index -> index.check(attributes, isUpdate));
     }
 
     /**
@@ -135,7 +141,13 @@ public record Table(String name, KeySchema key, List<TableIndex> indexes, Object
      */
     public void checkUpdated(Item item, Set<String> changed) {
         Item news = item.only(changed);
-        indexes.forEach(index -> index.check(news, true));
+        checkIndexKeys(news, true);
+        for (TableIndex index : indexes) {
+            // The limits on the size of a key apply to all its attributes together.
+            if (index.key().isComposite() && !Collections.disjoint(index.key().names(), changed)) {
+                index.key().checkValues(item);
+            }
+        }
         item.checkDepth();
         if (item.itemBytes() > Item.MAX_BYTES) {
             throw Item.tooLargeAfterUpdate();

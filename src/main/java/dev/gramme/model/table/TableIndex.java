@@ -3,7 +3,9 @@ package dev.gramme.model.table;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gramme.model.bucket.Index;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,9 +33,15 @@ public record TableIndex(
     public Index inBucket() {
         return Index.of(
                 TableBuckets.hash(name),
-                key.attributes().stream()
-                        .map(attribute -> StoredItems.pointer(attribute.name()) + '/' + attribute.type())
-                        .toList());
+                key.ranges().isEmpty()
+                        ? List.of(field(key.hashes()))
+                        : List.of(field(key.hashes()), field(key.ranges())));
+    }
+
+    private static String field(List<KeySchema.Attribute> attributes) {
+        return attributes.stream()
+                .map(attribute -> StoredItems.pointer(attribute.name()) + '/' + attribute.type())
+                .collect(Collectors.joining(Index.AND));
     }
 
     /** An item that is older than the index may have an invalid key. The bucket's index has an entry even for that. */

@@ -3,13 +3,16 @@ package dev.gramme.model.table;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.OrderedNumbers;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.math.MathContext;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -103,7 +106,7 @@ public sealed interface Value permits Value.Scalar, Value.Bool, Value.Null, Valu
         private static final int MAX_EXPONENT = 125;
         private static final int MIN_EXPONENT = -130;
         private static final Pattern FORM =
-                Pattern.compile("[+-]?([0-9]++\\.?[0-9]*+|\\.[0-9]++)([eE][+-]?[0-9]{1,9})?");
+                Pattern.compile("([+-]?(?:[0-9]++\\.?[0-9]*+|\\.[0-9]++))(?:[eE]([+-]?[0-9]++))?");
 
         /** Parsing takes quadratic time. */
         static final int MAX_CHARACTERS = 1_000;
@@ -117,6 +120,10 @@ public sealed interface Value permits Value.Scalar, Value.Bool, Value.Null, Valu
             if (number.precision() > MAX_DIGITS) {
                 throw Refusal.invalid("Attempting to store more than 38 significant digits in a Number");
             }
+            checkExponent(exponent);
+        }
+
+        private static void checkExponent(long exponent) {
             if (exponent > MAX_EXPONENT) {
                 throw overflow();
             }
@@ -141,11 +148,20 @@ public sealed interface Value permits Value.Scalar, Value.Bool, Value.Null, Valu
         }
 
         public static Decimal parse(String text) {
-            if (text.length() > MAX_CHARACTERS || !FORM.matcher(text).matches()) {
+            Matcher parts = FORM.matcher(text);
+            BigInteger exponent = text.length() <= MAX_CHARACTERS && parts.matches()
+                    ? new BigInteger(Objects.requireNonNullElse(parts.group(2), "0"))
+                    : null;
+            if (exponent == null || exponent.bitLength() >= Long.SIZE) {
                 throw Refusal.invalid(
                         "The parameter cannot be converted to a numeric value" + (text.isEmpty() ? "" : ": " + text));
             }
-            BigDecimal number = new BigDecimal(text);
+            // Beyond these bounds, no digits can bring a number back into the range.
+            int power = Math.clamp(exponent.longValue(), -2 * MAX_CHARACTERS, 2 * MAX_CHARACTERS);
+            BigDecimal number = new BigDecimal(parts.group(1)).scaleByPowerOfTen(power);
+            if (number.signum() == 0) {
+                checkExponent(power);
+            }
             // This drops a long run of zeros with one division, where the constructor would need one for each.
             BigDecimal rounded = number.round(DIGITS);
             return new Decimal(rounded.compareTo(number) == 0 ? rounded : number);

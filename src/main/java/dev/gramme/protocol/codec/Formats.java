@@ -101,6 +101,8 @@ public final class Formats {
 
     /** Pieces of partition files, and transfers that skip equal Merkle leaves. */
     public static final int BULK_COPIES = 15;
+    /** Indexes whose fields are made of several attributes. */
+    static final int COMPOSITE_INDEXES = 15;
 
     private Formats() {}
 }

@@ -223,6 +223,9 @@ public final class MessageCodec {
 
     /** Returns the format that every member must understand while a bucket has these properties; 0 for any. */
     public static int formatFor(BucketProperties bucket) {
+        if (bucket.indexes().isAnyComposite()) {
+            return Formats.COMPOSITE_INDEXES;
+        }
         if (bucket.hasResetQuorum()) {
             return Formats.DEFAULT_QUORUMS;
         }

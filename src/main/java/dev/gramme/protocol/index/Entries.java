@@ -93,10 +93,10 @@ public final class Entries {
             EntryState present = new EntryState(
                     resolved.latestTime(), true, sibling.content().expiresMillis());
             for (Index index : plain) {
-                Field first = fields.get(index.fields().getFirst());
-                Field last = fields.get(index.fields().getLast());
-                if (first != null && last != null) {
-                    Bytes sort = sortKey(index.isOrdered() ? last.ordered() : Bytes.EMPTY, key, first.spelling());
+                Field first = CompositeFields.first(index, fields);
+                Bytes second = CompositeFields.second(index, fields);
+                if (first != null && second != null) {
+                    Bytes sort = sortKey(second, key, first.spelling());
                     Key entry = Key.of(bucketOf(key.bucket(), index), new FullName(first.name(), sort), partitions);
                     entries.merge(entry, present, EntryState::orLonger);
                 }
@@ -121,9 +121,11 @@ public final class Entries {
                 cluster.view().ring().partitions());
     }
 
-    /** Returns the key of the entries whose first field is this text or number. */
-    public static Bytes keyOf(Bytes first) {
-        return new Field(first, false).name();
+    /** Returns the key of the entries whose first field consists of these texts or numbers. */
+    public static Bytes keyOf(List<Bytes> first) {
+        return CompositeFields.first(
+                        first.stream().map(part -> new Field(part, false)).toList())
+                .name();
     }
 
     /** Returns the bytes with which the sort keys of all entries with this second field begin. */

@@ -42,7 +42,7 @@ public record IndexQuery(
 
     /** Returns the keys beneath which the entries lie. The entries of each are in the order of the answer. */
     List<Bytes> keys() {
-        Set<Bytes> keys = new LinkedHashSet<>(List.of(Entries.keyOf(equal)));
+        Set<Bytes> keys = new LinkedHashSet<>(List.of(Entries.keyOf(List.of(equal))));
         Bytes ofNumber = keyOfNumber();
         if (ofNumber != null) {
             keys.add(ofNumber);

@@ -77,7 +77,9 @@ final class JsonFields {
         }
         List<Wanted> wanted = new ArrayList<>();
         for (Index index : indexes) {
-            index.fields().forEach(pointer -> wanted.add(Wanted.of(pointer, 0)));
+            for (String field : index.fields()) {
+                Index.pointersOf(field).forEach(pointer -> wanted.add(Wanted.of(pointer, 0)));
+            }
         }
         try (JsonParser parser = JSON.createParser(content.value().array())) {
             if (parser.nextToken() != null) {

@@ -225,6 +225,9 @@ final class BucketRegistry {
     }
 
     private static String newestProperty(BucketProperties asked) {
+        if (asked.indexes().isAnyComposite()) {
+            return "index keys of several attributes";
+        }
         if (asked.hasResetQuorum()) {
             return "resetting r or w to the default";
         }

@@ -52,7 +52,11 @@ public record Transaction(
      * @param outcomes of the operations, in their order. If one has failed, nothing was written. A retry gets large
      *     values and details no more
      */
-    public record Decided(List<PutOutcome> outcomes) implements Outcome {
+    public record Decided(List<PutOutcome> outcomes, boolean isRepeated) implements Outcome {
+        public Decided(List<PutOutcome> outcomes) {
+            this(outcomes, false);
+        }
+
         public boolean isCommitted() {
             return outcomes.stream().allMatch(PutOutcome.Written.class::isInstance);
         }

@@ -178,7 +178,7 @@ final class TransactionRun implements TransactionQueue.Entry {
                     "the idempotency key was already used for a different transaction",
                     false));
         } else if (stored.record().state() == TransactionRecord.State.ENDED) {
-            endWith(new Transaction.Decided(stored.record().outcomes()));
+            endWith(new Transaction.Decided(stored.record().outcomes(), true));
         } else if (stored.record().state() == TransactionRecord.State.OPEN
                 || heartbeats.coverRecord(transaction.name())) {
             lookLater();

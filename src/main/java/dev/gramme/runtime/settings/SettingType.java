@@ -139,6 +139,17 @@ public record SettingType<T>(String label, String form, String unit, Function<St
         return base;
     }
 
+    /** Returns origins as browsers send them. */
+    static List<String> origins(String text) {
+        List<String> origins = Arrays.stream(text.toLowerCase(Locale.ROOT).split(","))
+                .map(origin -> origin.strip().replaceFirst("/$", ""))
+                .toList();
+        if (!origins.stream().allMatch(origin -> origin.matches("\\*|https?://[^/*\\s]+"))) {
+            throw new IllegalArgumentException(text);
+        }
+        return origins;
+    }
+
     private static String range(Object least, Object most) {
         return " from " + least + " to " + most;
     }

@@ -198,6 +198,26 @@ public final class Settings {
     public static final Setting<Boolean> DYNAMODB =
             declare("dynamodb", SettingType.SWITCH, "false", "Serve DynamoDB's API on the HTTP port too.");
 
+    public static final Setting<Optional<List<String>>> DYNAMODB_ORIGINS = optional(
+            "dynamodb-origins",
+            SettingType.of(
+                    "ORIGINS",
+                    "* or origins such as https://shop.example.com, separated by commas",
+                    SettingType::origins),
+            "Origins of the web pages that may use DynamoDB's API from a browser.");
+
+    public static final Setting<Boolean> ENCRYPTED_VOLUMES = declare(
+            "encrypted-volumes",
+            SettingType.SWITCH,
+            "false",
+            "Declare that the nodes' volumes are encrypted, so that tables accept server-side encryption.");
+
+    public static final Setting<Boolean> SCHEDULED_BACKUPS = declare(
+            "scheduled-backups",
+            SettingType.SWITCH,
+            "false",
+            "Declare that backups are scheduled, so that tables accept point-in-time recovery.");
+
     public static final Setting<Optional<MemorySize>> MEMORY = optional(
             "memory",
             bytes("384m", "1024t"),

@@ -56,6 +56,13 @@ function before(prefix) {
     : (prefix.slice(0, -1) + LETTERS[last - 1]).padEnd(LONGEST_NAME, LETTERS.at(-1));
 }
 
+/** Opens the table of this name if there is one, and otherwise the bucket. */
+const openByName = (page, name) =>
+  call('DescribeTable', { TableName: name }).then(
+    () => page.visit({ table: name }),
+    () => page.visit({ bucket: name }),
+  );
+
 /** Returns undefined for the bucket of a deleted table. */
 async function describe(size) {
   const { bucket } = size;
@@ -96,7 +103,7 @@ function view(page, { rows, next, isLimited }) {
     </div>
     <div class="row spread">
       ${search(page, 'find-bucket', filter(page, 'Name prefix', 'prefix', name))}
-      ${search({ go: page.visit }, 'open-bucket', input('Bucket name', 'bucket', { ...name, required: true }), 'Open')}
+      ${search({ go: ({ bucket }) => openByName(page, bucket) }, 'open-bucket', input('Bucket name', 'bucket', { ...name, required: true }), 'Open')}
     </div>
     <section class="panel">
       <table class="listing" id="buckets">

@@ -1,5 +1,6 @@
 // A single value, and the form to edit it.
 
+import { agrees } from '../dialog.js';
 import { linesOf, withLineEndsOf } from '../diff.js';
 import { bytes, duration, time } from '../format.js';
 import { isOfTable, kindOf, nameOf } from '../keys.js';
@@ -80,6 +81,15 @@ const factList = (pairs) =>
     )}
   </dl>`;
 
+function isInvalidJson(contentType, text) {
+  try {
+    if (/[/+]json\s*(;|$)/i.test(contentType)) JSON.parse(text);
+    return false;
+  } catch {
+    return true;
+  }
+}
+
 /**
  * @param text the initial text
  * @param base the fields that the new value inherits, unless the form overrides them
@@ -87,12 +97,14 @@ const factList = (pairs) =>
 export function editor({ page, bucket, key, found }, label, text, base) {
   const save = page.run(async (event) => {
     const { 'new-type': contentType, 'new-ttl': seconds } = valuesOf(event.target);
+    const edited = event.target.elements.text.value;
+    if (isInvalidJson(contentType, edited) && !(await agrees('This is not valid JSON. Save it anyway?', 'Save'))) return undefined;
     const { expires, ttl, ...others } = base;
     await write(bucket, key, found, {
       ...others,
       ...(seconds ? { ttl: seconds } : { expires, ttl }),
       contentType,
-      text: withLineEndsOf(text, event.target.elements.text.value),
+      text: withLineEndsOf(text, edited),
     });
     page.reload();
     return 'Saved the value.';

@@ -10,13 +10,14 @@ export function call(operation, json, signal) {
 }
 
 /**
- * Returns the `name` and `type` of the partition key, and of the sort key if there is one.
+ * Returns the `name`, `type` and `role` of each attribute of the partition key, and then of the sort key.
  *
  * @param index one of the table's indexes, for the key of that
  */
 export const keyOf = (table, index = table) =>
-  index.KeySchema.map(({ AttributeName: name }) => ({
+  index.KeySchema.map(({ AttributeName: name, KeyType: role }) => ({
     name,
+    role,
     type: table.AttributeDefinitions.find(({ AttributeName }) => AttributeName === name).AttributeType,
   }));
 

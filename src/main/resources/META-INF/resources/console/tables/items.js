@@ -15,7 +15,7 @@ const NO_QUERY = { equals: '', is: '', sort: '', and: '', reverse: '', cursor: '
 
 export async function showItems(page, table) {
   const index = indexesOf(table).find(({ IndexName }) => IndexName === page.query.get('index'));
-  const key = keyOf(table, index);
+  const key = partsOf(keyOf(table, index));
   const found = await read(page, table, index, key).catch(asResult);
   const draw = (comparison) =>
     page.show(
@@ -27,7 +27,10 @@ export async function showItems(page, table) {
   draw(page.query.get('is') ?? '=');
 }
 
-function read(page, table, index, [partitionKey, sortKey]) {
+/** Returns the first attribute of the partition key and of the sort key, and the further ones of the partition key. */
+const partsOf = ([first, ...rest]) => [first, rest.find(({ role }) => role === 'RANGE'), rest.filter(({ role }) => role === 'HASH')];
+
+function read(page, table, index, [partitionKey, sortKey, further]) {
   const { equals, is = '=', sort, and = '', reverse, cursor } = Object.fromEntries(page.query);
   const common = {
     TableName: table.TableName,
@@ -39,6 +42,7 @@ function read(page, table, index, [partitionKey, sortKey]) {
   const { parameters, name, value } = placeholders();
   const typed = (attribute, text) => value(fromText(attribute.name, attribute.type, text));
   const conditions = [`${name(partitionKey.name)} = ${typed(partitionKey, equals)}`];
+  further.forEach((key, i) => conditions.push(`${name(key.name)} = ${typed(key, page.query.get(`equals${i}`) ?? '')}`));
   if (sortKey && sort !== undefined) {
     const [field, bound] = [name(sortKey.name), typed(sortKey, sort)];
     if (is === 'begins') conditions.push(`begins_with(${field}, ${bound})`);
@@ -49,7 +53,7 @@ function read(page, table, index, [partitionKey, sortKey]) {
   return call('Query', { ...common, ...parameters, KeyConditionExpression, ScanIndexForward: !reverse });
 }
 
-function controls(page, table, [partitionKey, sortKey], comparison, compare) {
+function controls(page, table, [partitionKey, sortKey, further], comparison, compare) {
   const sources = [['', 'Table'], ...indexesOf(table).map(({ IndexName }) => [IndexName, IndexName])];
   const choose = (index) => page.go({ ...NO_QUERY, index });
   const sortControls = () => [
@@ -61,6 +65,7 @@ function controls(page, table, [partitionKey, sortKey], comparison, compare) {
   return [
     sources.length > 1 ? select('Table or index', 'index', sources, page.query.get('index'), choose) : nothing,
     filter(page, `${partitionKey.name} equals`, 'equals', { placeholder: 'Empty to scan' }),
+    further.map(({ name }, i) => filter(page, `${name} equals`, `equals${i}`)),
     sortKey ? sortControls() : nothing,
   ];
 }

@@ -1,4 +1,4 @@
-// One DynamoDB table, with a tab each for its items, its schema and its changes.
+// One DynamoDB table, with a tab each for its items, for statements, its schema and its changes.
 
 import { showBucket } from '../buckets/bucket.js';
 import { kindBadge } from '../buckets/properties.js';
@@ -10,6 +10,7 @@ import { showChanges } from './changes.js';
 import { call, indexesOf, keyOf } from './dynamodb.js';
 import { showItem } from './item.js';
 import { showItems } from './items.js';
+import { showStatements } from './statements.js';
 
 export async function showTable(page, name) {
   // The list of buckets knows where the table is stored. DynamoDB's API does not say.
@@ -28,20 +29,21 @@ export async function showTable(page, name) {
   const { Tags = [] } = await call('ListTagsOfResource', { ResourceArn: table.TableArn });
   const isAlwaysWritable = Tags.some(({ Key, Value }) => Key === 'gramme:always-writable' && Value === 'true');
   const head = heading([[name]], [kindBadge('table'), isAlwaysWritable ? badge('always writable') : nothing]);
-  return showTab(page, head, query, { Items: showItems, Schema: showSchema, Changes: showChanges }, table);
+  const tabs = { Items: showItems, PartiQL: showStatements, Schema: showSchema, Changes: showChanges };
+  return showTab(page, head, query, tabs, table);
 }
 
 function showSchema(page, table) {
-  const attribute = (key) => (key ? html`<code>${key.name}</code> <span class="quiet">${TYPES[key.type]}</span>` : '–');
+  const attribute = (key) => html`<div><code>${key.name}</code> <span class="quiet">${TYPES[key.type]}</span></div>`;
   const row = (index) => {
-    const [partitionKey, sortKey] = keyOf(table, index);
+    const [partitionKey, sortKey] = ['HASH', 'RANGE'].map((kind) => keyOf(table, index).filter(({ role }) => role === kind));
     const isReady = (index.IndexStatus ?? 'ACTIVE') === 'ACTIVE';
     return html`<tr>
       <td>
         <strong>${index.IndexName ?? 'Table'}</strong>${isReady ? nothing : html`<small class="warn">Building</small>`}
       </td>
-      <td>${attribute(partitionKey)}</td>
-      <td>${attribute(sortKey)}</td>
+      <td>${partitionKey.map(attribute)}</td>
+      <td>${sortKey.length ? sortKey.map(attribute) : '–'}</td>
     </tr>`;
   };
   const { bucket } = table.query;

@@ -181,6 +181,10 @@ final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, Afte
         ItemStore items = new ItemStore(node.coordinator(), node.ring());
         IndexBuilds builds = new IndexBuilds(node.coordinator(), node.buckets());
         tables = new Tables(node.buckets(), new KeysWithSilentMembers(), auditLog);
+        DeclaredFeatures declared = new DeclaredFeatures(tables, config);
+        ItemOperations single = new ItemOperations(tables, items);
+        PageOperations pages = new PageOperations(tables, items, builds);
+        TransactOperations transactions = new TransactOperations(tables, items, node.transactions(), idempotencyKeys);
         return new Endpoint(
                 config,
                 node.accessKeys(),
@@ -195,13 +199,21 @@ final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, Afte
                 idempotencyKeys,
                 instance(List.of(
                         new TableOperations(
-                                tables, node.changes(), new TableSizes(node.coordinator(), node.buckets()), builds),
+                                tables,
+                                node.changes(),
+                                new TableSizes(node.coordinator(), node.buckets()),
+                                builds,
+                                declared),
+                        declared,
+                        new UnusedFeatures(tables),
                         new TableSettings(tables),
                         new StreamOperations(tables, node.changes()),
-                        new ItemOperations(tables, items),
+                        single,
                         new BatchOperations(tables, items),
-                        new TransactOperations(tables, items, node.transactions(), idempotencyKeys),
-                        new PageOperations(tables, items, builds))));
+                        transactions,
+                        pages,
+                        new StatementOperations(tables, single, pages, transactions),
+                        new StatementBatches(tables, single))));
     }
 
     /** Supports only the methods of {@link Iterable}. */

@@ -46,7 +46,7 @@ class EndpointTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"BatchExecuteStatement", "ExecuteStatement", "listTables"})
+    @ValueSource(strings = {"CreateBackup", "CreateGlobalTable", "listTables"})
     void an_unknown_operation_is_named(String operation) {
         dynamo.send(operation, "{}").isRefused("UnknownOperationException", operation);
     }

@@ -132,8 +132,7 @@ class QueriesAndScansTest {
 
     @Test
     void a_third_key_condition_is_refused_before_the_table_is_looked_up() {
-        query(ANN.replace("id = :i", "a = :i AND b = :i AND c = :i"))
-                .isInvalid("Conditions can be of length 1 or 2 only");
+        query(ANN.replace("id = :i", "a = :i AND b = :i AND c = :i")).isInvalid("conditions (3) exceeds");
     }
 
     private static void fill(TableKind kind) {

@@ -58,7 +58,7 @@ final class TableSpec {
         ArrayNode schema = tableOrIndex.putArray("KeySchema");
         for (String attribute : key) {
             String[] parts = attribute.split(":");
-            String role = schema.isEmpty() ? "HASH" : "RANGE";
+            String role = schema.isEmpty() || attribute.endsWith(":HASH") ? "HASH" : "RANGE";
             schema.addObject().put("AttributeName", parts[0]).put("KeyType", role);
             if (!definitions.findValuesAsText("AttributeName").contains(parts[0])) {
                 definitions.addObject().put("AttributeName", parts[0]).put("AttributeType", parts[1]);

@@ -182,8 +182,8 @@ class TablesTest {
     void tags_are_added_replaced_and_removed() {
         dynamo.create(table("shop", "id:S").with("Tags:[{Key:'a', Value:'1'}, {Key:'b', Value:'2'}]"));
 
-        tags("TagResource", "Tags:[{Key:'b', Value:'3'}]").is("{}");
-        tags("UntagResource", "TagKeys:['a']").is("{}");
+        tags("TagResource", "Tags:[{Key:'b', Value:'3'}]").is("");
+        tags("UntagResource", "TagKeys:['a']").is("");
         dynamo.send("ListTagsOfResource", "{ResourceArn:'%s'}", ARN).is("{Tags:[{Key:'b', Value:'3'}]}");
     }
 

@@ -15,7 +15,11 @@ final class DynamoDbRows {
     static final List<String> WITHOUT_VALUES = List.of("""
         CreateTable DescribeTable ListTables UpdateTable DeleteTable TagResource UntagResource ListTagsOfResource
         UpdateTimeToLive DescribeTimeToLive DescribeContinuousBackups DescribeEndpoints DescribeLimits ListStreams
-        DescribeStream""".split("\\s+"));
+        DescribeStream UpdateContinuousBackups ListBackups ListExports ListImports ListGlobalTables
+        ListContributorInsights DescribeBackup DescribeExport DescribeImport DescribeGlobalTable
+        DescribeGlobalTableSettings DescribeTableReplicaAutoScaling DescribeKinesisStreamingDestination
+        DisableKinesisStreamingDestination DescribeContributorInsights UpdateContributorInsights GetResourcePolicy
+        DeleteResourcePolicy""".split("\\s+"));
 
     private static final String QUERY =
             "'KeyConditionExpression':'id = :a','ExpressionAttributeValues':{':a':{'S':'a'}}";
@@ -52,6 +56,16 @@ final class DynamoDbRows {
                         "TransactGetItems",
                         "longest",
                         i -> transaction(3, "Get", n -> onKey(data.longItems(), (3 * i + n) % Row.CLIENTS, ""))),
+                same("ExecuteStatement", "heaviest", () -> select(data.heavyItems(), "IN [0, 1]")),
+                same(
+                        "BatchExecuteStatement",
+                        "longest",
+                        () -> "{'Statements':[" + joined(25, n -> select(data.longItems(), "= " + n)) + "]}"),
+                each(
+                        "ExecuteTransaction",
+                        "longest",
+                        i -> "{'TransactStatements':["
+                                + joined(3, n -> select(data.longItems(), "= " + (3 * i + n) % Row.CLIENTS)) + "]}"),
                 same("GetShardIterator", "heaviest", data::startOfShard),
                 Row.of("GetRecords", "heaviest", 200, Row.same(() -> data.getRecords(data.startOfShard())))
                         .showing("eventID"));
@@ -137,5 +151,10 @@ final class DynamoDbRows {
 
     private static String transaction(int count, String kind, IntFunction<String> part) {
         return "{'TransactItems':[" + joined(count, n -> "{'" + kind + "':" + part.apply(n) + "}") + "]}";
+    }
+
+    private static String select(String table, String test) {
+        return "{'Statement':'SELECT * FROM \\\"" + table + "\\\" WHERE id = ? AND nr " + test
+                + "','Parameters':[{'S':'a'}]}";
     }
 }

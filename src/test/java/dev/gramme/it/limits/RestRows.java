@@ -15,7 +15,8 @@ final class RestRows {
     static final List<String> WITHOUT_VALUES = List.of("""
         listDeletes getDelete cancelDelete listBuckets getBucket putBucket clusterStatus members ring load repair
         repairNow scrub scrubNow cancelScrub plan join leave replace remove weight commit cancel backup accessKeys
-        addAccessKey removeAccessKey rotateAccessKey audit echo doctor supportBundle top zone replicas""".split("\\s+"));
+        addAccessKey removeAccessKey rotateAccessKey audit echo doctor supportBundle top zone replicas
+        snapshotStep reportBackup""".split("\\s+"));
 
     private static final byte[] VALUE = Fixture.controlCharacters(Fixture.MAX_VALUE_BYTES);
     private static final String LONG_NAME = "n".repeat(1_022);

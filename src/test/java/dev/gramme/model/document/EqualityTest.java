@@ -115,7 +115,7 @@ class EqualityTest {
                             8)
                     .keySet()
                     .stream()
-                    .anyMatch(entry -> entry.name().equals(Entries.keyOf(Bytes.utf8("0"))));
+                    .anyMatch(entry -> entry.name().equals(Entries.keyOf(List.of(Bytes.utf8("0")))));
             if (!holds(json, pointer, "contains", "0")) {
                 assertThat(holds(json, pointer, "equals", "0"))
                         .as("%s in %s", pointer, json)

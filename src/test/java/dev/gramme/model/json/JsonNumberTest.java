@@ -40,7 +40,7 @@ class JsonNumberTest {
                     .containsOnly(order);
             assertThat(List.of(
                             JsonValues.identity(one).equals(JsonValues.identity(other)),
-                            Entries.keyOf(Bytes.utf8(one)).equals(Entries.keyOf(Bytes.utf8(other)))))
+                            Entries.keyOf(List.of(Bytes.utf8(one))).equals(Entries.keyOf(List.of(Bytes.utf8(other))))))
                     .as("%s and %s", one, other)
                     .containsOnly(order == 0);
         }

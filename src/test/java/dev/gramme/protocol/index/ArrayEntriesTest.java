@@ -54,7 +54,7 @@ class ArrayEntriesTest {
         assertThat(objection(pointer)).isEmpty();
         assertThat(keysOfEntries(pointer, json))
                 .isEqualTo(Arrays.stream(elements == null ? new String[0] : elements.split(" "))
-                        .map(element -> Entries.keyOf(Bytes.utf8(element)))
+                        .map(element -> Entries.keyOf(List.of(Bytes.utf8(element))))
                         .toList());
     }
 

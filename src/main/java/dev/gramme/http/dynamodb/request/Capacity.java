@@ -1,5 +1,6 @@
 package dev.gramme.http.dynamodb.request;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.model.item.ItemResult;
 import dev.gramme.model.table.Table;
@@ -12,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Counts the capacity that DynamoDB would charge for a request to one table. Nothing is limited by it. */
 public final class Capacity {
     private static final int READ_UNIT_BYTES = 4_096;
+    private static final int WRITE_UNIT_BYTES = 1_024;
 
     /** The detail in which a client wants the capacity. */
     public enum Wanted {
@@ -49,6 +51,16 @@ public final class Capacity {
         }
     }
 
+    /** A repeated transaction costs a read of each item. */
+    public void readInsteadOf(ItemResult write) {
+        read(
+                null,
+                write.units().isEmpty()
+                        ? 0
+                        : (long) WRITE_UNIT_BYTES * write.units().getFirst(),
+                true);
+    }
+
     public void wrote(ItemResult write) {
         List<Integer> units = write.units();
         ofTable += units.isEmpty() ? 0 : units.getFirst();
@@ -82,6 +94,21 @@ public final class Capacity {
             ObjectNode json = json();
             answer.withArrayProperty("ConsumedCapacity").add(json.<ObjectNode>set(kind, json.get("CapacityUnits")));
         }
+    }
+
+    /** Adds the units of another answer about the same table to {@code total}. */
+    public static ObjectNode sum(ObjectNode total, ObjectNode more) {
+        for (Map.Entry<String, JsonNode> member : more.properties()) {
+            if (member.getValue() instanceof ObjectNode part) {
+                sum(total.withObjectProperty(member.getKey()), part);
+            } else if (member.getValue().isNumber()) {
+                total.put(
+                        member.getKey(),
+                        total.path(member.getKey()).asDouble()
+                                + member.getValue().asDouble());
+            }
+        }
+        return total;
     }
 
     private ObjectNode json() {

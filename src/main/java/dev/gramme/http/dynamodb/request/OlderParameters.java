@@ -5,6 +5,7 @@ import dev.gramme.model.expression.Operand;
 import dev.gramme.model.expression.Path;
 import dev.gramme.model.expression.Projection;
 import dev.gramme.model.expression.Update;
+import dev.gramme.model.table.KeySchema;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Value;
 import dev.gramme.model.table.WireItems;
@@ -109,7 +110,7 @@ public final class OlderParameters {
                 .forEach((attribute, given) -> tests.put(
                         attribute,
                         compared(attribute, given.object()).tests().findFirst().orElseThrow()));
-        if (tests.isEmpty() || tests.size() > 2) {
+        if (tests.isEmpty() || tests.size() > (input.has("IndexName") ? 2 * KeySchema.MAX_OF_ONE_KIND : 2)) {
             throw Refusal.invalid("Conditions can be of length 1 or 2 only");
         }
         return tests;

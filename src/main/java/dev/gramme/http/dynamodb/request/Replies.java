@@ -35,8 +35,9 @@ public final class Replies {
         return text.length() <= mostCharacters ? text : text.substring(0, mostCharacters) + "...";
     }
 
-    public static Reply of(ObjectNode answer) {
-        return reply(200, Reply.Ending.OK, answer);
+    /** @param body as it is sent. SDKs verify the checksum before they decompress it */
+    public static Reply ok(byte[] body) {
+        return reply(200, Reply.Ending.OK, body);
     }
 
     public static Reply of(Refusal refusal) {
@@ -56,17 +57,16 @@ public final class Replies {
             case UNAVAILABLE, THROTTLING -> Reply.Ending.FAILED;
             default -> Reply.Ending.REJECTED;
         };
-        return reply(kind.status, ending, error);
+        return reply(kind.status, ending, StoredItems.bytes(error).array());
     }
 
-    private static ObjectNode describe(Refusal refusal, String message, ObjectNode json) {
+    public static ObjectNode describe(Refusal refusal, String message, ObjectNode json) {
         json.put(message, cut(String.valueOf(refusal.getMessage()), MAX_MESSAGE_CHARACTERS));
         Item item = refusal.item();
         return item == null ? json : json.set("Item", WireItems.json(item));
     }
 
-    private static Reply reply(int status, Reply.Ending ending, ObjectNode json) {
-        byte[] body = StoredItems.bytes(json).array();
+    private static Reply reply(int status, Reply.Ending ending, byte[] body) {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         return Reply.of(status, ending)
                 .body(TYPE, body)

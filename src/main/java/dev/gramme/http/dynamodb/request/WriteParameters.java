@@ -6,8 +6,11 @@ import dev.gramme.model.item.ItemWrite;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Table;
+import dev.gramme.model.table.Value;
 import dev.gramme.model.table.WireItems;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -35,9 +38,7 @@ public record WriteParameters(
         boolean wantsMetrics = wantsMetrics(input);
         String returnValues =
                 input.get("ReturnValues").oneOf("ALL_NEW", "UPDATED_OLD", "ALL_OLD", "NONE", "UPDATED_NEW");
-        boolean showsOnFailure = input.get("ReturnValuesOnConditionCheckFailure")
-                .oneOf("ALL_OLD", "NONE")
-                .equals("ALL_OLD");
+        boolean showsOnFailure = showsOnFailure(input);
         input.check();
         Item item = WireItems.item(given.json());
         if (!isUpdate && !Set.of("", "NONE", "ALL_OLD").contains(returnValues)) {
@@ -63,6 +64,24 @@ public record WriteParameters(
         return input.get("ReturnItemCollectionMetrics").oneOf("SIZE", "NONE").equals("SIZE");
     }
 
+    public static boolean showsOnFailure(Input input) {
+        return input.get("ReturnValuesOnConditionCheckFailure")
+                .oneOf("ALL_OLD", "NONE")
+                .equals("ALL_OLD");
+    }
+
+    /** The part of {@link #checkAgainst} that refuses a whole transaction instead of cancelling it. */
+    public void checkNoKeyIsEmpty(Table table) {
+        table.key().checkValues(onlyEmpty(item));
+        table.checkIndexKeys(onlyEmpty(update == null ? item : update.literals()), update != null);
+    }
+
+    public static Item onlyEmpty(Item all) {
+        Map<String, Value> empty = new LinkedHashMap<>(all.attributes());
+        empty.values().removeIf(value -> !(value instanceof Value.Scalar) || value.sizeBytes() > 0);
+        return new Item(empty);
+    }
+
     public void checkAgainst(Table table) {
         if (condition != null) {
             condition.paths().forEach(path -> path.checkAgainst(table));
@@ -81,6 +100,8 @@ public record WriteParameters(
                         "Cannot update attribute " + name + ". This attribute is part of the key");
             }
         }
+        update.checkSize();
+        table.checkIndexKeys(update.literals(), true);
         for (Update.Action action : update.actions()) {
             action.path().checkAgainst(table);
             action.operand().paths().forEach(path -> path.checkAgainst(table));

@@ -1,0 +1,36 @@
+package dev.gramme.http.dynamodb;
+
+import dev.gramme.model.request.Reservation;
+import dev.gramme.model.table.Item;
+import io.smallrye.mutiny.Uni;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
+import java.util.stream.Stream;
+
+/** Goes through several walks, one after the other. */
+final class ChainedWalk implements Walk {
+    private final Queue<Walk> left;
+
+    ChainedWalk(List<Walk> walks) {
+        this.left = new ArrayDeque<>(walks);
+    }
+
+    @Override
+    public Uni<Stream<Item>> next(int wanted, Reservation memory) {
+        Walk current = left.peek();
+        if (current == null) {
+            return Uni.createFrom().item(Stream.empty());
+        }
+        return current.next(wanted, memory).invoke(() -> {
+            if (current.isOver()) {
+                left.remove();
+            }
+        });
+    }
+
+    @Override
+    public boolean isOver() {
+        return left.isEmpty();
+    }
+}

@@ -1,0 +1,25 @@
+package dev.gramme.http.dynamodb;
+
+import dev.gramme.model.expression.Condition;
+import dev.gramme.model.expression.Projection;
+import dev.gramme.model.table.Item;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A read of one item.
+ *
+ * @param conditions of a SELECT, without which the item is not shown
+ */
+record ItemRead(StoredTable stored, Item key, Projection projection, List<Condition> conditions) {
+    void checkAgainstTable() {
+        stored.table().checkKey(key);
+        projection.paths().forEach(path -> path.checkAgainst(stored.table()));
+    }
+
+    Optional<Item> shown(Item found) {
+        return Optional.of(found)
+                .filter(new Condition.All(conditions)::holdsFor)
+                .map(projection::of);
+    }
+}

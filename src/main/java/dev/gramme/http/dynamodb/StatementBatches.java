@@ -1,0 +1,121 @@
+package dev.gramme.http.dynamodb;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.http.dynamodb.request.Call;
+import dev.gramme.http.dynamodb.request.Capacity;
+import dev.gramme.http.dynamodb.request.Input;
+import dev.gramme.http.dynamodb.request.Replies;
+import dev.gramme.http.dynamodb.request.WriteParameters;
+import dev.gramme.model.ring.Key;
+import dev.gramme.model.table.Refusal;
+import io.smallrye.mutiny.Uni;
+import jakarta.inject.Singleton;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * BatchExecuteStatement. A statement that fails has its error at its position. But a missing permission refuses the
+ * whole batch before anything is written, and so does an unknown outcome afterwards: only the SDK's retry of the same
+ * call is certain not to write twice.
+ */
+@Singleton
+class StatementBatches implements Operations {
+    private static final int MAX_STATEMENTS = 25;
+    private static final int AT_ONCE = 5;
+
+    private final Tables tables;
+    private final ItemOperations items;
+
+    StatementBatches(Tables tables, ItemOperations items) {
+        this.tables = tables;
+        this.items = items;
+    }
+
+    @Override
+    public Map<String, Function<Call, Uni<ObjectNode>>> byName() {
+        return Map.of("BatchExecuteStatement", this::execute);
+    }
+
+    private Uni<ObjectNode> execute(Call call) {
+        Capacity.Wanted wanted = Capacity.Wanted.of(call.input());
+        List<Input> parts = call.input()
+                .get("Statements")
+                .required()
+                .length(1, MAX_STATEMENTS)
+                .objects();
+        parts.forEach(StatementParameters::declare);
+        call.input().check();
+        call.countOperations(parts.size());
+        List<StatementParameters> parsed = new ArrayList<>();
+        List<Key> written = new ArrayList<>();
+        List<Uni<ObjectNode>> responses = new ArrayList<>();
+        for (Input part : parts) {
+            try {
+                StatementParameters asked = StatementParameters.of(part);
+                parsed.add(asked);
+                responses.add(prepare(call, asked, wanted, written)
+                        .onFailure()
+                        .recoverWithItem(failure -> error(asked.worded(Replies.refusalOf(failure)), asked.isRead()))
+                        .map(response -> response.put("TableName", asked.tableName())));
+            } catch (Refusal refusal) {
+                responses.add(Uni.createFrom().item(error(refusal, false)));
+            }
+        }
+        if (!StatementParameters.areReads(parsed) && Set.copyOf(written).size() < written.size()) {
+            throw Refusal.invalid("Provided list of item keys contains duplicates");
+        }
+        return Uni.join()
+                .all(responses)
+                .usingConcurrencyOf(AT_ONCE)
+                .andFailFast()
+                .map(StatementBatches::answer);
+    }
+
+    /** @param written gets the key of a write */
+    private Uni<ObjectNode> prepare(Call call, StatementParameters asked, Capacity.Wanted wanted, List<Key> written) {
+        StoredTable stored = tables.require(call, asked.tableName());
+        if (asked.isRead()) {
+            return items.get(call, asked.asRead(stored, call.operation()), asked.isConsistent(), wanted);
+        }
+        WriteParameters write = asked.asWrite(stored.table(), wanted);
+        Uni<ObjectNode> answer = items.write(call, stored, write);
+        written.add(stored.keyOf(write.item()));
+        return answer.map(response ->
+                response.has("Attributes") ? response.set("Item", response.remove("Attributes")) : response);
+    }
+
+    /** A throttled write may have been carried out by an earlier attempt, so it has no error of its own either. */
+    private static ObjectNode error(Refusal refusal, boolean isRead) {
+        boolean isOfStatement = switch (refusal.kind()) {
+            case VALIDATION, NOT_FOUND, CONDITION_FAILED, DUPLICATE_ITEM -> true;
+            case THROTTLING -> isRead;
+            default -> false;
+        };
+        if (!isOfStatement) {
+            throw refusal;
+        }
+        return Replies.object()
+                .set(
+                        "Error",
+                        Replies.describe(refusal, "Message", Replies.object().put("Code", refusal.code())));
+    }
+
+    private static ObjectNode answer(List<ObjectNode> responses) {
+        Map<String, ObjectNode> capacities = new LinkedHashMap<>();
+        for (ObjectNode response : responses) {
+            if (response.remove("ConsumedCapacity") instanceof ObjectNode used) {
+                capacities.merge(used.path("TableName").asText(), used, Capacity::sum);
+            }
+        }
+        ObjectNode answer = Replies.object();
+        answer.putArray("Responses").addAll(responses);
+        capacities
+                .values()
+                .forEach(used -> answer.withArrayProperty("ConsumedCapacity").add(used));
+        return answer;
+    }
+}

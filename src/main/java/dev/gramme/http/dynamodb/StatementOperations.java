@@ -1,0 +1,150 @@
+package dev.gramme.http.dynamodb;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.http.dynamodb.request.Call;
+import dev.gramme.http.dynamodb.request.Capacity;
+import dev.gramme.http.dynamodb.request.Input;
+import dev.gramme.model.expression.KeyCondition;
+import dev.gramme.model.statement.SelectPlan;
+import dev.gramme.model.statement.Statement;
+import dev.gramme.model.table.Item;
+import dev.gramme.model.table.Refusal;
+import dev.gramme.model.table.StoredItems;
+import dev.gramme.model.table.TableIndex;
+import dev.gramme.model.table.WireItems;
+import dev.gramme.model.version.Bytes;
+import io.smallrye.mutiny.Uni;
+import jakarta.inject.Singleton;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** ExecuteStatement and ExecuteTransaction. The classic operations do the work, with their permissions and retries. */
+@Singleton
+class StatementOperations implements Operations {
+    private final Tables tables;
+    private final ItemOperations items;
+    private final PageOperations pages;
+    private final TransactOperations transactions;
+
+    StatementOperations(Tables tables, ItemOperations items, PageOperations pages, TransactOperations transactions) {
+        this.tables = tables;
+        this.items = items;
+        this.pages = pages;
+        this.transactions = transactions;
+    }
+
+    @Override
+    public Map<String, Function<Call, Uni<ObjectNode>>> byName() {
+        return Map.of("ExecuteStatement", this::execute, "ExecuteTransaction", this::transact);
+    }
+
+    private Uni<ObjectNode> execute(Call call) {
+        Capacity.Wanted wanted = Capacity.Wanted.of(call.input());
+        long limit = call.input().get("Limit").number(1, Integer.MAX_VALUE, Integer.MAX_VALUE);
+        StatementParameters asked = StatementParameters.of(call.input());
+        StoredTable stored = tables.require(call, asked.tableName());
+        if (asked.statement() instanceof Statement.Select select) {
+            return select(
+                    call,
+                    stored,
+                    select,
+                    new PageParameters(
+                            select.index(),
+                            Map.of(),
+                            select.where().condition(),
+                            select.columns(),
+                            "",
+                            limit,
+                            asked.isConsistent(),
+                            keyInToken(call.input()),
+                            wanted));
+        }
+        return items.write(call, stored, asked.asWrite(stored.table(), wanted))
+                .onFailure(Refusal.class)
+                .transform(asked::worded)
+                .invoke(answer ->
+                        Optional.ofNullable(answer.remove("Attributes")).ifPresent(answer.putArray("Items")::add));
+    }
+
+    private Uni<ObjectNode> select(Call call, StoredTable stored, Statement.Select select, PageParameters asked) {
+        TableIndex index = asked.indexIn(stored.table());
+        asked.paths().forEach(path -> path.checkAgainst(stored.table()));
+        SelectPlan plan = SelectPlan.of(select, index == null ? stored.table().key() : index.key());
+        List<KeyCondition> left = plan.from(asked.start());
+        if (left.isEmpty() && !plan.queries().isEmpty()) {
+            throw invalidToken();
+        }
+        return (left.isEmpty()
+                        ? pages.scan(call, stored, asked, 0, 1)
+                        : pages.query(call, stored, asked, left, plan.backwards()))
+                .map(page -> {
+                    if (page.has("LastEvaluatedKey")) {
+                        page.put(
+                                "NextToken",
+                                tokenPrefix(call.input())
+                                        + Base64.getEncoder()
+                                                .encodeToString(StoredItems.bytes(page.get("LastEvaluatedKey"))
+                                                        .array()));
+                    }
+                    return page.remove(List.of("Count", "ScannedCount"));
+                });
+    }
+
+    /** A token is a hash of the statement and its parameters, followed by the last key. So any node can continue. */
+    private static String tokenPrefix(Input input) {
+        JsonNode request = JsonNodeFactory.instance
+                .arrayNode()
+                .add(input.get("Statement").json())
+                .add(input.get("Parameters").json());
+        return HexFormat.of().formatHex(TransactOperations.digestOf(request).array(), 0, 8);
+    }
+
+    private static @Nullable Item keyInToken(Input input) {
+        if (!input.has("NextToken")) {
+            return null;
+        }
+        String token = input.get("NextToken").length(1, 32_768).text();
+        input.check();
+        String prefix = tokenPrefix(input);
+        if (!token.startsWith(prefix)) {
+            throw invalidToken();
+        }
+        try {
+            return WireItems.item(
+                    StoredItems.parse(Bytes.of(Base64.getDecoder().decode(token.substring(prefix.length())))));
+        } catch (IllegalArgumentException | Refusal changed) {
+            throw invalidToken();
+        }
+    }
+
+    private static Refusal invalidToken() {
+        return Refusal.invalid("Invalid NextToken: it does not match the statement and its parameters");
+    }
+
+    private Uni<ObjectNode> transact(Call call) {
+        List<StatementParameters> all = TransactOperations.parts(call, "TransactStatements").stream()
+                .map(StatementParameters::of)
+                .toList();
+        Function<StatementParameters, StoredTable> table = each -> transactions.strongTable(call, each.tableName());
+        if (StatementParameters.areReads(all)) {
+            return transactions.get(
+                    call,
+                    all.stream()
+                            .map(each -> each.asRead(table.apply(each), call.operation()))
+                            .toList());
+        }
+        return transactions
+                .write(
+                        call,
+                        all.stream().map(each -> each.asPart(table.apply(each))).toList(),
+                        call.input().get("TransactStatements").json())
+                .invoke(answer -> answer.putArray("Responses"));
+    }
+}

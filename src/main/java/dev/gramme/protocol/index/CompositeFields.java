@@ -1,0 +1,63 @@
+package dev.gramme.protocol.index;
+
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.ring.FullName;
+import dev.gramme.model.version.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the one or two fields of an entry from the values of their pointers, of which a field may have several. */
+final class CompositeFields {
+    /**
+     * The longest single field after escaping. Only an item that is older than its index can have a longer sort key.
+     */
+    private static final int MAX_ESCAPED_BYTES = 2 * Field.MAX_ORDERED_BYTES;
+
+    private CompositeFields() {}
+
+    /** Returns null if a part is missing. */
+    static @Nullable Field first(Index index, Map<String, Field> found) {
+        List<Field> parts = parts(index.fields().getFirst(), found);
+        return parts.isEmpty() ? null : first(parts);
+    }
+
+    static Field first(List<Field> parts) {
+        return parts.size() == 1 ? parts.getFirst() : new Field(joined(parts, Field::name), false);
+    }
+
+    /** Returns bytes that sort by the first part, then by the second, and so on; null if a part is missing. */
+    static @Nullable Bytes second(Index index, Map<String, Field> found) {
+        if (!index.isOrdered()) {
+            return Bytes.EMPTY;
+        }
+        List<Field> parts = parts(index.fields().getLast(), found);
+        if (parts.size() <= 1) {
+            return parts.isEmpty() ? null : parts.getFirst().ordered();
+        }
+        Bytes joined = joined(parts, Field::ordered);
+        return FullName.of(joined).joined().size() <= MAX_ESCAPED_BYTES ? joined : null;
+    }
+
+    private static List<Field> parts(String field, Map<String, Field> found) {
+        List<Field> parts = new ArrayList<>(1);
+        for (String pointer : Index.pointersOf(field)) {
+            Field part = found.get(pointer);
+            if (part == null) {
+                return List.of();
+            }
+            parts.add(part);
+        }
+        return parts;
+    }
+
+    private static Bytes joined(List<Field> parts, Function<Field, Bytes> encoding) {
+        Bytes joined = Bytes.EMPTY;
+        for (Field part : parts.reversed()) {
+            joined = new FullName(encoding.apply(part), joined).joined();
+        }
+        return joined;
+    }
+}
