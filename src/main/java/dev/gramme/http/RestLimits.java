@@ -11,9 +11,18 @@ import jakarta.inject.Singleton;
  * {@code quarkus.http.idle-timeout}).
  */
 @Singleton
-public record RestLimits(NodeConfig config, RingAdmin ring) {
+public final class RestLimits {
     /** Nodes send each other at most 16 MiB at once, in Base64. The rest is for what belongs to the value. */
     private static final int MAX_COPIED_BYTES = 12_000_000;
+
+    private final NodeConfig config;
+    private final RingAdmin ring;
+
+    public RestLimits(NodeConfig config, RingAdmin ring) {
+        this.config = config;
+        this.ring = ring;
+    }
+
 
     /** The largest value, in bytes. */
     public int valueBytes() {

@@ -5,7 +5,16 @@ import dev.gramme.transport.TransportCounts;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Registers the metrics of the bridge to the other nodes. */
-record BridgeMetrics(TransportCounts counts, NodeMetrics metrics) {
+final class BridgeMetrics {
+
+    private final TransportCounts counts;
+    private final NodeMetrics metrics;
+
+    BridgeMetrics(TransportCounts counts, NodeMetrics metrics) {
+        this.counts = counts;
+        this.metrics = metrics;
+    }
+
 
     void register() {
 

@@ -7,7 +7,16 @@ import dev.gramme.runtime.beans.CausalContexts;
 import dev.gramme.runtime.beans.RingAdmin;
 
 /** Encodes causal contexts so that every member understands them, because clients may send them to any. */
-record ContextTokens(ContextToken token, RingAdmin ring) implements CausalContexts {
+final class ContextTokens implements CausalContexts {
+
+    private final ContextToken token;
+    private final RingAdmin ring;
+
+    ContextTokens(ContextToken token, RingAdmin ring) {
+        this.token = token;
+        this.ring = ring;
+    }
+
     @Override
     public String encode(Key key, ClientContext context) {
         return token.forMembers(ring.view().newestFormatOfAll()).encode(key, context);

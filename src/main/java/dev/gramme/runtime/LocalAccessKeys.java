@@ -11,7 +11,16 @@ import dev.gramme.runtime.loops.LoopRequest;
 import io.smallrye.mutiny.Uni;
 
 /** The access keys as the control plane published them last. */
-record LocalAccessKeys(ControlLoop control, NodeEnvironment environment) implements AccessKeys {
+final class LocalAccessKeys implements AccessKeys {
+
+    private final ControlLoop control;
+    private final NodeEnvironment environment;
+
+    LocalAccessKeys(ControlLoop control, NodeEnvironment environment) {
+        this.control = control;
+        this.environment = environment;
+    }
+
     @Override
     public AccessKeyTable table() {
         AccessKeyTable known = environment.accessKeys();

@@ -18,8 +18,23 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** The repairs, purges and scrubs of this node. */
-record LocalAntiEntropy(NodeId self, RingAdmin ring, DataLoops loops, NodeStorage storage, OperatorReports reports)
+final class LocalAntiEntropy
         implements AntiEntropy {
+
+    private final NodeId self;
+    private final RingAdmin ring;
+    private final DataLoops loops;
+    private final NodeStorage storage;
+    private final OperatorReports reports;
+
+    LocalAntiEntropy(NodeId self, RingAdmin ring, DataLoops loops, NodeStorage storage, OperatorReports reports) {
+        this.self = self;
+        this.ring = ring;
+        this.loops = loops;
+        this.storage = storage;
+        this.reports = reports;
+    }
+
     @Override
     public ExchangeStatistics repairs() {
         return reports.repairs();

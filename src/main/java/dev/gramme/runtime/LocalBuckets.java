@@ -17,8 +17,21 @@ import java.util.SortedMap;
 import java.util.function.LongFunction;
 
 /** The buckets' properties as the control plane published them last. */
-record LocalBuckets(int partitions, ControlLoop control, TableLoop tables, NodeEnvironment environment)
+final class LocalBuckets
         implements Buckets {
+
+    private final int partitions;
+    private final ControlLoop control;
+    private final TableLoop tables;
+    private final NodeEnvironment environment;
+
+    LocalBuckets(int partitions, ControlLoop control, TableLoop tables, NodeEnvironment environment) {
+        this.partitions = partitions;
+        this.control = control;
+        this.tables = tables;
+        this.environment = environment;
+    }
+
     @Override
     public int replicas() {
         return view().ring().replicas();

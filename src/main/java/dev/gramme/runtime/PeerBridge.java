@@ -20,10 +20,25 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /** The open connection point for messages between this node and the others. */
-public record PeerBridge(NodeId self, MessageRouter router, PeerTransport transport) implements AutoCloseable {
+public final class PeerBridge implements AutoCloseable {
     private static final long OPEN_TIMEOUT_SECONDS = 30;
 
     private static final Logger LOG = Logger.getLogger("gramme");
+
+    private final NodeId self;
+    private final MessageRouter router;
+    private final PeerTransport transport;
+
+    public PeerBridge(NodeId self, MessageRouter router, PeerTransport transport) {
+        this.self = self;
+        this.router = router;
+        this.transport = transport;
+    }
+
+    public PeerTransport transport() {
+        return transport;
+    }
+
 
     /** @throws StartRefusedException if the port is in use */
     static PeerBridge open(

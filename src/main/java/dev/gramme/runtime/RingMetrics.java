@@ -15,7 +15,20 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /** Registers the metrics of the members and the ring, as this node knows them, of gossip, and of the loops. */
-record RingMetrics(NodeId self, ControlLoop control, DataLoops loops, NodeMetrics metrics) {
+final class RingMetrics {
+
+    private final NodeId self;
+    private final ControlLoop control;
+    private final DataLoops loops;
+    private final NodeMetrics metrics;
+
+    RingMetrics(NodeId self, ControlLoop control, DataLoops loops, NodeMetrics metrics) {
+        this.self = self;
+        this.control = control;
+        this.loops = loops;
+        this.metrics = metrics;
+    }
+
 
     void register() {
         for (Liveness.State state : Liveness.State.values()) {

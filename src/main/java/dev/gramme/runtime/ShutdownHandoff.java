@@ -6,13 +6,23 @@ import java.util.function.LongSupplier;
 /**
  * Lets a stopping node deliver its outbox and its hints first, because nobody can deliver them while the node is down.
  * It waits as long as the loops make progress. The rest stays on the disk until the node is back.
- *
- * @param waiting the number of entries that could be delivered
  */
-record ShutdownHandoff(LongSupplier waiting, long deadlineNanos) {
+final class ShutdownHandoff {
     private static final long POLL_MILLIS = 20;
     /** If nothing was delivered for this long, the node stops waiting. */
     private static final long MAX_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(1_500);
+
+    private final LongSupplier waiting;
+    private final long deadlineNanos;
+
+    /**
+     * @param waiting the number of entries that could be delivered
+     */
+    ShutdownHandoff(LongSupplier waiting, long deadlineNanos) {
+        this.waiting = waiting;
+        this.deadlineNanos = deadlineNanos;
+    }
+
 
     void await() {
         long before = waiting.getAsLong();

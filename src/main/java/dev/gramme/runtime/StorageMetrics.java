@@ -10,8 +10,19 @@ import java.util.function.ToLongFunction;
 /**
  * Registers the metrics of storage and scrub. Their values are read when /q/metrics is read, never during a get or put.
  */
-record StorageMetrics(NodeStorage storage, AntiEntropy antiEntropy, NodeMetrics metrics) {
+final class StorageMetrics {
     private static final double MILLIS_PER_SECOND = 1e3;
+
+    private final NodeStorage storage;
+    private final AntiEntropy antiEntropy;
+    private final NodeMetrics metrics;
+
+    StorageMetrics(NodeStorage storage, AntiEntropy antiEntropy, NodeMetrics metrics) {
+        this.storage = storage;
+        this.antiEntropy = antiEntropy;
+        this.metrics = metrics;
+    }
+
 
     void register() {
         metrics.gauge(

@@ -20,7 +20,16 @@ import java.util.Set;
  * Applies mutations to the memtables and the hints, so that readers see them, before they are durable. Also replays the
  * log.
  */
-record MutationApplier(StateStore states, HintStore hints) {
+final class MutationApplier {
+
+    private final StateStore states;
+    private final HintStore hints;
+
+    MutationApplier(StateStore states, HintStore hints) {
+        this.states = states;
+        this.hints = hints;
+    }
+
     /**
      * Applies the mutations of one log record. Readers see them when this returns, and keep seeing them if the log
      * refuses the record, with one exception: dropping or quarantining a partition is undone, and so are the states

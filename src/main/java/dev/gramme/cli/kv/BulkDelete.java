@@ -23,9 +23,24 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Deletes many keys of a bucket, or many records of a key: begins that, and shows how far the cluster has got. */
-record BulkDelete(RestClient restClient, Output output, WriteCommand write, String bucket, boolean isConfirmed) {
+final class BulkDelete {
     private static final int POLL_MILLIS = 500;
     private static final int BAR_WIDTH = 30;
+
+    private final RestClient restClient;
+    private final Output output;
+    private final WriteCommand write;
+    private final String bucket;
+    private final boolean isConfirmed;
+
+    BulkDelete(RestClient restClient, Output output, WriteCommand write, String bucket, boolean isConfirmed) {
+        this.restClient = restClient;
+        this.output = output;
+        this.write = write;
+        this.bucket = bucket;
+        this.isConfirmed = isConfirmed;
+    }
+
 
     /** @param prefix null for the whole bucket */
     int deleteKeys(@Nullable String prefix) throws IOException, InterruptedException {

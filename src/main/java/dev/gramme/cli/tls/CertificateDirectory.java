@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * The operator's directory: the CA, the cluster key, and a directory for each host and each client. Only the owner may
  * read it. Files are replaced atomically, because a running node may be reading them.
  */
-record CertificateDirectory(Path directory) {
+final class CertificateDirectory {
     private static final Duration AUTHORITY_LIFE = Duration.ofDays(3_650);
     private static final int CLUSTER_KEY_BYTES = 32;
     /** A host name or address, perhaps with {@code *} in place of the first label. */
@@ -31,6 +31,13 @@ record CertificateDirectory(Path directory) {
     private static final String CLIENTS = "clients";
     /** Added to every certificate, so that commands on the node's own machine can connect. */
     private static final List<String> LOCAL = List.of("localhost", "127.0.0.1", "::1");
+
+    private final Path directory;
+
+    CertificateDirectory(Path directory) {
+        this.directory = directory;
+    }
+
 
     /**
      * Makes a CA, and a cluster key if there is none: a cluster that gets another CA keeps its key. The CA's

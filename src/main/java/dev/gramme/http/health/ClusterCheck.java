@@ -23,7 +23,18 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
  */
 @HealthGroup("cluster")
 @Singleton
-public record ClusterCheck(LocalNode node, RingAdmin ringAdmin, AntiEntropy antiEntropy) implements HealthCheck {
+public final class ClusterCheck implements HealthCheck {
+
+    private final LocalNode node;
+    private final RingAdmin ringAdmin;
+    private final AntiEntropy antiEntropy;
+
+    public ClusterCheck(LocalNode node, RingAdmin ringAdmin, AntiEntropy antiEntropy) {
+        this.node = node;
+        this.ringAdmin = ringAdmin;
+        this.antiEntropy = antiEntropy;
+    }
+
     @Override
     public HealthCheckResponse call() {
         LocalNode.NodeState state = node.state();

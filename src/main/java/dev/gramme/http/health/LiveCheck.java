@@ -9,7 +9,14 @@ import org.eclipse.microprofile.health.Liveness;
 /** Passes while no serial loop is stuck. */
 @Liveness
 @Singleton
-public record LiveCheck(LocalNode node) implements HealthCheck {
+public final class LiveCheck implements HealthCheck {
+
+    private final LocalNode node;
+
+    public LiveCheck(LocalNode node) {
+        this.node = node;
+    }
+
     @Override
     public HealthCheckResponse call() {
         LocalNode.NodeState state = node.state();

@@ -15,7 +15,16 @@ import org.eclipse.microprofile.health.Startup;
  */
 @Startup
 @Singleton
-public record StartedCheck(LocalNode node, RingAdmin ring) implements HealthCheck {
+public final class StartedCheck implements HealthCheck {
+
+    private final LocalNode node;
+    private final RingAdmin ring;
+
+    public StartedCheck(LocalNode node, RingAdmin ring) {
+        this.node = node;
+        this.ring = ring;
+    }
+
     @Override
     public HealthCheckResponse call() {
         LocalNode.NodeState state = node.state();

@@ -29,19 +29,36 @@ import dev.gramme.protocol.tombstone.TombstonePurge;
  * The messages of a data plane: passes each request, each reply and each failed delivery to the components that it
  * concerns.
  */
-record DataMessageHandler(
-        RingAccess ringAccess,
-        StaleRequestGuard staleRequestGuard,
-        Replica replica,
-        PeerRequestHandler peerRequests,
-        Acceptor acceptor,
-        Coordinator coordinator,
-        PartitionHandoffs handoffs,
-        Exchanges exchanges,
-        TombstonePurge purge,
-        IndexUpkeep indexes,
-        Notices notices,
-        PendingRequests pendingRequests) {
+final class DataMessageHandler {
+
+    private final RingAccess ringAccess;
+    private final StaleRequestGuard staleRequestGuard;
+    private final Replica replica;
+    private final PeerRequestHandler peerRequests;
+    private final Acceptor acceptor;
+    private final Coordinator coordinator;
+    private final PartitionHandoffs handoffs;
+    private final Exchanges exchanges;
+    private final TombstonePurge purge;
+    private final IndexUpkeep indexes;
+    private final Notices notices;
+    private final PendingRequests pendingRequests;
+
+    DataMessageHandler(RingAccess ringAccess, StaleRequestGuard staleRequestGuard, Replica replica, PeerRequestHandler peerRequests, Acceptor acceptor, Coordinator coordinator, PartitionHandoffs handoffs, Exchanges exchanges, TombstonePurge purge, IndexUpkeep indexes, Notices notices, PendingRequests pendingRequests) {
+        this.ringAccess = ringAccess;
+        this.staleRequestGuard = staleRequestGuard;
+        this.replica = replica;
+        this.peerRequests = peerRequests;
+        this.acceptor = acceptor;
+        this.coordinator = coordinator;
+        this.handoffs = handoffs;
+        this.exchanges = exchanges;
+        this.purge = purge;
+        this.indexes = indexes;
+        this.notices = notices;
+        this.pendingRequests = pendingRequests;
+    }
+
     void received(NodeId from, Message message, EventContext context, PlaneEffects out) {
         switch (message) {
             case Message.Requests requests ->

@@ -18,15 +18,28 @@ import org.jspecify.annotations.Nullable;
  * Tells which events of a data plane may wait for the disk. Requests and replies about one key do not if the key's
  * state is in memory, and if this node keeps no hint of the partition.
  */
-record DiskWaits(
-        NodeId self,
-        ReplicaStore store,
-        Hints hints,
-        OutboxStore outbox,
-        DotSource dots,
-        Coordinator coordinator,
-        WriteWaiters writeWaiters,
-        RecordBundles bundles) {
+final class DiskWaits {
+
+    private final NodeId self;
+    private final ReplicaStore store;
+    private final Hints hints;
+    private final OutboxStore outbox;
+    private final DotSource dots;
+    private final Coordinator coordinator;
+    private final WriteWaiters writeWaiters;
+    private final RecordBundles bundles;
+
+    DiskWaits(NodeId self, ReplicaStore store, Hints hints, OutboxStore outbox, DotSource dots, Coordinator coordinator, WriteWaiters writeWaiters, RecordBundles bundles) {
+        this.self = self;
+        this.store = store;
+        this.hints = hints;
+        this.outbox = outbox;
+        this.dots = dots;
+        this.coordinator = coordinator;
+        this.writeWaiters = writeWaiters;
+        this.bundles = bundles;
+    }
+
     boolean arePossible(Event event, ClusterState clusterState) {
         return switch (event) {
             case Event.Get get -> isNeededFor(get.command().key(), clusterState);

@@ -14,7 +14,30 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.pending.PendingRequests;
 
 /** The exchanges of one data plane: those that it begins, and its answers to those of other owners. */
-record Exchanges(ExchangeInitiator initiator, ExchangeResponder responder, TreeBuildQueue trees) {
+final class Exchanges {
+
+    private final ExchangeInitiator initiator;
+    private final ExchangeResponder responder;
+    private final TreeBuildQueue trees;
+
+    Exchanges(ExchangeInitiator initiator, ExchangeResponder responder, TreeBuildQueue trees) {
+        this.initiator = initiator;
+        this.responder = responder;
+        this.trees = trees;
+    }
+
+    ExchangeInitiator initiator() {
+        return initiator;
+    }
+
+    ExchangeResponder responder() {
+        return responder;
+    }
+
+    TreeBuildQueue trees() {
+        return trees;
+    }
+
     static Exchanges of(
             DataPlaneSettings settings,
             int loop,

@@ -18,8 +18,21 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** The parts of this plane that the upkeep of indexes uses. */
-record LocalIndexStore(Replica replica, ReplicaStore store, Coordinator coordinator, IncompletePartitions incomplete)
+final class LocalIndexStore
         implements IndexStore {
+
+    private final Replica replica;
+    private final ReplicaStore store;
+    private final Coordinator coordinator;
+    private final IncompletePartitions incomplete;
+
+    LocalIndexStore(Replica replica, ReplicaStore store, Coordinator coordinator, IncompletePartitions incomplete) {
+        this.replica = replica;
+        this.store = store;
+        this.coordinator = coordinator;
+        this.incomplete = incomplete;
+    }
+
     @Override
     public VersionSet read(int partition, Key key) {
         return store.read(partition, key);

@@ -30,23 +30,37 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of this plane that the tombstone purge uses: its store, its hints, and the writes that it coordinates.
- *
- * @param isKept tells which states must stay, whatever their age
  */
-record LocalPurgeStore(
-        Replica replica,
-        ReplicaStore store,
-        Hints hints,
-        DotSource dots,
-        Coordinator coordinator,
-        IncompletePartitions incompletePartitions,
-        BiPredicate<Key, VersionSet> isKept,
-        QuarantinePlanner quarantine)
+final class LocalPurgeStore
         implements PurgeStore {
     /** Looking at an entry costs little, so a page holds more of them than one whose entries are merged. */
     private static final int MIN_ENTRY_BYTES = 128;
 
     private static final System.Logger LOG = System.getLogger(LocalPurgeStore.class.getName());
+
+    private final Replica replica;
+    private final ReplicaStore store;
+    private final Hints hints;
+    private final DotSource dots;
+    private final Coordinator coordinator;
+    private final IncompletePartitions incompletePartitions;
+    private final BiPredicate<Key, VersionSet> isKept;
+    private final QuarantinePlanner quarantine;
+
+    /**
+     * @param isKept tells which states must stay, whatever their age
+     */
+    LocalPurgeStore(Replica replica, ReplicaStore store, Hints hints, DotSource dots, Coordinator coordinator, IncompletePartitions incompletePartitions, BiPredicate<Key, VersionSet> isKept, QuarantinePlanner quarantine) {
+        this.replica = replica;
+        this.store = store;
+        this.hints = hints;
+        this.dots = dots;
+        this.coordinator = coordinator;
+        this.incompletePartitions = incompletePartitions;
+        this.isKept = isKept;
+        this.quarantine = quarantine;
+    }
+
 
     @Override
     public long purgedFence(int partition) {

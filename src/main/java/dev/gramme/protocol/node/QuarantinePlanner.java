@@ -21,10 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each record that it makes is small enough for the queue of a busy log. A larger one might be refused again and
  * again, and the stale data would stay in use.
- *
- * @param maxBytes of the states that one record keeps, and as many of hints
  */
-record QuarantinePlanner(Replica replica, ReplicaStore store, Hints hints, long maxBytes) {
+final class QuarantinePlanner {
     private static final System.Logger LOG = System.getLogger(QuarantinePlanner.class.getName());
 
     /**
@@ -37,6 +35,22 @@ record QuarantinePlanner(Replica replica, ReplicaStore store, Hints hints, long 
     private static final int PAGE_BYTES = 64 << 10;
     /** Hints read at first; each further read asks for twice as many. */
     private static final int FIRST_HINTS = 256;
+
+    private final Replica replica;
+    private final ReplicaStore store;
+    private final Hints hints;
+    private final long maxBytes;
+
+    /**
+     * @param maxBytes of the states that one record keeps, and as many of hints
+     */
+    QuarantinePlanner(Replica replica, ReplicaStore store, Hints hints, long maxBytes) {
+        this.replica = replica;
+        this.store = store;
+        this.hints = hints;
+        this.maxBytes = maxBytes;
+    }
+
 
     /** Mutations up to both bounds. The first one always fits, however large it is. */
     private final class BoundedMutations {

@@ -18,7 +18,14 @@ import dev.gramme.protocol.node.admin.RestoreOutcome;
  * only from nodes in the ring. A node that was removed may have been cut off for long and still use an old ring, so its
  * requests are refused.
  */
-record RingAccess(NodeId self) {
+final class RingAccess {
+
+    private final NodeId self;
+
+    RingAccess(NodeId self) {
+        this.self = self;
+    }
+
     /** Returns whether to handle the event. Clients' requests get a refusal instead while this node takes none. */
     boolean admits(Event event, ClusterView view, PlaneEffects out) {
         if (!(event instanceof Event.ClientRequest request) || view.takesRequests(self)) {

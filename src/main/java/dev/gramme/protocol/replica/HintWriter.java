@@ -21,7 +21,20 @@ import org.jspecify.annotations.Nullable;
  * <p>A change of the ring can make owners of fallbacks and fallbacks of owners. So a new hint continues the existing
  * one: a hint with a state keeps having one, and a pointer to data that this node no longer owns becomes a state.
  */
-record HintWriter(NodeId self, PendingStateView stateView, StateMerger stateMerger, HintFences hintFences) {
+final class HintWriter {
+
+    private final NodeId self;
+    private final PendingStateView stateView;
+    private final StateMerger stateMerger;
+    private final HintFences hintFences;
+
+    HintWriter(NodeId self, PendingStateView stateView, StateMerger stateMerger, HintFences hintFences) {
+        this.self = self;
+        this.stateView = stateView;
+        this.stateMerger = stateMerger;
+        this.hintFences = hintFences;
+    }
+
     /**
      * Returns the hint to store, so that {@code owner} will receive {@code state} and all that it had yet to receive
      * before.

@@ -14,7 +14,16 @@ import dev.gramme.protocol.message.ReplicaStatus;
 import org.jspecify.annotations.Nullable;
 
 /** Answers the reads and writes of coordinators at other nodes. A write is answered when it is durable. */
-public record PeerRequestHandler(NodeId self, Replica replica) {
+public final class PeerRequestHandler {
+
+    private final NodeId self;
+    private final Replica replica;
+
+    public PeerRequestHandler(NodeId self, Replica replica) {
+        this.self = self;
+        this.replica = replica;
+    }
+
     /** A coordinator that waits until its write is durable here. */
     private record WaitingCoordinator(NodeId node, long id) implements WriteWaiter {
         @Override

@@ -10,7 +10,16 @@ import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.MetricEvent;
 
 /** Merges the states of other nodes into the state that this node holds as an owner. */
-record StateMerger(DotSource dots, HybridLogicalClock clock) {
+final class StateMerger {
+
+    private final DotSource dots;
+    private final HybridLogicalClock clock;
+
+    StateMerger(DotSource dots, HybridLogicalClock clock) {
+        this.dots = dots;
+        this.clock = clock;
+    }
+
     /** Moves this node's clock past the times of the state's versions. */
     void observe(VersionSet state, Now now) {
         for (Version sibling : state.siblings()) {

@@ -11,12 +11,23 @@ import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.core.MetricEvent;
 
 /** Gives each version its dot and its time. No other class mints dots for clients' writes. */
-record VersionMinter(DotSource dots, HybridLogicalClock clock, CurrentRunActors currentRunDots) {
+final class VersionMinter {
     /**
      * A put that arrives within this time is prompt. This is much longer than a message takes and than clocks differ
      * under NTP, and shorter than the wait for a coordinator.
      */
     private static final long PROMPT_MILLIS = 250;
+
+    private final DotSource dots;
+    private final HybridLogicalClock clock;
+    private final CurrentRunActors currentRunDots;
+
+    VersionMinter(DotSource dots, HybridLogicalClock clock, CurrentRunActors currentRunDots) {
+        this.dots = dots;
+        this.clock = clock;
+        this.currentRunDots = currentRunDots;
+    }
+
 
     /**
      * Fixes the time at which the client asked for its put, and so its expiry. The node that received the request does

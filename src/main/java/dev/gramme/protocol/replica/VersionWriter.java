@@ -26,12 +26,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Turns clients' puts into versions, and renews the expiry of versions. */
-record VersionWriter(
-        PendingStateView stateView,
-        HintWriter hints,
-        StateMerger stateMerger,
-        VersionMinter minter,
-        DocumentWriter documents) {
+final class VersionWriter {
+
+    private final PendingStateView stateView;
+    private final HintWriter hints;
+    private final StateMerger stateMerger;
+    private final VersionMinter minter;
+    private final DocumentWriter documents;
+
+    VersionWriter(PendingStateView stateView, HintWriter hints, StateMerger stateMerger, VersionMinter minter, DocumentWriter documents) {
+        this.stateView = stateView;
+        this.hints = hints;
+        this.stateMerger = stateMerger;
+        this.minter = minter;
+        this.documents = documents;
+    }
+
     /**
      * Drops the siblings that the client's context covers and those that have expired, mints a dot, and adds the new
      * version ("update" in Almeida et al. 2014). A retry mints nothing if its first version is still here, or is known

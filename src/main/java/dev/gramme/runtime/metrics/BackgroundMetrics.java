@@ -11,8 +11,17 @@ import java.util.function.ToLongFunction;
 /**
  * Registers the metrics of background work: how fast it may go, what each kind does, and which signals slow it down.
  */
-public record BackgroundMetrics(SharedBackgroundController control, NodeMetrics metrics) {
+public final class BackgroundMetrics {
     private static final double NANOS_PER_SECOND = 1e9;
+
+    private final SharedBackgroundController control;
+    private final NodeMetrics metrics;
+
+    public BackgroundMetrics(SharedBackgroundController control, NodeMetrics metrics) {
+        this.control = control;
+        this.metrics = metrics;
+    }
+
 
     public void register() {
         metrics.gauge(

@@ -16,9 +16,16 @@ import java.util.concurrent.TimeUnit;
 
 /** Reads this node's load from its metrics. */
 @Singleton
-public record LoadMeters(MeterRegistry registry) {
+public final class LoadMeters {
     /** The operations on single keys. */
     private static final Set<String> OPERATIONS = Set.of("get", "head", "put", "post", "delete", "patch", "renew");
+
+    private final MeterRegistry registry;
+
+    public LoadMeters(MeterRegistry registry) {
+        this.registry = registry;
+    }
+
 
     /** Asks the file system too, so an event loop must not call it. */
     public NodeLoad read(Path dataDirectory) {

@@ -14,7 +14,14 @@ import jakarta.inject.Singleton;
  * client that also has a secret is let in, and removing a CA takes effect at once, even on open connections.
  */
 @Singleton
-public record ClientCertificateRequest(NodeCertificates certificates) implements HttpServerOptionsCustomizer {
+public final class ClientCertificateRequest implements HttpServerOptionsCustomizer {
+
+    private final NodeCertificates certificates;
+
+    public ClientCertificateRequest(NodeCertificates certificates) {
+        this.certificates = certificates;
+    }
+
     @Override
     public void customizeHttpsServer(HttpServerOptions options) {
         if (certificates.clientTrust().isPresent()) {

@@ -10,12 +10,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * Warns operators while everybody who reaches this node may read and change everything: it has no access keys, and
  * listens to more than its own machine.
- *
- * @param http the address at which the REST API listens, host:port
- * @param data the data directory
- * @param accessKeys the keys of clients; null while the node does not know whether there are any
  */
-public record OpenAccess(String http, String data, Supplier<@Nullable AccessKeyTable> accessKeys) {
+public final class OpenAccess {
+
+    private final String http;
+    private final String data;
+    private final Supplier<@Nullable AccessKeyTable> accessKeys;
+
+    /**
+     * @param http the address at which the REST API listens, host:port
+     * @param data the data directory
+     * @param accessKeys the keys of clients; null while the node does not know whether there are any
+     */
+    public OpenAccess(String http, String data, Supplier<@Nullable AccessKeyTable> accessKeys) {
+        this.http = http;
+        this.data = data;
+        this.accessKeys = accessKeys;
+    }
+
     /** The warning, in one line; empty if it does not apply. */
     public Optional<String> warning() {
         AccessKeyTable known = accessKeys.get();

@@ -12,7 +12,14 @@ import org.jspecify.annotations.Nullable;
 /** Gives the certificate for clients to Quarkus's TLS registry, from which the REST API takes it. */
 @Singleton
 @Identifier(QuarkusProperties.TLS_CONFIGURATION)
-public record RestKeyStore(NodeCertificates certificates) implements KeyStoreProvider {
+public final class RestKeyStore implements KeyStoreProvider {
+
+    private final NodeCertificates certificates;
+
+    public RestKeyStore(NodeCertificates certificates) {
+        this.certificates = certificates;
+    }
+
     /** Returns null without TLS. */
     @Override
     public @Nullable KeyStoreAndKeyCertOptions getKeyStore(Vertx vertx) {

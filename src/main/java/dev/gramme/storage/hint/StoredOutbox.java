@@ -9,7 +9,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The outbox on disk. Its updates lie among the hints, under an owner that no node can be. */
-public record StoredOutbox(HintStore hints) implements OutboxStore {
+public final class StoredOutbox implements OutboxStore {
+
+    private final HintStore hints;
+
+    public StoredOutbox(HintStore hints) {
+        this.hints = hints;
+    }
+
     public void set(Mutation.SetPendingUpdate update) {
         hints.set(update.partition(), update.entry(), NodeId.NOBODY, update.state());
     }

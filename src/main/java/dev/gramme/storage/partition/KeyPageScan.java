@@ -25,15 +25,31 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads one page of a range of names. It walks side by side over the memtable's names, the index of the partition's
  * file, and its sorted records. The page ends where the copy of the memtable does.
- *
- * @param withStates whether the page has the states of its records
  */
-record KeyPageScan(RecentNames recent, KeyRange range, int maxKeys, boolean withStates, long wallMillis)
+final class KeyPageScan
         implements LayeredRead<KeyPage> {
     /** A page ends when it has looked at this much. */
     static final int PAGE_BYTES = 128 << 10;
     /** Each key counts as at least this much. */
     private static final int KEY_BYTES = 32;
+
+    private final RecentNames recent;
+    private final KeyRange range;
+    private final int maxKeys;
+    private final boolean withStates;
+    private final long wallMillis;
+
+    /**
+     * @param withStates whether the page has the states of its records
+     */
+    KeyPageScan(RecentNames recent, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
+        this.recent = recent;
+        this.range = range;
+        this.maxKeys = maxKeys;
+        this.withStates = withStates;
+        this.wallMillis = wallMillis;
+    }
+
 
     /**
      * A name that the scan has come to.

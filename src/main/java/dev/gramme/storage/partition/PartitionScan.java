@@ -18,16 +18,26 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The scan first copies at most a page from the memtable. Then it walks over these entries and the file side by
  * side, so a page costs what it holds, however large the partition is.
- *
- * @param recent copied from the memtable
- * @param recentComplete whether the memtable has no further wanted keys
  * @param <P> the page
  */
-record PartitionScan<P>(
-        List<Recent> recent,
-        boolean recentComplete,
-        @Nullable Key after,
-        Supplier<PageBuilder<P>> newPage) implements LayeredRead<P> {
+final class PartitionScan<P> implements LayeredRead<P> {
+
+    private final List<Recent> recent;
+    private final boolean recentComplete;
+    private final @Nullable Key after;
+    private final Supplier<PageBuilder<P>> newPage;
+
+    /**
+     * @param recent copied from the memtable
+     * @param recentComplete whether the memtable has no further wanted keys
+     */
+    PartitionScan(List<Recent> recent, boolean recentComplete, @Nullable Key after, Supplier<PageBuilder<P>> newPage) {
+        this.recent = recent;
+        this.recentComplete = recentComplete;
+        this.after = after;
+        this.newPage = newPage;
+    }
+
     /** Collects the entries of a page. */
     interface PageBuilder<P> {
         boolean isFull();

@@ -17,8 +17,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a page of the keys that were deleted, or had expired, by {@code wallMillis}. It reads no other states. */
-record PurgeSearch(RecentStates memtable, @Nullable Key after, int maxBytes, int minEntryBytes, long wallMillis)
+final class PurgeSearch
         implements LayeredRead<ReplicaStore.Candidates> {
+
+    private final RecentStates memtable;
+    private final @Nullable Key after;
+    private final int maxBytes;
+    private final int minEntryBytes;
+    private final long wallMillis;
+
+    PurgeSearch(RecentStates memtable, @Nullable Key after, int maxBytes, int minEntryBytes, long wallMillis) {
+        this.memtable = memtable;
+        this.after = after;
+        this.maxBytes = maxBytes;
+        this.minEntryBytes = minEntryBytes;
+        this.wallMillis = wallMillis;
+    }
+
     @Override
     public ReplicaStore.Candidates with(@Nullable Snapshot file) {
         byte[] first = after == null ? new byte[0] : RecordKeys.after(after);

@@ -18,14 +18,24 @@ import org.jspecify.annotations.Nullable;
  * Copies the intact records of a damaged file to a new one. The other owners may have damage in the same partition, or
  * there may be none, so one damaged page must not cost all the others. Each record has a checksum and a digest, so
  * nothing wrong is copied. The partition stays incomplete, and is compared with the other owners as after any loss.
- *
- * @param maxNanos the time limit for one file
  */
-record RecordSalvage(StorageContext context, long maxNanos) {
+final class RecordSalvage {
     private static final System.Logger LOG = System.getLogger(RecordSalvage.class.getName());
 
     /** The partition's loop may wait meanwhile, and one that is stuck for 30 s fails the liveness probe. */
     static final long MAX_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final StorageContext context;
+    private final long maxNanos;
+
+    /**
+     * @param maxNanos the time limit for one file
+     */
+    RecordSalvage(StorageContext context, long maxNanos) {
+        this.context = context;
+        this.maxNanos = maxNanos;
+    }
+
 
     /**
      * Makes a new file at {@code copy} from the damaged one.

@@ -8,7 +8,22 @@ import org.h2.mvstore.MVMap;
 import org.jspecify.annotations.Nullable;
 
 /** One map of a {@link RecordFile}, whose values have the {@link RecordFormat}. */
-record RecordMap(Path file, MVMap<byte[], byte[]> entries, LargeStates largeStates) {
+final class RecordMap {
+
+    private final Path file;
+    private final MVMap<byte[], byte[]> entries;
+    private final LargeStates largeStates;
+
+    RecordMap(Path file, MVMap<byte[], byte[]> entries, LargeStates largeStates) {
+        this.file = file;
+        this.entries = entries;
+        this.largeStates = largeStates;
+    }
+
+    MVMap<byte[], byte[]> entries() {
+        return entries;
+    }
+
     byte @Nullable [] get(byte[] key) {
         try {
             return entries.get(key);

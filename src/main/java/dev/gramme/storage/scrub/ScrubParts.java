@@ -17,16 +17,28 @@ import java.util.TreeMap;
 /**
  * The parts that a scrub reads, by number: the partition files, then the hints, the log, and the metadata files
  * together.
- *
- * @param saved a live view of the metadata files that other parts of the node have saved, by name, with their contents
  */
-public record ScrubParts(
-        StateAndHintStores stores,
-        LogWriter log,
-        LogEndMark logEnd,
-        Checkpointer checkpointer,
-        DamageReport damageReport,
-        SortedMap<String, byte[]> saved) {
+public final class ScrubParts {
+
+    private final StateAndHintStores stores;
+    private final LogWriter log;
+    private final LogEndMark logEnd;
+    private final Checkpointer checkpointer;
+    private final DamageReport damageReport;
+    private final SortedMap<String, byte[]> saved;
+
+    /**
+     * @param saved a live view of the metadata files that other parts of the node have saved, by name, with their contents
+     */
+    public ScrubParts(StateAndHintStores stores, LogWriter log, LogEndMark logEnd, Checkpointer checkpointer, DamageReport damageReport, SortedMap<String, byte[]> saved) {
+        this.stores = stores;
+        this.log = log;
+        this.logEnd = logEnd;
+        this.checkpointer = checkpointer;
+        this.damageReport = damageReport;
+        this.saved = saved;
+    }
+
     private enum Other {
         HINTS,
         LOG,

@@ -15,12 +15,24 @@ import java.util.function.Consumer;
 
 /**
  * Reads the metadata files of a running node. A damaged one is copied to the quarantine and written again from memory.
- *
- * @param files by name
- * @param onDamage receives a sentence about each damaged file
  */
-record SmallFilesCheck(DataDirectory directory, SortedMap<String, Rewrite> files, Consumer<String> onDamage)
+final class SmallFilesCheck
         implements ScrubTask {
+
+    private final DataDirectory directory;
+    private final SortedMap<String, Rewrite> files;
+    private final Consumer<String> onDamage;
+
+    /**
+     * @param files by name
+     * @param onDamage receives a sentence about each damaged file
+     */
+    SmallFilesCheck(DataDirectory directory, SortedMap<String, Rewrite> files, Consumer<String> onDamage) {
+        this.directory = directory;
+        this.files = files;
+        this.onDamage = onDamage;
+    }
+
     /** Writes a file again. */
     interface Rewrite {
         void run() throws IOException;

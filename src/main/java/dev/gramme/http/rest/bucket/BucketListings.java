@@ -20,9 +20,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers listings of the buckets, with an estimate of what each holds. */
 @Singleton
-public record BucketListings(RequestCoordinator coordinator, RingAdmin ring, Buckets buckets) {
+public final class BucketListings {
     private static final String PATH = "/v1/buckets";
     private static final String AFTER = "after=";
+
+    private final RequestCoordinator coordinator;
+    private final RingAdmin ring;
+    private final Buckets buckets;
+
+    public BucketListings(RequestCoordinator coordinator, RingAdmin ring, Buckets buckets) {
+        this.coordinator = coordinator;
+        this.ring = ring;
+        this.buckets = buckets;
+    }
+
 
     Uni<Reply> list(RoutingContext http) {
         int partitions = ring.view().ring().partitions();

@@ -27,7 +27,20 @@ import java.util.function.Supplier;
  * plain writes, or tell no stream of them.
  */
 @Singleton
-public record StrongBuckets(Buckets buckets, RequestCoordinator coordinator, AccessKeys accessKeys, Changes changes) {
+public final class StrongBuckets {
+
+    private final Buckets buckets;
+    private final RequestCoordinator coordinator;
+    private final AccessKeys accessKeys;
+    private final Changes changes;
+
+    public StrongBuckets(Buckets buckets, RequestCoordinator coordinator, AccessKeys accessKeys, Changes changes) {
+        this.buckets = buckets;
+        this.coordinator = coordinator;
+        this.accessKeys = accessKeys;
+        this.changes = changes;
+    }
+
 
     /** Sets the properties if all members are up and the bucket is empty, and waits until all members have them. */
     Uni<BucketProperties> begin(BucketProperties strong, Set<BucketProperties.Property> named) {

@@ -42,17 +42,27 @@ import java.util.function.Supplier;
  * added elements cost no more than a put, and so do all changes in a strong bucket.
  */
 @Singleton
-public record DocumentWrites(
-        RequestCoordinator coordinator,
-        Buckets buckets,
-        CausalContexts contexts,
-        RestLimits limits,
-        IdempotencyKeys idempotencyKeys) {
+public final class DocumentWrites {
     private static final String OPERATIONS = "application/json";
     private static final String MERGE_PATCH = "application/merge-patch+json";
     static final String HOW_TO_PATCH = "Send operations as " + OPERATIONS
             + ", such as {\"set\":{\"/name\":\"Ann\"},\"increment\":{\"/visits\":1}}, or a JSON merge patch (RFC 7396) as "
             + MERGE_PATCH + '.';
+
+    private final RequestCoordinator coordinator;
+    private final Buckets buckets;
+    private final CausalContexts contexts;
+    private final RestLimits limits;
+    private final IdempotencyKeys idempotencyKeys;
+
+    public DocumentWrites(RequestCoordinator coordinator, Buckets buckets, CausalContexts contexts, RestLimits limits, IdempotencyKeys idempotencyKeys) {
+        this.coordinator = coordinator;
+        this.buckets = buckets;
+        this.contexts = contexts;
+        this.limits = limits;
+        this.idempotencyKeys = idempotencyKeys;
+    }
+
 
     /** The same writes through another coordinator. */
     DocumentWrites through(RequestCoordinator other) {

@@ -40,13 +40,23 @@ import org.jspecify.annotations.Nullable;
  * Answers listings of a bucket's keys, of a key's records, and by an index. No node keeps anything between two pages.
  */
 @Singleton
-public record KeyListings(
-        RequestCoordinator coordinator,
-        Buckets buckets,
-        IndexBuilds builds,
-        CausalContexts contexts,
-        RestLimits limits) {
+public final class KeyListings {
     private static final String LINES = "application/x-ndjson";
+
+    private final RequestCoordinator coordinator;
+    private final Buckets buckets;
+    private final IndexBuilds builds;
+    private final CausalContexts contexts;
+    private final RestLimits limits;
+
+    public KeyListings(RequestCoordinator coordinator, Buckets buckets, IndexBuilds builds, CausalContexts contexts, RestLimits limits) {
+        this.coordinator = coordinator;
+        this.buckets = buckets;
+        this.builds = builds;
+        this.contexts = contexts;
+        this.limits = limits;
+    }
+
 
     Uni<Reply> list(RoutingContext http) {
         KeyPath path = KeyPathFilter.of(http);

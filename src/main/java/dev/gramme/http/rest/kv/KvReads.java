@@ -15,7 +15,18 @@ import jakarta.inject.Singleton;
 
 /** Carries out reads, with their headers and conditions. */
 @Singleton
-public record KvReads(RequestCoordinator coordinator, Buckets buckets, CausalContexts contexts) {
+public final class KvReads {
+
+    private final RequestCoordinator coordinator;
+    private final Buckets buckets;
+    private final CausalContexts contexts;
+
+    public KvReads(RequestCoordinator coordinator, Buckets buckets, CausalContexts contexts) {
+        this.coordinator = coordinator;
+        this.buckets = buckets;
+        this.contexts = contexts;
+    }
+
 
     /** The same reads through another coordinator. */
     KvReads through(RequestCoordinator other) {

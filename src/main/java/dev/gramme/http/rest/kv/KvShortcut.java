@@ -20,7 +20,14 @@ import jakarta.inject.Singleton;
  * compiler to remove them.
  */
 @Singleton
-public record KvShortcut(KvResource resource) implements HttpServerOptionsCustomizer {
+public final class KvShortcut implements HttpServerOptionsCustomizer {
+
+    private final KvResource resource;
+
+    public KvShortcut(KvResource resource) {
+        this.resource = resource;
+    }
+
     void registerFilter(@Observes Filters filters) {
         filters.register(this::handle, 0);
     }

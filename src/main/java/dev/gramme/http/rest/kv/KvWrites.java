@@ -36,13 +36,28 @@ import java.util.function.Supplier;
 
 /** Carries out puts, deletes and renewals, with their headers and conditions. */
 @Singleton
-public record KvWrites(
-        RequestCoordinator coordinator,
-        Buckets buckets,
-        CausalContexts contexts,
-        RestLimits limits,
-        IdempotencyKeys idempotencyKeys,
-        DocumentWrites documents) {
+public final class KvWrites {
+
+    private final RequestCoordinator coordinator;
+    private final Buckets buckets;
+    private final CausalContexts contexts;
+    private final RestLimits limits;
+    private final IdempotencyKeys idempotencyKeys;
+    private final DocumentWrites documents;
+
+    public KvWrites(RequestCoordinator coordinator, Buckets buckets, CausalContexts contexts, RestLimits limits, IdempotencyKeys idempotencyKeys, DocumentWrites documents) {
+        this.coordinator = coordinator;
+        this.buckets = buckets;
+        this.contexts = contexts;
+        this.limits = limits;
+        this.idempotencyKeys = idempotencyKeys;
+        this.documents = documents;
+    }
+
+    public DocumentWrites documents() {
+        return documents;
+    }
+
 
     /** The same writes for a request for one key, which is charged for what they read. */
     KvWrites within(Reservation memory) {

@@ -21,11 +21,18 @@ import java.util.stream.IntStream;
  * N-th of the total weight, and a zone with more or less weight than an even spread of N owners over the zones gives
  * it. Of three zones, each has a third of the places, even if one has half of the weight.
  */
-record Quota(ClaimConstraints constraints) {
+final class Quota {
     /** Remainders that differ by less are equal. This is far above the rounding error, and far below a place. */
     private static final double GRAIN = 1e-6;
 
     private static final int HALVINGS = 100;
+
+    private final ClaimConstraints constraints;
+
+    Quota(ClaimConstraints constraints) {
+        this.constraints = constraints;
+    }
+
 
     /** @param current the number of places that each node has now */
     static int[] of(ClaimConstraints constraints, int[] current) {

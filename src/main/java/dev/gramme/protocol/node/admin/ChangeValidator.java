@@ -17,12 +17,25 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /** Checks changes of the ring. An objection says what is in the way and what to do; it is empty if nothing is. */
-record ChangeValidator(
-        Topology topology,
-        SortedMap<NodeId, MemberRecord> records,
-        SortedMap<NodeId, Liveness> liveness,
-        Catalogue buckets) {
+final class ChangeValidator {
     private static final Pattern ZONE = Pattern.compile("[^\\p{Cntrl}\\s]{0,64}");
+
+    private final Topology topology;
+    private final SortedMap<NodeId, MemberRecord> records;
+    private final SortedMap<NodeId, Liveness> liveness;
+    private final Catalogue buckets;
+
+    ChangeValidator(Topology topology, SortedMap<NodeId, MemberRecord> records, SortedMap<NodeId, Liveness> liveness, Catalogue buckets) {
+        this.topology = topology;
+        this.records = records;
+        this.liveness = liveness;
+        this.buckets = buckets;
+    }
+
+    Catalogue buckets() {
+        return buckets;
+    }
+
 
     /** @param others the changes staged for other nodes */
     String objection(StagedChange change, Collection<StagedChange> others) {

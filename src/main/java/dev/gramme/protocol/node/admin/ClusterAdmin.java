@@ -21,21 +21,36 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries out one operator's command about the ring.
- *
- * @param rival a higher proposal that this node can't switch to; null if there is none
  */
-public record ClusterAdmin(
-        NodeId self,
-        RingTransition transition,
-        StagedChanges staged,
-        @Nullable Proposal rival,
-        SortedMap<NodeId, MemberRecord> records,
-        SortedMap<NodeId, Liveness> liveness,
-        Catalogue buckets,
-        ClaimCache claimCache,
-        boolean hasSites) {
+public final class ClusterAdmin {
     /** The share of a disk's free space that a plan may fill if no operator has reviewed it. Merges need the rest. */
     private static final double MAX_SHARE_OF_FREE_SPACE = 0.8;
+
+    private final NodeId self;
+    private final RingTransition transition;
+    private final StagedChanges staged;
+    private final @Nullable Proposal rival;
+    private final SortedMap<NodeId, MemberRecord> records;
+    private final SortedMap<NodeId, Liveness> liveness;
+    private final Catalogue buckets;
+    private final ClaimCache claimCache;
+    private final boolean hasSites;
+
+    /**
+     * @param rival a higher proposal that this node can't switch to; null if there is none
+     */
+    public ClusterAdmin(NodeId self, RingTransition transition, StagedChanges staged, @Nullable Proposal rival, SortedMap<NodeId, MemberRecord> records, SortedMap<NodeId, Liveness> liveness, Catalogue buckets, ClaimCache claimCache, boolean hasSites) {
+        this.self = self;
+        this.transition = transition;
+        this.staged = staged;
+        this.rival = rival;
+        this.records = records;
+        this.liveness = liveness;
+        this.buckets = buckets;
+        this.claimCache = claimCache;
+        this.hasSites = hasSites;
+    }
+
 
     /** @param propose receives the proposal that a command makes */
     public ClusterCommandOutcome administer(ClusterCommand command, Consumer<Proposal> propose) {
