@@ -1,5 +1,6 @@
 package dev.gramme.runtime;
 
+import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.node.follow.FollowTimings;
 import dev.gramme.runtime.beans.FollowedChange;

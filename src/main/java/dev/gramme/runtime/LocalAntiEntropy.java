@@ -1,5 +1,6 @@
 package dev.gramme.runtime;
 
+import dev.gramme.runtime.metrics.OperatorReports;
 import dev.gramme.api.cluster.Scrub;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;

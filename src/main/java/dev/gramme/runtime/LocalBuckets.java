@@ -33,6 +33,11 @@ final class LocalBuckets
     }
 
     @Override
+    public int partitions() {
+        return partitions;
+    }
+
+    @Override
     public int replicas() {
         return view().ring().replicas();
     }

@@ -1,11 +1,12 @@
 package dev.gramme.runtime;
 
+import jakarta.inject.Named;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.Backups;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.BulkDeletes;
-import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.Changes;
 import dev.gramme.runtime.beans.ClusterLoad;
 import dev.gramme.runtime.beans.ClusterReports;
@@ -22,7 +23,8 @@ import jakarta.inject.Singleton;
 import org.eclipse.microprofile.config.Config;
 
 /**
- * Offers the parts of the running node as CDI beans.
+ * Offers the parts of the running node as CDI beans. The four that the Dynamo paper describes have its names: ring,
+ * coordinator, vector clock and anti-entropy.
  *
  * <p>CDI asks for a bean when it is first used. If the node does not run yet, that use fails with
  * {@link NotReadyException}, and CDI asks again at the next one.
@@ -44,12 +46,14 @@ final class NodeBeans {
 
     @Produces
     @ApplicationScoped
+    @Named("coordinator")
     RequestCoordinator coordinator() {
         return node.running().loops;
     }
 
     @Produces
     @ApplicationScoped
+    @Named("ring")
     RingAdmin ring() {
         return node.running().control;
     }
@@ -68,12 +72,14 @@ final class NodeBeans {
 
     @Produces
     @ApplicationScoped
-    CausalContexts contexts() {
-        return node.running().contexts();
+    @Named("vectorClock")
+    VectorClocks vectorClock() {
+        return node.running().vectorClocks();
     }
 
     @Produces
     @ApplicationScoped
+    @Named("antiEntropy")
     AntiEntropy antiEntropy() {
         return node.running().antiEntropy;
     }

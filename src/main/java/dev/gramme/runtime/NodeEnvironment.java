@@ -1,5 +1,7 @@
 package dev.gramme.runtime;
 
+import dev.gramme.runtime.loops.LoopEnvironment;
+import dev.gramme.runtime.metrics.OperatorReports;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
@@ -37,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * Carries out what the planes ask for: sends messages, saves what the control plane knows, hands views to all data
  * loops, and counts events. All methods may be called from any loop, and none of them blocks.
  */
-public final class NodeEnvironment implements AutoCloseable {
+final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     private static final Logger LOG = Logger.getLogger("gramme");
 
     private final NodeId self;
@@ -59,8 +61,7 @@ public final class NodeEnvironment implements AutoCloseable {
     private volatile Catalogue buckets = Catalogue.EMPTY;
     private volatile @Nullable AccessKeyTable accessKeys;
     private volatile @Nullable Connections connections;
-    /** The size of the large values that wait for the data loops. */
-    public final AtomicLong waitingBytes = new AtomicLong();
+    private final AtomicLong waitingBytes = new AtomicLong();
 
     /** These need the environment when they are made, so the environment gets them later. */
     private record Connections(
@@ -118,28 +119,37 @@ public final class NodeEnvironment implements AutoCloseable {
         return connected;
     }
 
+    @Override
     public TransactionLoop transactions() {
         return connections().transactions();
     }
 
+    @Override
+    public AtomicLong waitingBytes() {
+        return waitingBytes;
+    }
+
+    @Override
     public NodeTraffic traffic() {
         return traffic;
     }
 
+    @Override
     public DiskReaders readers() {
         return readers;
     }
 
+    @Override
     public PeerBridge bridge() {
         return connections().peerBridge();
     }
 
-    /** Runs something short on the event loop that carries the messages between nodes. */
+    @Override
     public void runOnEventLoop(Runnable work) {
         bridge().transport().runOnEventLoop(work);
     }
 
-    /** Writes the topology to the disk. An {@link Event.TopologyPersisted} follows. */
+    @Override
     public void persistTopology(Effect.PersistTopology keep) {
         topologyWriter.write(keep);
     }
@@ -149,6 +159,7 @@ public final class NodeEnvironment implements AutoCloseable {
         onNewView = listener;
     }
 
+    @Override
     public void publishView(ClusterView published) {
         view = published;
         onNewView.run();
@@ -159,17 +170,18 @@ public final class NodeEnvironment implements AutoCloseable {
         connections().loops().executeOnAll(new Event.ViewChanged(published));
     }
 
-    /** Shows the latest view in the metrics and the log. Call this on the control loop. */
+    @Override
     public void updateMembers(ClusterSnapshot cluster) {
         memberMetrics.update(view);
         clusterLog.update(view.topology(), cluster.members());
     }
 
-    /** Runs {@code task} when everything that was published before is on the disk. */
+    @Override
     public void afterWrites(Runnable task) {
         topologyWriter.afterWrites(task);
     }
 
+    @Override
     public void publishBuckets(Catalogue published, List<BucketProperties> changed) {
         buckets = published;
         persistedBuckets.changed(published, changed);
@@ -190,7 +202,7 @@ public final class NodeEnvironment implements AutoCloseable {
         }
     }
 
-    /** Checks requests by these keys from now on, and writes them to the disk. */
+    @Override
     public void publishAccessKeys(AccessKeyTable published) {
         AccessKeyTable before = accessKeys;
         boolean isKnown = published.isOpen() && (before == null || before.isOpen());
@@ -218,17 +230,17 @@ public final class NodeEnvironment implements AutoCloseable {
         }
     }
 
-    /** Passes an event from a data loop to the control plane. The event is never lost. */
+    @Override
     public void notifyControl(Event.ForControl event) {
         connections().control().execute(event);
     }
 
-    /** The approximate size of all states that this node stores. */
+    @Override
     public long storedBytes() {
         return storage.storedBytes();
     }
 
-    /** Brings {@link #sites} up to date. Call this on the control loop. */
+    @Override
     public void updateSites(ClusterSnapshot cluster, long nowNanos) {
         if (view.sites().areApart()) {
             siteMetrics.update(
@@ -236,10 +248,12 @@ public final class NodeEnvironment implements AutoCloseable {
         }
     }
 
+    @Override
     public List<SiteStatus> sites() {
         return siteMetrics.sites();
     }
 
+    @Override
     public void observed(MetricEvent metricEvent, long amount) {
         metrics.observed(metricEvent, amount);
         if (metricEvent == MetricEvent.TRANSACTION_COMMIT_STORED) {
@@ -247,19 +261,12 @@ public final class NodeEnvironment implements AutoCloseable {
         }
     }
 
-    /**
-     * Stops the node.
-     *
-     * @param reason one sentence for operators
-     */
+    @Override
     public void stop(String reason, @Nullable Throwable cause) {
         onStop.accept(reason, cause);
     }
 
-    /**
-     * Returns a handler that stops the node if this work fails. Timers may still fire after the node has closed, and
-     * find its parts gone; that is no error.
-     */
+    @Override
     public Consumer<Throwable> stopOnFailureOf(String work) {
         return failure -> {
             if (!isClosed) {
@@ -268,12 +275,12 @@ public final class NodeEnvironment implements AutoCloseable {
         };
     }
 
-    /** The view that the control plane published last. */
+    @Override
     public ClusterView view() {
         return view;
     }
 
-    /** The properties of all buckets that have their own, by name. */
+    @Override
     public Catalogue buckets() {
         return buckets;
     }
@@ -284,6 +291,7 @@ public final class NodeEnvironment implements AutoCloseable {
         return accessKeys;
     }
 
+    @Override
     public OperatorReports reports() {
         return reports;
     }

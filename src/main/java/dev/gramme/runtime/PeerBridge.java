@@ -1,5 +1,7 @@
 package dev.gramme.runtime;
 
+import dev.gramme.runtime.loops.Bridge;
+import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.core.Effects;
@@ -20,7 +22,7 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /** The open connection point for messages between this node and the others. */
-public final class PeerBridge implements AutoCloseable {
+final class PeerBridge implements Bridge, AutoCloseable {
     private static final long OPEN_TIMEOUT_SECONDS = 30;
 
     private static final Logger LOG = Logger.getLogger("gramme");
@@ -29,12 +31,13 @@ public final class PeerBridge implements AutoCloseable {
     private final MessageRouter router;
     private final PeerTransport transport;
 
-    public PeerBridge(NodeId self, MessageRouter router, PeerTransport transport) {
+    private PeerBridge(NodeId self, MessageRouter router, PeerTransport transport) {
         this.self = self;
         this.router = router;
         this.transport = transport;
     }
 
+    @Override
     public PeerTransport transport() {
         return transport;
     }
@@ -67,12 +70,12 @@ public final class PeerBridge implements AutoCloseable {
         }
     }
 
-    /** Sends a message to another node, or to the loops of this one. The message may be lost. */
+    @Override
     public void send(NodeId to, Message message) {
         send(to, message, Effects.NO_DEADLINE);
     }
 
-    /** The same for a message that is of no use after this {@link System#nanoTime}. */
+    @Override
     public void send(NodeId to, Message message, long deadlineNanos) {
         if (to.equals(self)) {
             router.received(self, message);
@@ -81,7 +84,7 @@ public final class PeerBridge implements AutoCloseable {
         }
     }
 
-    /** Sends a message to the unknown node that listens at {@code address} (host:port). The message may be lost. */
+    @Override
     public void contact(String address, Message message) {
         HostAndPort parsed = parse(address);
         if (parsed != null) {
@@ -89,7 +92,7 @@ public final class PeerBridge implements AutoCloseable {
         }
     }
 
-    /** Sets the nodes to keep connections to. */
+    @Override
     public void setPeers(Effect.PublishPeers published) {
         SortedMap<NodeId, HostAndPort> setPeers = new TreeMap<>();
         published.bridges().forEach((id, bridge) -> {

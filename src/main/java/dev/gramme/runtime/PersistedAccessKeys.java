@@ -1,5 +1,6 @@
 package dev.gramme.runtime;
 
+import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.StoredAccessKeys;
 import dev.gramme.model.encoding.MalformedException;

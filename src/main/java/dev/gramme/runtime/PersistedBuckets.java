@@ -1,5 +1,6 @@
 package dev.gramme.runtime;
 
+import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.encoding.MalformedException;

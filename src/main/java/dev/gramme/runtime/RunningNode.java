@@ -1,5 +1,6 @@
 package dev.gramme.runtime;
 
+import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.StoredAccessKeys;
 import dev.gramme.model.ring.NodeId;
@@ -20,7 +21,7 @@ import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.Backups;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.FollowedChange;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.TransactionCoordinator;
@@ -38,7 +39,6 @@ import dev.gramme.runtime.loops.MemberReports;
 import dev.gramme.runtime.loops.MessageRouter;
 import dev.gramme.runtime.loops.TableLoop;
 import dev.gramme.runtime.loops.TransactionLoop;
-import dev.gramme.runtime.metrics.BackgroundMetrics;
 import dev.gramme.runtime.metrics.DiskMetrics;
 import dev.gramme.runtime.metrics.LoadMeters;
 import dev.gramme.runtime.metrics.NodeMetrics;
@@ -335,7 +335,7 @@ final class RunningNode {
         return new LocalAccessKeys(control, environment);
     }
 
-    CausalContexts contexts() {
+    VectorClocks vectorClocks() {
         return new ContextTokens(new ContextToken(settings.clusterKeys().toArray(Bytes[]::new)), control);
     }
 

@@ -1,5 +1,6 @@
 package dev.gramme.runtime;
 
+import dev.gramme.runtime.settings.StartRefusedException;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.QuarkusApplication;
 import jakarta.inject.Inject;

@@ -1,5 +1,6 @@
 package dev.gramme.runtime;
 
+import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.Grant;
 import dev.gramme.model.ring.NodeId;

@@ -1,5 +1,6 @@
 package dev.gramme.runtime;
 
+import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;

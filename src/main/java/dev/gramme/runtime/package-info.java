@@ -3,7 +3,7 @@
  * nothing about data itself.
  *
  * <p>Other packages inject what they need of the node as CDI beans: {@link RequestCoordinator} for requests on keys,
- * {@link CausalContexts} for what clients carry from a read to a write, {@link RingAdmin} for the members and the ring,
+ * {@link VectorClocks} for what clients carry from a read to a write, {@link RingAdmin} for the members and the ring,
  * {@link AntiEntropy}, {@link Buckets}, {@link AccessKeys}, {@link Backups}, {@link BulkDeletes}, and {@link LocalNode}
  * for the node's name and state. Their results are delivered on the caller's Vert.x context. {@link NodeBeans} produces
  * these beans from the parts of the running node.
@@ -49,7 +49,7 @@ import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.Backups;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.BulkDeletes;
-import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.beans.RingAdmin;

@@ -67,7 +67,7 @@ import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.Backups;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.ClusterLoad;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.LocalNode.NodeState;
@@ -100,7 +100,7 @@ public class MemoryNode
                 RequestCoordinator,
                 RingAdmin,
                 Buckets,
-                CausalContexts,
+                VectorClocks,
                 AntiEntropy,
                 Backups,
                 AccessKeys,

@@ -85,6 +85,8 @@ final class ArchitectureRules {
         Stream.of(PURE, OUTER, List.of("runtime", "api", "protocol.coordinator", "protocol.node", "http.rest"))
                 .flatMap(List::stream)
                 .forEach(name -> rules.add(hasNoCyclesWithin(name)));
+        rules.add(isNotUsedByItsSubpackages("runtime"));
+        rules.add(usesNoneOfItsSubpackages("protocol.coordinator"));
         return rules;
     }
 
@@ -217,6 +219,20 @@ final class ArchitectureRules {
                 .should()
                 .beFreeOfCycles()
                 .allowEmptyShould(true);
+    }
+
+    /** For a package that assembles its subpackages. {@link #hasNoCyclesWithin} misses cycles through it. */
+    ArchRule isNotUsedByItsSubpackages(String packageName) {
+        return hasNoDependency(packageName + ".*..", packageName);
+    }
+
+    /** For a package that holds what its subpackages share. */
+    ArchRule usesNoneOfItsSubpackages(String packageName) {
+        return hasNoDependency(packageName, packageName + ".*..");
+    }
+
+    private ArchRule hasNoDependency(String from, String to) {
+        return noClasses().that().resideInAPackage(root + "." + from).should().dependOnClassesThat().resideInAPackage(root + "." + to).because("that would close a cycle");
     }
 
     /** Every package has a package-info that turns the null checks on. */

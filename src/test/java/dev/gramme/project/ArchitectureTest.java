@@ -113,6 +113,12 @@ class ArchitectureTest {
     }
 
     @Test
+    void a_dependency_between_a_package_and_its_subpackages_is_found_in_either_direction() {
+        assertTrue(program.usesNoneOfItsSubpackages("runtime").evaluate(PROGRAM).hasViolation());
+        assertTrue(program.isNotUsedByItsSubpackages("protocol.coordinator").evaluate(PROGRAM).hasViolation());
+    }
+
+    @Test
     void a_package_without_a_null_marked_package_info_is_found() {
         assertBroken(fixture.everyPackageIsNullMarked(), "package dev.gramme.project.fixture.http.rest");
     }

@@ -7,7 +7,7 @@ import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.Backups;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.BulkDeletes;
-import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.Changes;
 import dev.gramme.runtime.beans.ClusterTraffic;
 import dev.gramme.runtime.beans.FollowedChange;
@@ -95,7 +95,7 @@ public final class InProcessNode implements LocalNode, AutoCloseable {
         return node.accessKeys();
     }
 
-    public CausalContexts contexts() {
+    public VectorClocks contexts() {
         return node.contexts();
     }
 

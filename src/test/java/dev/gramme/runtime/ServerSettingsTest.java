@@ -1,5 +1,6 @@
 package dev.gramme.runtime;
 
+import dev.gramme.runtime.settings.StartRefusedException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,6 +1,5 @@
 package dev.gramme.model.bucket;
 
-import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.ConflictPolicy;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param r as stored: a number, or {@link #DEFAULT_QUORUM}. Requests use {@link #readQuorum}, because the number
  *     counts only if it {@linkplain #isChosen was chosen}. Otherwise it is there for members from before format 15
  * @param w likewise; requests use {@link #writeQuorum}
- * @param ttlSeconds the time to live of values whose put does not set one, 1 to {@link TimeToLive#MAX_SECONDS}; 0 if
+ * @param ttlSeconds the time to live of values whose put does not set one, 1 to {@code TimeToLive.MAX_SECONDS}; 0 if
  *     they never expire
  * @param resolvesToLatest whether reads return the latest of several siblings by default, and not all of them
  * @param hasRecords whether records may lie beneath its keys. Once true, it stays so

@@ -13,7 +13,6 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.PreferenceList;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.protocol.codec.Formats;
-import dev.gramme.protocol.coordinator.put.WritePlan;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
@@ -74,7 +73,7 @@ public final class Admission {
     }
 
     /** Why no node can coordinate the put now; null if one may. */
-    static PutOutcome.@Nullable Failed refusal(PutRequest request, ClusterState cluster) {
+    public static PutOutcome.@Nullable Failed refusal(PutRequest request, ClusterState cluster) {
         String objection = request.write() instanceof PutCommand put && Change.appends(put.action())
                 ? objectionToLists(cluster)
                 : "";
@@ -113,7 +112,7 @@ public final class Admission {
 
     /** Why this node can't coordinate the put; null if it can. */
     public static PutOutcome.@Nullable Failed refusal(
-            PutRequest request, WritePlan plan, EventContext event, CoordinatorContext context) {
+            PutRequest request, EventContext event, CoordinatorContext context) {
         NodeId self = context.self();
         if (context.operations().isFull()) {
             return overloaded(event);
@@ -129,8 +128,7 @@ public final class Admission {
         if (!context.local().isWritable()) {
             return failed(Failure.STORAGE_FULL, "the disk of " + self + " is full or can't keep up");
         }
-        Integer reachable = plan.tooFewNodes();
-        return reachable == null ? null : tooFewNodes(request, reachable, plan.neededByLaggingSet(), event, context);
+        return null;
     }
 
     public static PutOutcome.Failed overloaded(EventContext event) {
@@ -142,7 +140,7 @@ public final class Admission {
      * Refuses a put because only {@code reachable} nodes, fewer than W, can store the version. The answer names the
      * nodes with full disks if there would be enough with them.
      */
-    static PutOutcome.Failed tooFewNodes(
+    public static PutOutcome.Failed tooFewNodes(
             PutRequest request, int reachable, int needed, EventContext event, CoordinatorContext context) {
         event.out().count(MetricEvent.PUT_QUORUM_FAILED);
         List<NodeId> full = nodesWithFullDisks(request, event.cluster(), context);

@@ -31,7 +31,7 @@ public final class BundleSizes {
     private boolean isCounting;
 
     /** Counts the puts that {@code start} begins. */
-    void together(Runnable start) {
+    public void together(Runnable start) {
         isCounting = true;
         start.run();
         isCounting = false;

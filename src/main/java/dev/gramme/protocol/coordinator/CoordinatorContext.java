@@ -1,7 +1,6 @@
 package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.ring.NodeId;
-import dev.gramme.protocol.coordinator.put.SharedVersions;
 import dev.gramme.protocol.core.LocalReplica;
 
 /** The state that all requests of one loop share. */

@@ -62,6 +62,11 @@ public abstract class Operation {
     /** Tells what the unanswered operation waits for, unless that is another operation. Changes nothing. */
     public void describeWait(Wait.Observer observer) {}
 
+    /** False if another node coordinates the request, and so chooses the owners. */
+    public boolean isCoordinatedHere() {
+        return true;
+    }
+
     /** Does what is due. May be called before {@link #wakeNanos}. */
     public abstract void wake(EventContext event);
 

@@ -1,7 +1,6 @@
 package dev.gramme.protocol.coordinator;
 
 import dev.gramme.model.request.PutOutcome;
-import dev.gramme.protocol.coordinator.put.ForwardedPut;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
 import java.util.HashMap;
@@ -39,7 +38,7 @@ public final class OperationTable {
     private @Nullable Boolean fixedFull;
 
     /** @param epoch of the topology under which requests begin: see {@link #isCaughtUp} */
-    OperationTable(int maxRequests, long epoch) {
+    public OperationTable(int maxRequests, long epoch) {
         this.maxRequests = maxRequests;
         this.epoch = epoch;
     }
@@ -53,7 +52,7 @@ public final class OperationTable {
     }
 
     /** Lets {@code start} begin several requests. There is room for all of them, or for none. */
-    void together(Runnable start) {
+    public void together(Runnable start) {
         fixedFull = isFull();
         isTogether = true;
         start.run();
@@ -75,7 +74,7 @@ public final class OperationTable {
         return isTogether;
     }
 
-    int size() {
+    public int size() {
         return byId.size();
     }
 
@@ -85,7 +84,7 @@ public final class OperationTable {
         operation.epoch = epoch;
         operation.counted = true;
         unanswered++;
-        coordinated += isCoordinated(operation) ? 1 : 0;
+        coordinated += operation.isCoordinatedHere() ? 1 : 0;
     }
 
     /**
@@ -108,8 +107,7 @@ public final class OperationTable {
     }
 
     /** Null if nothing waits for a reply with this id: it is late, duplicated, or meant for an earlier run. */
-    @Nullable
-    Operation get(long id) {
+    public @Nullable Operation get(long id) {
         Operation operation = byId.get(id);
         return operation != null ? operation : byFurtherId.get(id);
     }
@@ -124,12 +122,12 @@ public final class OperationTable {
     }
 
     /** A snapshot, in the order in which they began. */
-    List<Operation> all() {
+    public List<Operation> all() {
         return List.copyOf(byId.values());
     }
 
     /** Whether a request on {@code partition} is in progress that began under an older fence. */
-    boolean isAnyOlderThan(int partition, long fence) {
+    public boolean isAnyOlderThan(int partition, long fence) {
         return byId.values().stream().anyMatch(each -> each.partition == partition && each.fence < fence);
     }
 
@@ -138,7 +136,7 @@ public final class OperationTable {
         if (operation.counted && operation.isAnswered()) {
             operation.counted = false;
             unanswered--;
-            if (isCoordinated(operation)) {
+            if (operation.isCoordinatedHere()) {
                 coordinated--;
                 underEarlierTopology -= operation.epoch == epoch ? 0 : 1;
             }
@@ -154,7 +152,7 @@ public final class OperationTable {
         }
     }
 
-    void wakeDue(EventContext event) {
+    public void wakeDue(EventContext event) {
         while (deadlines.isDue(event.nanos())) {
             Operation operation = byId.get(deadlines.poll());
             if (operation != null) {
@@ -166,7 +164,7 @@ public final class OperationTable {
     }
 
     /** Requests begin under the topology of this epoch from now on. */
-    void topologyChanged(long next) {
+    public void topologyChanged(long next) {
         if (next != epoch) {
             epoch = next;
             underEarlierTopology = coordinated;
@@ -177,12 +175,7 @@ public final class OperationTable {
      * Whether every unanswered request that this node coordinates began under the present topology. A request keeps the
      * owners with which it began, so other nodes may build on this node's topology only then.
      */
-    boolean isCaughtUp() {
+    public boolean isCaughtUp() {
         return underEarlierTopology == 0;
-    }
-
-    /** A forwarded put does not count: its coordinator chooses the owners. */
-    private static boolean isCoordinated(Operation operation) {
-        return !(operation instanceof ForwardedPut);
     }
 }

@@ -59,7 +59,7 @@ public final class PeerLatency {
     }
 
     /** Lets {@code start} begin several requests. Each node has room for all of their messages, or for none. */
-    void together(Runnable start) {
+    public void together(Runnable start) {
         roomForAll = new HashMap<>();
         start.run();
         roomForAll = null;

@@ -15,7 +15,6 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.ConflictPolicy;
-import dev.gramme.protocol.coordinator.put.SharedVersions;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.LocalReplica;
 import dev.gramme.protocol.core.ReadResult;
@@ -24,7 +23,7 @@ import java.util.List;
 /**
  * A put, or a renewal of an expiry, that a client or a peer asks of this node.
  *
- * @param needed W in the newest ring, for answers. {@link dev.gramme.protocol.coordinator.put.WritePlan} counts by ring
+ * @param needed W in the newest ring, for answers. {@code WritePlan} counts by ring
  */
 public record PutRequest(ReplyTarget replyTarget, ClientWrite write, int partition, int needed, long deadlineNanos) {
     /** Changes that share a version have the first deadline of all. */

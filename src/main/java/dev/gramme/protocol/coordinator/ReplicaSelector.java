@@ -6,7 +6,6 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.PreferenceList;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.version.ConflictPolicy;
-import dev.gramme.protocol.coordinator.put.SharedVersions;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import java.util.ArrayList;

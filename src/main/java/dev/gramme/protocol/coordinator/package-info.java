@@ -4,7 +4,7 @@
  *
  * <h2>Where to start</h2>
  *
- * <p>{@link Coordinator} starts each request, and hands every later event to the operation that waits for it.
+ * <p>{@code Coordinator} starts each request, and hands every later event to the operation that waits for it.
  * {@code PutOperation} and {@code GetOperation} each follow a request from its first message to its last. A put that
  * another node should coordinate is a {@code ForwardedPut}. A {@code ListOperation} answers one page of a listing: it
  * merges the pages of R owners, and gets the keys on which they differ. The decisions are pure helpers:
@@ -41,7 +41,7 @@
  *       fallback for it, so a put that needs it asks it again.
  *   <li>Members begin and end a change one after the other. A new owner that has not heard of the change is asked again
  *       until the deadline. A former owner that has ended the change needs no copy ({@code NonOwner}).
- *   <li>A request keeps the owners with which it began. {@link Coordinator#isCaughtUp} tells
+ *   <li>A request keeps the owners with which it began. {@code Coordinator.isCaughtUp} tells
  *       when no unanswered request of an earlier topology is left. Only then does this node tell other members that it
  *       has entered the next phase.
  *   <li>Old owners are preferred as coordinators. A new owner that has not received the partition yet would write a

@@ -3,7 +3,7 @@ package dev.gramme.protocol.node;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.changes.Notices;
-import dev.gramme.protocol.coordinator.Coordinator;
+import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
 import dev.gramme.protocol.core.pending.PendingRequests;

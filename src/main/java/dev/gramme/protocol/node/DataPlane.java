@@ -12,7 +12,7 @@ import dev.gramme.protocol.bulk.BulkCopies;
 import dev.gramme.protocol.changes.Expiries;
 import dev.gramme.protocol.changes.Flushes;
 import dev.gramme.protocol.changes.Notices;
-import dev.gramme.protocol.coordinator.Coordinator;
+import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.coordinator.CoordinatorLimits;
 import dev.gramme.protocol.core.BackgroundBudgets;
 import dev.gramme.protocol.core.BackgroundWork;

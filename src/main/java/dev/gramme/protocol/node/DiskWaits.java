@@ -3,7 +3,7 @@ package dev.gramme.protocol.node;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.ConflictPolicy;
-import dev.gramme.protocol.coordinator.Coordinator;
+import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.WriteWaiters;
 import dev.gramme.protocol.hints.Hints;

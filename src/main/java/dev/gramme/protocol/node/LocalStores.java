@@ -54,7 +54,8 @@ final class LocalStores
         return hints;
     }
 
-    IncompletePartitions incompletePartitions() {
+    @Override
+    public IncompletePartitions incompletePartitions() {
         return incompletePartitions;
     }
 

@@ -6,7 +6,6 @@ import dev.gramme.protocol.core.BackgroundBudget;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.protocol.deletion.DeleteAnswer;
 import dev.gramme.protocol.deletion.DeletionSettings;
-import dev.gramme.runtime.NodeEnvironment;
 import dev.gramme.runtime.beans.BulkDeletes;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
@@ -31,7 +30,7 @@ public final class BulkDeleteLoop implements BulkDeletes {
     }
 
     /** Returns the work for tables. It shares this loop, because it begins background deletes. */
-    public TableLoop tables(NodeId self, ControlLoop control, NodeEnvironment environment) {
+    public TableLoop tables(NodeId self, ControlLoop control, LoopEnvironment environment) {
         return new TableLoop(self, loop, deletes, control, environment);
     }
 

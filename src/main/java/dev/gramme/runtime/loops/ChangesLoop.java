@@ -10,7 +10,6 @@ import dev.gramme.protocol.changes.ChangesOutcome;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.Shard;
 import dev.gramme.protocol.message.ShardMessage;
-import dev.gramme.runtime.NodeEnvironment;
 import dev.gramme.runtime.beans.Changes;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
@@ -27,7 +26,7 @@ public final class ChangesLoop implements Changes {
             NodeId self,
             RequestCoordinator coordinator,
             ControlLoop control,
-            NodeEnvironment environment,
+            LoopEnvironment environment,
             Vertx vertx) {
         this.loop = new LoopClient(coordinator, vertx, environment.stopOnFailureOf("a change stream"));
         this.streams = new ChangeStreams(
@@ -42,10 +41,10 @@ public final class ChangesLoop implements Changes {
     }
 
     private final class ThisNode implements ChangeStreams.Node {
-        private final NodeEnvironment environment;
+        private final LoopEnvironment environment;
         private final ControlLoop control;
 
-        ThisNode(NodeEnvironment environment, ControlLoop control) {
+        ThisNode(LoopEnvironment environment, ControlLoop control) {
             this.environment = environment;
             this.control = control;
         }

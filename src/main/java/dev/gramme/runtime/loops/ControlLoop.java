@@ -15,7 +15,6 @@ import dev.gramme.protocol.node.admin.ClusterSnapshot;
 import dev.gramme.protocol.node.admin.KeyComparison;
 import dev.gramme.protocol.node.admin.SiteStatus;
 import dev.gramme.protocol.node.follow.FollowDecision;
-import dev.gramme.runtime.NodeEnvironment;
 import dev.gramme.runtime.beans.NotReadyException;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.metrics.NodeMetrics;
@@ -49,7 +48,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
     private static final String OVERLOADED = "the node has too many changes to make at once: try again";
 
     private final ControlPlane plane;
-    private final NodeEnvironment environment;
+    private final LoopEnvironment environment;
     private final SerialLoop loop;
     private final ClaimWorker claims;
 
@@ -70,7 +69,7 @@ public final class ControlLoop implements RingAdmin, AutoCloseable {
     /** The size of this node's data that the plane knows; -1 before the first report. */
     private long reportedBytes = -1;
 
-    public ControlLoop(ControlPlane plane, NodeEnvironment environment) {
+    public ControlLoop(ControlPlane plane, LoopEnvironment environment) {
         this.plane = plane;
         this.environment = environment;
         this.snapshot = plane.snapshot(LoopClient.now());

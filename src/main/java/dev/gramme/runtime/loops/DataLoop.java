@@ -15,7 +15,6 @@ import dev.gramme.protocol.node.DataPlane;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.node.reads.DiskRead;
-import dev.gramme.runtime.NodeEnvironment;
 import dev.gramme.runtime.beans.NotReadyException;
 import dev.gramme.runtime.traffic.LoopTraffic;
 import dev.gramme.runtime.traffic.RequestTrace;
@@ -61,7 +60,7 @@ public final class DataLoop implements AutoCloseable {
     private final int number;
     private final DataPlane plane;
     private final NodeStorage storage;
-    private final NodeEnvironment environment;
+    private final LoopEnvironment environment;
     private final SerialLoop loop;
     private final LoopTraffic traffic;
     private final WaitObserver waits;
@@ -74,7 +73,7 @@ public final class DataLoop implements AutoCloseable {
     private volatile long changesLagMillis;
     private @Nullable Runnable onIdle;
 
-    public DataLoop(int number, DataPlane plane, NodeStorage storage, NodeEnvironment environment) {
+    public DataLoop(int number, DataPlane plane, NodeStorage storage, LoopEnvironment environment) {
         this.number = number;
         this.plane = plane;
         this.storage = storage;
@@ -245,9 +244,9 @@ public final class DataLoop implements AutoCloseable {
         }
         if (bytes < LARGE_BYTES) {
             execute(event);
-        } else if (environment.waitingBytes.get() < storage.maxQueuedBytes()) {
-            environment.waitingBytes.addAndGet(bytes);
-            loop.execute(new CountedTask(new EventTask(event), () -> environment.waitingBytes.addAndGet(-bytes)));
+        } else if (environment.waitingBytes().get() < storage.maxQueuedBytes()) {
+            environment.waitingBytes().addAndGet(bytes);
+            loop.execute(new CountedTask(new EventTask(event), () -> environment.waitingBytes().addAndGet(-bytes)));
         }
     }
 

@@ -9,7 +9,6 @@ import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.table.TableUpkeep;
-import dev.gramme.runtime.NodeEnvironment;
 import dev.gramme.runtime.beans.NotReadyException;
 import io.smallrye.mutiny.Uni;
 import java.security.SecureRandom;
@@ -27,12 +26,12 @@ public final class TableLoop {
 
     private final LoopClient loop;
     private final ControlLoop control;
-    private final NodeEnvironment environment;
+    private final LoopEnvironment environment;
     private final TableAgreement.Node node = new ThisNode();
     private final TableUpkeep upkeep;
 
     TableLoop(
-            NodeId self, LoopClient loop, BackgroundDeletes deletes, ControlLoop control, NodeEnvironment environment) {
+            NodeId self, LoopClient loop, BackgroundDeletes deletes, ControlLoop control, LoopEnvironment environment) {
         this.loop = loop;
         this.control = control;
         this.environment = environment;

@@ -10,7 +10,6 @@ import dev.gramme.protocol.snapshot.SnapshotStep;
 import dev.gramme.protocol.transaction.Sweep;
 import dev.gramme.protocol.transaction.Transaction;
 import dev.gramme.protocol.transaction.Transactions;
-import dev.gramme.runtime.NodeEnvironment;
 import dev.gramme.runtime.beans.TransactionCoordinator;
 import dev.gramme.runtime.traffic.RequestTrace;
 import dev.gramme.runtime.traffic.Target;
@@ -22,13 +21,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the transactions of this node on an event loop. */
 public final class TransactionLoop implements TransactionCoordinator {
-    private final NodeEnvironment environment;
+    private final LoopEnvironment environment;
     private final DataLoops loops;
     private final LoopClient client;
     private final Transactions transactions;
     private volatile @Nullable Long unfinishedNanos;
 
-    public TransactionLoop(NodeId self, DataLoops loops, NodeEnvironment environment, Vertx vertx) {
+    public TransactionLoop(NodeId self, DataLoops loops, LoopEnvironment environment, Vertx vertx) {
         this.environment = environment;
         this.loops = loops;
         this.client = new LoopClient(loops, vertx, environment.stopOnFailureOf("a transaction"));

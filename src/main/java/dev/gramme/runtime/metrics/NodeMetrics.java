@@ -54,7 +54,7 @@ public final class NodeMetrics {
     }
 
     /** The beginning of the help text of a metric that only remains for existing dashboards. */
-    static String deprecated(String... instead) {
+    public static String deprecated(String... instead) {
         return "Deprecated, use " + String.join(" and ", instead).replace('.', '_') + ". ";
     }
 

@@ -1,7 +1,7 @@
 package dev.gramme.runtime.security;
 
 import dev.gramme.model.version.Bytes;
-import dev.gramme.runtime.StartRefusedException;
+import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.PlainBridge;
 import dev.gramme.runtime.settings.Settings;

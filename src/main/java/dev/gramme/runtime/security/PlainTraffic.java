@@ -7,10 +7,20 @@ import java.util.Optional;
 
 /**
  * Warns operators while others can read what this node sends: it has no TLS, and is reached from other machines.
- *
- * @param addresses of the REST API and of the bridge
  */
-public record PlainTraffic(List<HostAndPort> addresses, NodeCertificates certificates) {
+public final class PlainTraffic {
+
+    private final List<HostAndPort> addresses;
+    private final NodeCertificates certificates;
+
+    /**
+     * @param addresses of the REST API and of the bridge
+     */
+    public PlainTraffic(List<HostAndPort> addresses, NodeCertificates certificates) {
+        this.addresses = addresses;
+        this.certificates = certificates;
+    }
+
     /** The warning, in one line; empty if it does not apply. */
     public Optional<String> warning() {
         boolean secured = certificates.forNodes().isPresent();

@@ -5,7 +5,6 @@ import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.claim.Claim;
 import dev.gramme.protocol.node.transition.PersistedTopology;
-import dev.gramme.runtime.StartRefusedException;
 import dev.gramme.transport.HostAndPort;
 import java.io.IOException;
 import java.net.InetAddress;

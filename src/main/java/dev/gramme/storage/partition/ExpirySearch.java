@@ -11,8 +11,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Lists a page of a table's items whose attribute has a time up to {@code wallMillis}. It reads no stored item. */
-record ExpirySearch(RecentStates memtable, KeyRange range, int maxKeys, String attribute, long wallMillis)
+final class ExpirySearch
         implements LayeredRead<KeyPage> {
+
+    private final RecentStates memtable;
+    private final KeyRange range;
+    private final int maxKeys;
+    private final String attribute;
+    private final long wallMillis;
+
+    ExpirySearch(RecentStates memtable, KeyRange range, int maxKeys, String attribute, long wallMillis) {
+        this.memtable = memtable;
+        this.range = range;
+        this.maxKeys = maxKeys;
+        this.attribute = attribute;
+        this.wallMillis = wallMillis;
+    }
+
     @Override
     public KeyPage with(@Nullable Snapshot file) {
         String bucket = range.bucket();

@@ -1,5 +1,6 @@
 package dev.gramme.runtime.metrics;
 
+import dev.gramme.runtime.BackgroundMetrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.Liveness;

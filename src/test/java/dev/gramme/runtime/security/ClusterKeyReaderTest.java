@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gramme.model.version.Bytes;
-import dev.gramme.runtime.StartRefusedException;
+import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.NodeConfig.Given;
 import java.io.IOException;

@@ -23,7 +23,7 @@ import dev.gramme.protocol.catalogue.TableAgreement;
 import dev.gramme.protocol.codec.ContextToken;
 import dev.gramme.protocol.node.admin.Explanation;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.RareCase;
@@ -37,7 +37,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /** Serves the REST API in place of a node, for one attempt at a write. */
-final class RestCoordinator implements RequestCoordinator, Buckets, CausalContexts {
+final class RestCoordinator implements RequestCoordinator, Buckets, VectorClocks {
     static {
         // The first Uni of a process loads what may be loaded only once. Simulations run side by side.
         Uni.createFrom().emitter(reply -> reply.complete(1)).await().indefinitely();

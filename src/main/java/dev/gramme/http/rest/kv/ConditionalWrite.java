@@ -12,7 +12,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import java.util.function.Function;
@@ -28,7 +28,7 @@ import java.util.function.Function;
 record ConditionalWrite(
         RequestCoordinator coordinator,
         Buckets buckets,
-        CausalContexts contexts,
+        VectorClocks contexts,
         Conditions conditions,
         String uri,
         Reply done) {

@@ -5,7 +5,7 @@ import dev.gramme.http.ProblemKind;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.ring.Key;
-import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.VectorClocks;
 import io.vertx.core.MultiMap;
 import java.util.List;
 
@@ -28,7 +28,7 @@ final class ContextHeader {
      *
      * @throws ProblemException if this cluster did not make one of them for this key
      */
-    static ClientContext of(MultiMap headers, Key key, CausalContexts contexts) {
+    static ClientContext of(MultiMap headers, Key key, VectorClocks contexts) {
         List<String> lines = headers.getAll(NAME);
         ClientContext joined = ClientContext.NONE;
         int count = 0;
@@ -43,7 +43,7 @@ final class ContextHeader {
         return joined;
     }
 
-    private static ClientContext decode(String token, Key key, CausalContexts contexts) {
+    private static ClientContext decode(String token, Key key, VectorClocks contexts) {
         if (token.isEmpty()) {
             throw ProblemKind.BAD_CONTEXT.exception(
                     "the context is empty; to write without a context, leave the header out");

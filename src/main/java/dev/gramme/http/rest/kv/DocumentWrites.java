@@ -24,7 +24,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.MultiMap;
@@ -51,11 +51,11 @@ public final class DocumentWrites {
 
     private final RequestCoordinator coordinator;
     private final Buckets buckets;
-    private final CausalContexts contexts;
+    private final VectorClocks contexts;
     private final RestLimits limits;
     private final IdempotencyKeys idempotencyKeys;
 
-    public DocumentWrites(RequestCoordinator coordinator, Buckets buckets, CausalContexts contexts, RestLimits limits, IdempotencyKeys idempotencyKeys) {
+    public DocumentWrites(RequestCoordinator coordinator, Buckets buckets, VectorClocks contexts, RestLimits limits, IdempotencyKeys idempotencyKeys) {
         this.coordinator = coordinator;
         this.buckets = buckets;
         this.contexts = contexts;

@@ -27,7 +27,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Version;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import io.vertx.ext.web.RoutingContext;
@@ -46,10 +46,10 @@ public final class KeyListings {
     private final RequestCoordinator coordinator;
     private final Buckets buckets;
     private final IndexBuilds builds;
-    private final CausalContexts contexts;
+    private final VectorClocks contexts;
     private final RestLimits limits;
 
-    public KeyListings(RequestCoordinator coordinator, Buckets buckets, IndexBuilds builds, CausalContexts contexts, RestLimits limits) {
+    public KeyListings(RequestCoordinator coordinator, Buckets buckets, IndexBuilds builds, VectorClocks contexts, RestLimits limits) {
         this.coordinator = coordinator;
         this.buckets = buckets;
         this.builds = builds;

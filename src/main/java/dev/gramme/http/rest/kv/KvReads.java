@@ -8,7 +8,7 @@ import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
@@ -19,9 +19,9 @@ public final class KvReads {
 
     private final RequestCoordinator coordinator;
     private final Buckets buckets;
-    private final CausalContexts contexts;
+    private final VectorClocks contexts;
 
-    public KvReads(RequestCoordinator coordinator, Buckets buckets, CausalContexts contexts) {
+    public KvReads(RequestCoordinator coordinator, Buckets buckets, VectorClocks contexts) {
         this.coordinator = coordinator;
         this.buckets = buckets;
         this.contexts = contexts;

@@ -19,7 +19,7 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Version;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.VectorClocks;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.json.Json;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +54,7 @@ final class KvReplies {
             boolean conflicts,
             Reservation memory) {}
 
-    static Reply of(GetOutcome outcome, ReadRequest request, CausalContexts contexts) {
+    static Reply of(GetOutcome outcome, ReadRequest request, VectorClocks contexts) {
         return switch (outcome) {
             case GetOutcome.Failed failed ->
                 ProblemReply.of(ProblemReply.of(failed.failure(), failed.detail()), request.uri());
@@ -62,7 +62,7 @@ final class KvReplies {
         };
     }
 
-    private static Reply found(GetOutcome.Read read, ReadRequest request, CausalContexts contexts) {
+    private static Reply found(GetOutcome.Read read, ReadRequest request, VectorClocks contexts) {
         VersionSet shown = read.visible();
         if (shown.values().isEmpty()) {
             return absent(read, request.key(), request.uri(), contexts);
@@ -145,7 +145,7 @@ final class KvReplies {
         return reply;
     }
 
-    private static Reply absent(GetOutcome.Read read, Key key, String uri, CausalContexts contexts) {
+    private static Reply absent(GetOutcome.Read read, Key key, String uri, VectorClocks contexts) {
         if (read.versions().isEmpty()) {
             return ProblemReply.of(neverWritten(key), uri);
         }
@@ -155,13 +155,13 @@ final class KvReplies {
         return ProblemReply.of(gone, uri).header(ContextHeader.NAME, context(read, key, contexts));
     }
 
-    static String context(GetOutcome.Read read, Key key, CausalContexts contexts) {
+    static String context(GetOutcome.Read read, Key key, VectorClocks contexts) {
         VersionSet versions = read.versions();
         return contexts.encode(key, new ClientContext(versions.context(), versions.latestTime(), read.fastest()));
     }
 
     /** The head of the answer to a renewal if the read found a value, else the complete answer that says why not. */
-    static Reply renewable(GetOutcome outcome, Key key, String uri, CausalContexts contexts) {
+    static Reply renewable(GetOutcome outcome, Key key, String uri, VectorClocks contexts) {
         return switch (outcome) {
             case GetOutcome.Failed failed -> ProblemReply.of(ProblemReply.of(failed.failure(), failed.detail()), uri);
             case GetOutcome.Read read ->
@@ -205,7 +205,7 @@ final class KvReplies {
                 .withHint("Write the key with PUT. If it should be there, ask more replicas with a higher r.");
     }
 
-    static Reply of(PutOutcome outcome, PutCommand command, String uri, CausalContexts contexts, Reply done) {
+    static Reply of(PutOutcome outcome, PutCommand command, String uri, VectorClocks contexts, Reply done) {
         return switch (outcome) {
             case PutOutcome.Written written -> written(written, command.key(), contexts, done);
             case PutOutcome.Failed failed -> ProblemReply.of(ProblemReply.of(failed.failure(), failed.detail()), uri);
@@ -268,7 +268,7 @@ final class KvReplies {
                         request.uri()));
     }
 
-    private static Reply written(PutOutcome.Written written, Key key, CausalContexts contexts, Reply done) {
+    private static Reply written(PutOutcome.Written written, Key key, VectorClocks contexts, Reply done) {
         ClientContext seen = new ClientContext(written.context(), written.time(), written.coordinator());
         done.header(ContextHeader.NAME, contexts.encode(key, seen));
         ContentHeaders.expires(done, written.expiresMillis());

@@ -24,7 +24,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.MultiMap;
@@ -40,12 +40,12 @@ public final class KvWrites {
 
     private final RequestCoordinator coordinator;
     private final Buckets buckets;
-    private final CausalContexts contexts;
+    private final VectorClocks contexts;
     private final RestLimits limits;
     private final IdempotencyKeys idempotencyKeys;
     private final DocumentWrites documents;
 
-    public KvWrites(RequestCoordinator coordinator, Buckets buckets, CausalContexts contexts, RestLimits limits, IdempotencyKeys idempotencyKeys, DocumentWrites documents) {
+    public KvWrites(RequestCoordinator coordinator, Buckets buckets, VectorClocks contexts, RestLimits limits, IdempotencyKeys idempotencyKeys, DocumentWrites documents) {
         this.coordinator = coordinator;
         this.buckets = buckets;
         this.contexts = contexts;

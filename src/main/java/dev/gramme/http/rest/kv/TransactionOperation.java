@@ -24,7 +24,7 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.protocol.transaction.Transaction;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.VectorClocks;
 import io.vertx.core.MultiMap;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -38,7 +38,7 @@ record TransactionOperation(KvRequest request, Transaction.Operation operation) 
     private static final List<String> KINDS = List.of("get", "put", "patch", "delete", "check");
 
     /** Reads the operations of one request. */
-    record Reader(RoutingContext http, Bytes name, Buckets buckets, CausalContexts contexts, RestLimits limits) {
+    record Reader(RoutingContext http, Bytes name, Buckets buckets, VectorClocks contexts, RestLimits limits) {
         /** @throws ProblemException if the operation is not valid, or the client lacks a permission for it */
         TransactionOperation read(JsonObject json) {
             if (!(json.getValue("op") instanceof String op) || !KINDS.contains(op.toLowerCase(Locale.ROOT))) {
@@ -128,7 +128,7 @@ record TransactionOperation(KvRequest request, Transaction.Operation operation) 
     /**
      * Returns the answer that the operation would have had alone, or 424 if another one has refused the transaction.
      */
-    Reply reply(PutOutcome outcome, boolean isCommitted, CausalContexts contexts) {
+    Reply reply(PutOutcome outcome, boolean isCommitted, VectorClocks contexts) {
         if (outcome instanceof PutOutcome.Failed failed) {
             boolean isTold = request.mayRead() || failed.failure() == Failure.CONDITION_FAILED;
             String detail = isTold && !failed.detail().isEmpty()

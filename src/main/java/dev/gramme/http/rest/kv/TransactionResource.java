@@ -22,7 +22,7 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.transaction.Transaction;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.TransactionCoordinator;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.json.JsonArray;
@@ -58,7 +58,7 @@ public class TransactionResource {
     private final IdempotencyKeys idempotencyKeys;
     private final RestLimits limits;
     private final Buckets buckets;
-    private final CausalContexts contexts;
+    private final VectorClocks contexts;
 
     public TransactionResource(
             RequestRunner requestRunner,
@@ -66,7 +66,7 @@ public class TransactionResource {
             IdempotencyKeys idempotencyKeys,
             RestLimits limits,
             Buckets buckets,
-            CausalContexts contexts) {
+            VectorClocks contexts) {
         this.requestRunner = requestRunner;
         this.coordinator = coordinator;
         this.idempotencyKeys = idempotencyKeys;

@@ -256,6 +256,11 @@ public final class ForwardedPut extends Operation {
         isRefusedEverywhere |= isFinal(failed);
     }
 
+    @Override
+    public boolean isCoordinatedHere() {
+        return false;
+    }
+
     /** Whether no other candidate may be tried after this refusal. */
     public static boolean isFinal(PutOutcome.Failed refusal) {
         return refusal.failure().isSameEverywhere()

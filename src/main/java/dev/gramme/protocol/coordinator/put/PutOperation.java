@@ -86,7 +86,10 @@ final class PutOperation extends Operation implements WriteWaiter {
                 self,
                 view,
                 context.latency());
-        PutOutcome.Failed refusal = Admission.refusal(request, plan, event, context);
+        PutOutcome.Failed refusal = Admission.refusal(request, event, context);
+        if (refusal == null && plan.tooFewNodes() instanceof Integer reachable) {
+            refusal = Admission.tooFewNodes(request, reachable, plan.neededByLaggingSet(), event, context);
+        }
         if (refusal != null) {
             return refusal;
         }

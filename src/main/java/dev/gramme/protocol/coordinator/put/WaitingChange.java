@@ -1,5 +1,6 @@
 package dev.gramme.protocol.coordinator.put;
 
+import dev.gramme.protocol.coordinator.SharedVersions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.coordinator.CoordinatorContext;

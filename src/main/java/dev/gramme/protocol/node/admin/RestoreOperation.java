@@ -18,7 +18,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.coordinator.Admission;
-import dev.gramme.protocol.coordinator.Coordinator;
+import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.ClusterState;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;

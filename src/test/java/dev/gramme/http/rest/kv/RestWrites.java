@@ -12,7 +12,7 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.CausalContexts;
+import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.MultiMap;
@@ -24,9 +24,9 @@ public final class RestWrites {
 
     private final RequestCoordinator coordinator;
     private final Buckets buckets;
-    private final CausalContexts contexts;
+    private final VectorClocks contexts;
 
-    public RestWrites(RequestCoordinator coordinator, Buckets buckets, CausalContexts contexts) {
+    public RestWrites(RequestCoordinator coordinator, Buckets buckets, VectorClocks contexts) {
         this.coordinator = coordinator;
         this.buckets = buckets;
         this.contexts = contexts;
@@ -38,7 +38,7 @@ public final class RestWrites {
         return of(coordinator, buckets, contexts).delete(new KvRequest(key, headers, query, null, URI, true, 0));
     }
 
-    static KvWrites of(RequestCoordinator coordinator, Buckets buckets, CausalContexts contexts) {
+    static KvWrites of(RequestCoordinator coordinator, Buckets buckets, VectorClocks contexts) {
         IdempotencyKeys keys = new IdempotencyKeys();
         return new KvWrites(
                 coordinator,

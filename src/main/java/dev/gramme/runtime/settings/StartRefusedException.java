@@ -1,4 +1,4 @@
-package dev.gramme.runtime;
+package dev.gramme.runtime.settings;
 
 /** Reports that the node can't start. The message tells the operator why, and what to do. */
 public class StartRefusedException extends RuntimeException {
@@ -11,7 +11,7 @@ public class StartRefusedException extends RuntimeException {
     }
 
     /** Reports a file of the data directory that can't be decoded. */
-    static StartRefusedException unreadable(String what, RuntimeException cause) {
+    public static StartRefusedException unreadable(String what, RuntimeException cause) {
         return new StartRefusedException(
                 "the data directory's " + what + " can't be read: " + cause.getMessage()
                         + ". If a newer version of the program wrote the file, start that version",

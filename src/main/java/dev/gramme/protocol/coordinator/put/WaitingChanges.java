@@ -1,5 +1,6 @@
 package dev.gramme.protocol.coordinator.put;
 
+import dev.gramme.protocol.coordinator.SharedVersions;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.coordinator.Admission;
@@ -13,22 +14,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Lets changes of one document that come at the same time share a version. While a version of the document is being
- * stored, further changes wait. Then one version carries out all of them. So a counter that many clients increment
- * costs few versions.
- *
- * <p>Only changes without a read before them take part: they are right whatever else the document holds.
- */
-public final class SharedVersions {
+/** Queues the changes of each document while a version of it is being stored, and then starts them as one put. */
+public final class WaitingChanges implements SharedVersions {
     /** For each document of which a version is being stored: the changes that wait for that. */
     private final Map<Key, List<WaitingChange>> waiting = new HashMap<>();
 
-    /**
-     * Carries out a put, at once or with the next version.
-     *
-     * @return null if the put has begun; else why nothing was written
-     */
+    @Override
     public PutOutcome.@Nullable Failed start(PutRequest request, EventContext event, CoordinatorContext context) {
         List<WaitingChange> others = request.isShareable() ? waiting.get(request.key()) : null;
         if (others == null || context.operations().isTogether()) {
@@ -45,21 +36,21 @@ public final class SharedVersions {
         return null;
     }
 
-    /** A put has written a version, and waits for W replicas. */
-    void written(PutRequest request) {
+    @Override
+    public void written(PutRequest request) {
         if (request.isShareable()) {
             waiting.putIfAbsent(request.key(), new ArrayList<>());
         }
     }
 
-    /** Whether {@link #beginWaiting} begins another put. */
-    boolean isAnyWaitingFor(PutRequest request) {
+    @Override
+    public boolean isAnyWaitingFor(PutRequest request) {
         return request.isShareable()
                 && !waiting.getOrDefault(request.key(), List.of()).isEmpty();
     }
 
-    /** Carries out the changes that wait for this put, because it has its outcome or takes too long. */
-    void beginWaiting(PutRequest request, EventContext event, CoordinatorContext context) {
+    @Override
+    public void beginWaiting(PutRequest request, EventContext event, CoordinatorContext context) {
         List<WaitingChange> changes = request.isShareable() ? waiting.remove(request.key()) : null;
         if (changes == null) {
             return;

@@ -1,5 +1,20 @@
-package dev.gramme.protocol.coordinator;
+package dev.gramme.protocol.coordinator.dispatch;
 
+import dev.gramme.protocol.coordinator.HedgeBudget;
+import dev.gramme.protocol.coordinator.CoordinatorLimits;
+import dev.gramme.protocol.coordinator.PutRequest;
+import dev.gramme.protocol.coordinator.ReplyTarget;
+import dev.gramme.protocol.coordinator.Admission;
+import dev.gramme.protocol.coordinator.Operation;
+import dev.gramme.protocol.coordinator.IncompleteReplicas;
+import dev.gramme.protocol.coordinator.BundleSizes;
+import dev.gramme.protocol.coordinator.Proposer;
+import dev.gramme.protocol.coordinator.StoredSize;
+import dev.gramme.protocol.coordinator.OperationTable;
+import dev.gramme.protocol.coordinator.CoordinatorContext;
+import dev.gramme.protocol.coordinator.ReplicaSelector;
+import dev.gramme.protocol.coordinator.PeerLatency;
+import dev.gramme.protocol.coordinator.Wait;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
@@ -16,7 +31,7 @@ import dev.gramme.protocol.coordinator.list.DotsOperation;
 import dev.gramme.protocol.coordinator.list.ListOperation;
 import dev.gramme.protocol.coordinator.put.ForwardedPut;
 import dev.gramme.protocol.coordinator.put.ForwardedPutFilter;
-import dev.gramme.protocol.coordinator.put.SharedVersions;
+import dev.gramme.protocol.coordinator.put.WaitingChanges;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.LocalReplica;
 import dev.gramme.protocol.message.Message;
@@ -48,7 +63,7 @@ public final class Coordinator {
                 new HedgeBudget(),
                 new IncompleteReplicas(),
                 operations,
-                new SharedVersions(),
+                new WaitingChanges(),
                 new BundleSizes(),
                 proposer);
         this.forwardedPuts = new ForwardedPutFilter(limits.self());

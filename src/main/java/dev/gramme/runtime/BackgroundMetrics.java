@@ -1,9 +1,9 @@
-package dev.gramme.runtime.metrics;
+package dev.gramme.runtime;
 
+import dev.gramme.runtime.metrics.NodeMetrics;
 import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.node.background.BackgroundStatistics;
 import dev.gramme.protocol.node.background.LatencySignal;
-import dev.gramme.runtime.SharedBackgroundController;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;

@@ -1,10 +1,8 @@
-package dev.gramme.runtime;
+package dev.gramme.runtime.metrics;
 
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.core.PurgeReport;
 import dev.gramme.protocol.node.Effect;
-import dev.gramme.runtime.metrics.ExchangeStatistics;
-import dev.gramme.runtime.metrics.PurgeStatistics;
 import dev.gramme.transport.RateLimitedLog;
 import java.util.HexFormat;
 import org.jboss.logging.Logger;
@@ -22,7 +20,7 @@ public final class OperatorReports {
      * @param partitions Q
      * @param loops K
      */
-    OperatorReports(int partitions, int loops) {
+    public OperatorReports(int partitions, int loops) {
         this.partitions = partitions;
         this.repairs = new ExchangeStatistics(loops);
     }
@@ -52,11 +50,11 @@ public final class OperatorReports {
                         + " not be the one that the client wrote.");
     }
 
-    ExchangeStatistics repairs() {
+    public ExchangeStatistics repairs() {
         return repairs;
     }
 
-    PurgeStatistics purges() {
+    public PurgeStatistics purges() {
         return purges;
     }
 }

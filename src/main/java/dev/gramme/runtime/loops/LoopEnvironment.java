@@ -1,0 +1,84 @@
+package dev.gramme.runtime.loops;
+
+import dev.gramme.runtime.metrics.OperatorReports;
+import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.Catalogue;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.protocol.core.MetricEvent;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.admin.ClusterSnapshot;
+import dev.gramme.protocol.node.admin.SiteStatus;
+import dev.gramme.runtime.traffic.NodeTraffic;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Port: what the loops need from the node around them. Any loop may call these methods, and none of them blocks. */
+public interface LoopEnvironment {
+    TransactionLoop transactions();
+
+    /** The size of the large values that wait for the data loops. */
+    AtomicLong waitingBytes();
+
+    NodeTraffic traffic();
+
+    DiskReaders readers();
+
+    Bridge bridge();
+
+    /** Runs something short on the event loop that carries the messages between nodes. */
+    void runOnEventLoop(Runnable work);
+
+    /** Writes the topology to the disk. An {@link Event.TopologyPersisted} follows. */
+    void persistTopology(Effect.PersistTopology keep);
+
+    void publishView(ClusterView published);
+
+    /** Shows the latest view in the metrics and the log. Call this on the control loop. */
+    void updateMembers(ClusterSnapshot cluster);
+
+    /** Runs {@code task} when everything that was published before is on the disk. */
+    void afterWrites(Runnable task);
+
+    void publishBuckets(Catalogue published, List<BucketProperties> changed);
+
+    /** Checks requests by these keys from now on, and writes them to the disk. */
+    void publishAccessKeys(AccessKeyTable published);
+
+    /** Passes an event from a data loop to the control plane. The event is never lost. */
+    void notifyControl(Event.ForControl event);
+
+    /** The approximate size of all states that this node stores. */
+    long storedBytes();
+
+    /** Brings {@link #sites} up to date. Call this on the control loop. */
+    void updateSites(ClusterSnapshot cluster, long nowNanos);
+
+    List<SiteStatus> sites();
+
+    void observed(MetricEvent metricEvent, long amount);
+
+    /**
+     * Stops the node.
+     *
+     * @param reason one sentence for operators
+     */
+    void stop(String reason, @Nullable Throwable cause);
+
+    /**
+     * Returns a handler that stops the node if this work fails. Timers may still fire after the node has closed, and
+     * find its parts gone; that is no error.
+     */
+    Consumer<Throwable> stopOnFailureOf(String work);
+
+    /** The view that the control plane published last. */
+    ClusterView view();
+
+    /** The properties of all buckets that have their own, by name. */
+    Catalogue buckets();
+
+    OperatorReports reports();
+}
