@@ -41,19 +41,19 @@ final class DuplicateIdResolver {
     private final SortedMap<NodeId, Dispute> disputes = new TreeMap<>();
     private final long timeoutNanos;
     private final Members members;
-    private final DirectProbes directProbes;
+    private final MemberProbes probes;
     private final GossipSender gossipSender;
     private final MembershipEffects out;
 
     DuplicateIdResolver(
             Timings timings,
             Members members,
-            DirectProbes directProbes,
+            MemberProbes probes,
             GossipSender gossipSender,
             MembershipEffects out) {
         this.timeoutNanos = Timings.nanos(timings.probeMillis());
         this.members = members;
-        this.directProbes = directProbes;
+        this.probes = probes;
         this.gossipSender = gossipSender;
         this.out = out;
     }
@@ -146,7 +146,7 @@ final class DuplicateIdResolver {
 
     /** Pings the member at its known address. */
     private void ping(NodeId id, Dispute dispute, long nowNanos) {
-        dispute.sequence = directProbes.nextSequence();
+        dispute.sequence = probes.nextSequence();
         dispute.pingedNanos = nowNanos;
         gossipSender.pingUnknown(id, dispute.sequence);
     }

@@ -56,7 +56,7 @@ public final class Swim {
     private final LocalHealth health;
     private final Members members;
     private final GossipSender gossipSender;
-    private final DirectProbes directProbes;
+    private final MemberProbes probes;
     private final DuplicateIdResolver duplicateIdResolver;
     private long nowNanos;
     private long tickedNanos;
@@ -76,9 +76,9 @@ public final class Swim {
         health = new LocalHealth(timings);
         members = new Members(localRecord, timings, health, random.split(), nowNanos);
         gossipSender = new GossipSender(members, out, timings.lifeguard());
-        directProbes = new DirectProbes(
+        probes = new MemberProbes(
                 timings, health, MembershipTable.mix(localRecord.runId()) >>> 24, members, gossipSender);
-        duplicateIdResolver = new DuplicateIdResolver(timings, members, directProbes, gossipSender, out);
+        duplicateIdResolver = new DuplicateIdResolver(timings, members, probes, gossipSender, out);
         nextProbeNanos = nowNanos + random.nextLong(Timings.nanos(timings.periodMillis()));
         nextRetryNanos = nextProbeNanos;
         nextGossipNanos = nowNanos;
@@ -103,7 +103,7 @@ public final class Swim {
         nowNanos = now;
         members.setNow(now);
         if (wasPaused) {
-            directProbes.extendDeadlines(gap);
+            probes.extendDeadlines(gap);
             members.extendDeadlines(gap);
             duplicateIdResolver.extendDeadlines(gap);
             health.worsen(1);
@@ -114,7 +114,7 @@ public final class Swim {
     public long dueNanos() {
         boolean isLively = tickedNanos - members.changedNanos() < QUIET_NANOS;
         long due = tickedNanos + (isLively ? MAX_TICK_NANOS : MAX_QUIET_TICK_NANOS);
-        due = Math.min(due, Math.min(directProbes.dueNanos(), members.dueNanos()));
+        due = Math.min(due, Math.min(probes.dueNanos(), members.dueNanos()));
         if (members.membershipTable().size() > 1) {
             due = Math.min(due, Math.min(nextProbeNanos, nextRetryNanos));
             due = members.dissemination().isEmpty() ? due : Math.min(due, nextGossipNanos);
@@ -124,7 +124,7 @@ public final class Swim {
 
     public void tick() {
         tickedNanos = nowNanos;
-        directProbes.tick(nowNanos);
+        probes.tick(nowNanos);
         if (nowNanos >= nextProbeNanos) {
             // Lifeguard stretches the period too. Probes that were missed during a pause are left out.
             long period = health.stretch(Timings.nanos(timings.periodMillis()));
@@ -146,9 +146,9 @@ public final class Swim {
     }
 
     private void beginPeriod() {
-        NodeId target = members.order().next(id -> isProbed(id) && !directProbes.isProbing(id, false));
+        NodeId target = members.order().next(id -> isProbed(id) && !probes.isProbing(id, false));
         if (target != null) {
-            directProbes.probe(target, false, nowNanos);
+            probes.probe(target, false, nowNanos);
         }
     }
 
@@ -156,7 +156,7 @@ public final class Swim {
     private void retryUnavailable() {
         NodeId doubtful = members.order().randomOf(members.reachability().doubtful(), this::isDoubtful);
         if (doubtful != null) {
-            directProbes.probe(doubtful, true, nowNanos);
+            probes.probe(doubtful, true, nowNanos);
         }
         NodeId away = members.order()
                 .randomOf(
@@ -168,7 +168,7 @@ public final class Swim {
     }
 
     private boolean isDoubtful(NodeId id) {
-        return members.reachability().doubtful().contains(id) && isProbed(id) && !directProbes.isProbing(id, true);
+        return members.reachability().doubtful().contains(id) && isProbed(id) && !probes.isProbing(id, true);
     }
 
     private boolean isProbed(NodeId id) {
@@ -187,7 +187,7 @@ public final class Swim {
         }
         nextForgetNanos = nowNanos + QUIET_NANOS;
         List<NodeId> gone = members.forget(kept);
-        gone.forEach(directProbes::forget);
+        gone.forEach(probes::forget);
         return !gone.isEmpty();
     }
 
@@ -308,7 +308,7 @@ public final class Swim {
             }
         }
         if (isDoubtful(from)) {
-            directProbes.probe(from, true, nowNanos);
+            probes.probe(from, true, nowNanos);
         }
         if (wasDown && members.membershipTable().status(from) == MemberStatus.DOWN) {
             // The member does not know that this node takes it for down.
@@ -340,11 +340,11 @@ public final class Swim {
         switch (message) {
             case Message.Ping ping -> gossipSender.ack(from, ping.sequence());
             case Message.PingRequest asked ->
-                directProbes.handleRequest(from, asked.sequence(), asked.target(), nowNanos);
-            case Message.Nack nack -> directProbes.nacked(from, nack.sequence());
+                probes.handleRequest(from, asked.sequence(), asked.target(), nowNanos);
+            case Message.Nack nack -> probes.nacked(from, nack.sequence());
             case Message.Ack ack -> {
                 duplicateIdResolver.answered(from, gossip.runId(), ack.sequence());
-                directProbes.acked(from, ack.sequence(), nowNanos);
+                probes.acked(from, ack.sequence(), nowNanos);
             }
             case Message.Rumours ignored -> {}
             case Message.Exchange ignored -> {}
@@ -359,9 +359,9 @@ public final class Swim {
         switch (message) {
             case Message.Ping ping -> {
                 duplicateIdResolver.undeliverable(to, ping.sequence());
-                directProbes.undeliverable(to, ping.sequence());
+                probes.undeliverable(to, ping.sequence());
             }
-            case Message.PingRequest asked -> directProbes.undeliverable(to, asked.sequence());
+            case Message.PingRequest asked -> probes.undeliverable(to, asked.sequence());
             case Message.Ack ignored -> handleSendFailure(to);
             case Message.Nack ignored -> handleSendFailure(to);
             case Message.Rumours ignored -> handleSendFailure(to);
@@ -373,10 +373,10 @@ public final class Swim {
     }
 
     private void handleSendFailure(NodeId id) {
-        boolean fresh = !members.reachability().peer(id).isUnreachable() && !directProbes.isProbing(id, false);
+        boolean fresh = !members.reachability().peer(id).isUnreachable() && !probes.isProbing(id, false);
         if (fresh && members.membershipTable().record(id) != null && isProbed(id)) {
             members.reachability().recordSendFailure(id);
-            directProbes.probe(id, false, nowNanos);
+            probes.probe(id, false, nowNanos);
         }
     }
 }

@@ -12,7 +12,7 @@
  *
  * <ol>
  *   <li>the node pings one member, each in turn in a shuffled order ({@code ProbeOrder});
- *   <li>without an answer, it asks other members to ping that member ({@code DirectProbes});
+ *   <li>without an answer, it asks other members to ping that member ({@code MemberProbes});
  *   <li>if none of them gets an answer, it suspects the member ({@code Suspicion});
  *   <li>the member is down if it does not refute the suspicion in time.
  * </ol>

@@ -42,7 +42,7 @@ public class KvResource {
     private final KvWrites writes;
     private final DocumentWrites documents;
     private final KeyListings listings;
-    private final BulkDeleteResource bulkDeletes;
+    private final BulkDeleteRequests bulkDeletes;
     private final IdempotencyKeys idempotencyKeys;
     private final RestLimits limits;
 
@@ -53,7 +53,7 @@ public class KvResource {
             KvWrites writes,
             DocumentWrites documents,
             KeyListings listings,
-            BulkDeleteResource bulkDeletes,
+            BulkDeleteRequests bulkDeletes,
             IdempotencyKeys idempotencyKeys,
             RestLimits limits) {
         this.requestRunner = requestRunner;

@@ -10,28 +10,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Probes members. A probe is a ping; if it is not answered in time, k other members are asked to ping the target too
- * (Das et al. 2002, 3.1). This class also pings targets for other members.
+ * (Das et al. 2002, 3.1). {@link RelayedPings} is their side of that.
  *
  * <p>A member that was asked to ping a target and gets no answer says so (Lifeguard's nack). If a node does not even
  * get nacks, it has reason to doubt itself.
  */
-final class DirectProbes {
+final class MemberProbes {
     /** SWIM's k: how many other members are asked. */
     static final int PROXIES = 3;
 
-    /** Beyond this number, requests of other nodes are ignored. */
-    private static final int MAX_RELAYS = 1_024;
-
     /** A probe that has ended without an answer, which may still arrive late. */
     private record TimedOut(NodeId target, long untilNanos) {}
-
-    /**
-     * A ping that this node has sent for another one, and that is not answered yet.
-     *
-     * @param requestersSequence the sequence number of the requester's own probe
-     * @param nackNanos when the requester is told that there was no answer
-     */
-    private record Relay(NodeId requester, long requestersSequence, long nackNanos) {}
 
     private static final class Probe {
         final NodeId target;
@@ -71,19 +60,20 @@ final class DirectProbes {
     private final GossipSender sender;
     private final SortedMap<Long, Probe> probes = new TreeMap<>();
     private final SortedMap<Long, TimedOut> timedOut = new TreeMap<>();
-    private final SortedMap<Long, Relay> relays = new TreeMap<>();
+    private final RelayedPings relays;
     private long sequence;
 
     /**
      * @param firstSequence far from the numbers of other processes with the same id, so that an answer meant for them
      *     does not count here
      */
-    DirectProbes(Timings timings, LocalHealth health, long firstSequence, Members members, GossipSender sender) {
+    MemberProbes(Timings timings, LocalHealth health, long firstSequence, Members members, GossipSender sender) {
         this.timings = timings;
         this.health = health;
         this.members = members;
         this.sender = sender;
         this.sequence = firstSequence;
+this.relays = new RelayedPings(timings, sender, this::nextSequence);
     }
 
     long nextSequence() {
@@ -116,21 +106,10 @@ final class DirectProbes {
         sender.ping(target, number);
     }
 
-    /** Pings {@code target} for a member that does not reach it. */
-    void handleRequest(NodeId requester, long requestersSequence, NodeId target, long nowNanos) {
-        if (relays.size() < MAX_RELAYS) {
-            // The nack must arrive before the requester's own probe ends.
-            long patience = Timings.nanos(timings.probeMillis() - timings.directMillis()) / 2;
-            long number = nextSequence();
-            relays.put(number, new Relay(requester, requestersSequence, nowNanos + patience));
-            sender.ping(target, number);
-        }
-    }
+void handleRequest(NodeId requester, long requestersSequence, NodeId target, long nowNanos) { relays.ping(requester, requestersSequence, target, nowNanos); }
 
     void acked(NodeId from, long number, long nowNanos) {
-        Relay relay = relays.remove(number);
-        if (relay != null) {
-            sender.ack(relay.requester(), relay.requestersSequence());
+if (relays.acked(number)) {
             members.reachability().recordAnswer(from);
             return;
         }
@@ -173,9 +152,7 @@ final class DirectProbes {
 
     /** Handles a ping or ping request that could not be sent to {@code to}. */
     void undeliverable(NodeId to, long number) {
-        Relay relay = relays.remove(number);
-        if (relay != null) {
-            nack(relay);
+if (relays.undeliverable(number)) {
             return;
         }
         Probe probe = probes.get(number);
@@ -193,7 +170,7 @@ final class DirectProbes {
 
     /** When {@link #tick} is due next. */
     long dueNanos() {
-        long due = relays.values().stream().mapToLong(Relay::nackNanos).min().orElse(Long.MAX_VALUE);
+        long due = relays.dueNanos();
         for (Probe probe : probes.values()) {
             long next = probe.indirectSent ? probe.timeoutNanos : Math.min(probe.indirectNanos, probe.timeoutNanos);
             due = Math.min(due, next);
@@ -209,8 +186,7 @@ final class DirectProbes {
             }
         });
         due.forEach(number -> advance(number, probes.get(number), nowNanos));
-        relays.values().stream().filter(relay -> nowNanos >= relay.nackNanos).forEach(this::nack);
-        relays.values().removeIf(relay -> nowNanos >= relay.nackNanos);
+relays.tick(nowNanos);
         timedOut.values().removeIf(j -> nowNanos >= j.untilNanos());
     }
 
@@ -276,12 +252,6 @@ final class DirectProbes {
         members.accuse(probe.target, false);
     }
 
-    private void nack(Relay relay) {
-        if (timings.lifeguard()) {
-            sender.nack(relay.requester(), relay.requestersSequence());
-        }
-    }
-
     /** Extends all deadlines, because this node was paused. */
     void extendDeadlines(long nanos) {
         probes.values().forEach(probe -> {
@@ -289,7 +259,7 @@ final class DirectProbes {
             probe.indirectNanos += nanos;
             probe.timeoutNanos += nanos;
         });
-        relays.replaceAll((number, old) -> new Relay(old.requester, old.requestersSequence, old.nackNanos + nanos));
+        relays.extendDeadlines(nanos);
     }
 
     void forget(NodeId target) {
