@@ -1,5 +1,6 @@
 package dev.gramme.protocol.changes;
 
+import dev.gramme.model.version.Invariants;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.request.Action;
@@ -139,6 +140,7 @@ final class Publisher {
     }
 
     private void next() {
+Invariants.check(taken.isEmpty(), "a page begins only after the keys of the last one have their answers");
         isPageFull = false;
         isContended = false;
         published = 0;
@@ -300,6 +302,8 @@ final class Publisher {
     }
 
     private void append(Settled before, List<Page.Entry> entries) {
+Invariants.check(before.equals(head), "a page follows the head that was settled last");
+Invariants.check(!before.link.isLast(), "no page follows the last one of a stream");
         long wallMillis = requests.node.now().wallMillis();
         Page page = new Page(before.number + 1, wallMillis, entries, linkTo(before, wallMillis));
         head = null;

@@ -30,7 +30,10 @@ import dev.gramme.protocol.replica.StoreBrokenException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Votes on the keys of strong buckets that this node owns. The package's essay explains the rules. */
+/**
+ * Votes on the keys of strong buckets that this node owns. It is the acceptor of CASPaxos (Rystsov 2018), whose rules are
+ * those of "Paxos Made Simple" (Lamport 2001). The package's essay explains Gramme's additions.
+ */
 public final class Acceptor {
     /**
      * A vote that holds for this node at once, and counts when it is durable.
@@ -98,6 +101,7 @@ public final class Acceptor {
         if (token == null) {
             event.out().send(from, cast.vote());
         } else {
+            // Lamport 2001, 2.5: an acceptor stores its answer before it sends it.
             event.out().await(token, new WaitingForVote(from, cast.vote()));
         }
     }
@@ -122,6 +126,7 @@ public final class Acceptor {
         }
         Ballot lowest = Register.of(held).promised().max(floor(partition, cluster));
         Ballot ballot = ballotOf(request);
+        // Lamport 2001, 2.2, P1a: an acceptor takes part in a ballot only if it has promised no higher one.
         if (!(request instanceof VoteRequest.Look) && lowest.isAbove(ballot)) {
             return new Cast(Vote.outbid(request.id(), lowest), null, null);
         }
@@ -138,7 +143,9 @@ public final class Acceptor {
     private static @Nullable VersionSet stateAfter(VoteRequest request, VersionSet held) {
         return switch (request) {
             case VoteRequest.Look look -> held;
+            // Phase 1b: promise the ballot, and keep the accepted state, which the vote reports.
             case VoteRequest.Prepare prepare -> Register.promising(held, prepare.ballot());
+            // Phase 2b: accept the proposal. In CASPaxos it replaces the whole state.
             case VoteRequest.Accept accept -> accept.state();
             case VoteRequest.AcceptDelta accept -> {
                 VersionSet state = StateDeltas.apply(accept.delta(), held);

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.strong;
 
+import dev.gramme.model.version.Invariants;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.document.DocumentState;
@@ -300,6 +301,7 @@ public final class Decision {
 
     /** Every write comes through here, also those of transactions. */
     private void replace(Dot dot, Content content, long time) {
+Invariants.check(lock == null, "no write replaces a locked value");
         change(new Version(dot, Math.max(time, current.time() + 1), content), ItemExpiry.isBy(content));
     }
 

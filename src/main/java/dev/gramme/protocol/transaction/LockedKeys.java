@@ -1,5 +1,6 @@
 package dev.gramme.protocol.transaction;
 
+import dev.gramme.model.version.Invariants;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.Action;
@@ -65,6 +66,7 @@ final class LockedKeys {
     }
 
     void locked(Key key, PutOutcome.Written lock) {
+Invariants.check(key.equals(inKeyOrder.get(held.size()).key()), "keys are locked in order, which prevents deadlocks");
         held.put(key, new Held(lock.dot(), LockedValue.decode(Objects.requireNonNull(lock.shown()))));
     }
 
@@ -120,6 +122,7 @@ final class LockedKeys {
 
     /** Carries out each command on the value that its key has, as the key's proposer would. */
     Result decide(Dot attempt) {
+Invariants.check(held.size() == inKeyOrder.size(), "a transaction decides only while it holds all its locks");
         List<PutOutcome> outcomes = new ArrayList<>();
         List<TransactionRecord.Release> writes = new ArrayList<>();
         for (Transaction.Operation operation : transaction.operations()) {

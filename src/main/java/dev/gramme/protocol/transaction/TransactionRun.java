@@ -27,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Coordinates one request for a transaction, by the steps in the package's essay. The client's deadline limits the
  * steps before the decision. After that it only limits the answer, and the work goes on.
+ *
+ * <p>{@link RunState} lists the states and the transitions between them.
  */
 final class TransactionRun implements TransactionQueue.Entry {
     /**
@@ -48,15 +50,6 @@ final class TransactionRun implements TransactionQueue.Entry {
         void ended(TransactionRun run);
     }
 
-    private enum State {
-        /** No decision of this request can appear. */
-        UNDECIDED,
-        /** A decision has been sent or found. */
-        DECIDED,
-        /** The client has its answer. */
-        ANSWERED
-    }
-
     private final Transaction transaction;
     private final LockedKeys keys;
     private final Key record;
@@ -76,7 +69,8 @@ final class TransactionRun implements TransactionQueue.Entry {
     private final Set<Dot> released = new HashSet<>();
 
     private final Backoff releasePauses = new Backoff(250, 1_000);
-    private State state = State.UNDECIDED;
+    private RunState state = RunState.QUEUED;
+private boolean isAnswered;
     private Dot attempt = Register.NEVER_WRITTEN;
     private Heartbeats.@Nullable Heartbeat heartbeat;
     private int releaseTries;
@@ -103,6 +97,8 @@ final class TransactionRun implements TransactionQueue.Entry {
         this.beyondDeadline = steps.withTimeout(() -> Math.max(leftMillis(), RequestOptions.DEFAULT_TIMEOUT_MILLIS));
     }
 
+private void enter(RunState next) { state = state.to(next); }
+
     private long leftMillis() {
         return (deadlineNanos - node.now().nanos()) / EventContext.NANOS_PER_MILLI;
     }
@@ -123,7 +119,9 @@ final class TransactionRun implements TransactionQueue.Entry {
 
     @Override
     public void start() {
-        if (heartbeats.coverRecord(transaction.name())) {
+enter(RunState.OPENING);
+if (heartbeats.coverRecord(transaction.name())) {
+enter(RunState.AWAITING_EARLIER);
             untilDeadline.after(LOOK_MILLIS, this::look);
         } else {
             untilDeadline.write(record, null, TransactionRecord.open(transaction.digest()), 0, this::opened);
@@ -135,18 +133,19 @@ final class TransactionRun implements TransactionQueue.Entry {
         if (isLate()) {
             endWith(late("the transaction was aborted because it took too long", false));
         } else {
-            state = State.UNDECIDED;
             start();
         }
     }
 
     private void opened(PutOutcome outcome) {
         if (outcome instanceof PutOutcome.Written written && !written.dot().equals(Decision.OUTDATED)) {
-            attempt = written.dot();
+enter(RunState.LOCKING);
+attempt = written.dot();
             heartbeat = heartbeats.forCoordinator(transaction.name(), attempt);
             lock(keys.next());
         } else if (outcome instanceof PutOutcome.Written || Steps.isRefused(outcome, Failure.CONDITION_FAILED)) {
-            look();
+enter(RunState.AWAITING_EARLIER);
+look();
         } else {
             endWith(failure(outcome, false));
         }
@@ -183,7 +182,6 @@ final class TransactionRun implements TransactionQueue.Entry {
                 || heartbeats.coverRecord(transaction.name())) {
             lookLater();
         } else {
-            state = State.DECIDED;
             heartbeat = heartbeats.forCoordinator(
                     transaction.name(), stored.record().attempt());
             finish(stored, stored.record().outcomes());
@@ -200,7 +198,8 @@ final class TransactionRun implements TransactionQueue.Entry {
         } else if (asksForValues && !tryReserve()) {
             abandon(noMemory());
         } else if (next.isEmpty()) {
-            awaitMemory(node.nanosIn(Math.min(leftMillis() / 2, Sweep.PATIENCE_MILLIS)));
+enter(RunState.READING);
+awaitMemory(node.nanosIn(Math.min(leftMillis() / 2, Sweep.PATIENCE_MILLIS)));
         } else if (isLate()) {
             abandon(late(next.getFirst().key() + " could not be locked before the deadline", false));
         } else {
@@ -280,7 +279,7 @@ final class TransactionRun implements TransactionQueue.Entry {
         if (result.record().valueBytes() > Transaction.MAX_BYTES) {
             abandon(tooLarge("writes"));
         } else {
-            state = State.DECIDED;
+            enter(RunState.COMMITTING);
             beyondDeadline.write(
                     record,
                     attempt,
@@ -316,6 +315,10 @@ final class TransactionRun implements TransactionQueue.Entry {
     }
 
     private void finish(TransactionRecord.Stored stored, List<PutOutcome> outcomes) {
+enter(RunState.RELEASING);
+release(stored, outcomes); }
+
+private void release(TransactionRecord.Stored stored, List<PutOutcome> outcomes) {
         if (stored.record().state() == TransactionRecord.State.ENDED) {
             answer(new Transaction.Decided(outcomes));
             drop(keys.drops(), this::end);
@@ -339,7 +342,7 @@ final class TransactionRun implements TransactionQueue.Entry {
         if (++releaseTries == MAX_RELEASE_TRIES) {
             leaveToOwners(failed);
         } else {
-            beyondDeadline.after(releasePauses.nextMillis(), () -> finish(stored, outcomes));
+            beyondDeadline.after(releasePauses.nextMillis(), () -> release(stored, outcomes));
         }
     }
 
@@ -349,7 +352,8 @@ final class TransactionRun implements TransactionQueue.Entry {
 
     /** Gives up an attempt that has sent no decision. No other node can decide it. */
     private void abandon(Transaction.Outcome why) {
-        answer(why);
+enter(RunState.ABANDONING);
+answer(why);
         drop(keys.drops(), () -> beyondDeadline.abort(record, attempt, aborted -> end()));
     }
 
@@ -363,14 +367,14 @@ final class TransactionRun implements TransactionQueue.Entry {
     }
 
     void answerIfLate() {
-        if (state == State.DECIDED && leftMillis() + GRACE_MILLIS <= 0) {
+        if (state.isDecided() && leftMillis() + GRACE_MILLIS <= 0) {
             answer(late("the transaction was still committing at the deadline", true));
         }
     }
 
     private void answer(Transaction.Outcome outcome) {
-        if (state != State.ANSWERED) {
-            state = State.ANSWERED;
+        if (!isAnswered) {
+            isAnswered = true;
             listener.answered(this);
             client.accept(outcome);
         }
@@ -382,6 +386,7 @@ final class TransactionRun implements TransactionQueue.Entry {
     }
 
     private void end() {
+enter(RunState.ENDED);
         stopHeartbeat();
         memory.release();
         listener.ended(this);

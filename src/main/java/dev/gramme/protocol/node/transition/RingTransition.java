@@ -1,5 +1,6 @@
 package dev.gramme.protocol.node.transition;
 
+import dev.gramme.model.version.Invariants;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
@@ -174,15 +175,16 @@ public final class RingTransition {
     private void take(TransitionRules.Step step, Proposal current) {
         switch (step) {
             case WAIT -> {}
-            case PREPARE -> phase = Phase.PREPARED;
+            case PREPARE -> reach(Phase.PREPARED);
             case PULL -> isTransferring = true;
-            case RECEIVE -> phase = Phase.RECEIVED;
-            case LOCK -> phase = Phase.LOCKED;
+            case RECEIVE -> reach(Phase.RECEIVED);
+            case LOCK -> reach(Phase.LOCKED);
             case READ -> {
+Invariants.check(phase != null, "a node writes to the new owners before it reads from them");
                 isReadingNew = true;
                 newEpoch();
             }
-            case CONFIRM -> phase = Phase.READY;
+            case CONFIRM -> reach(Phase.READY);
             case SETTLE -> {
                 Ring target = current.target();
                 settle(target == null ? settled : target);
@@ -190,6 +192,10 @@ public final class RingTransition {
         }
         topology = snapshot();
     }
+
+private void reach(Phase next) {
+Invariants.check(phase == null || next.isAtLeast(phase), "a node never goes back to an earlier phase of a proposal");
+phase = next; }
 
     public void caughtUp(int loop, long caughtUpEpoch) {
         if (loop >= 0 && loop < caughtUp.length) {
