@@ -23,7 +23,6 @@ public final class RestLimits {
         this.ring = ring;
     }
 
-
     /** The largest value, in bytes. */
     public int valueBytes() {
         long configured = config.get(Settings.LIMITS_VALUE_BYTES).asLongValue();

@@ -1,9 +1,9 @@
 package dev.gramme.runtime;
 
-import dev.gramme.runtime.metrics.NodeMetrics;
 import dev.gramme.protocol.core.BackgroundWork;
 import dev.gramme.protocol.node.background.BackgroundStatistics;
 import dev.gramme.protocol.node.background.LatencySignal;
+import dev.gramme.runtime.metrics.NodeMetrics;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
@@ -21,7 +21,6 @@ public final class BackgroundMetrics {
         this.control = control;
         this.metrics = metrics;
     }
-
 
     public void register() {
         metrics.gauge(

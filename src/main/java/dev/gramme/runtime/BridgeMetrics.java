@@ -6,7 +6,6 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Registers the metrics of the bridge to the other nodes. */
 final class BridgeMetrics {
-
     private final TransportCounts counts;
     private final NodeMetrics metrics;
 
@@ -14,7 +13,6 @@ final class BridgeMetrics {
         this.counts = counts;
         this.metrics = metrics;
     }
-
 
     void register() {
 

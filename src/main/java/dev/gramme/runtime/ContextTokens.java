@@ -3,12 +3,11 @@ package dev.gramme.runtime;
 import dev.gramme.model.request.ClientContext;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.codec.ContextToken;
-import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.RingAdmin;
+import dev.gramme.runtime.beans.VectorClocks;
 
 /** Encodes causal contexts so that every member understands them, because clients may send them to any. */
 final class ContextTokens implements VectorClocks {
-
     private final ContextToken token;
     private final RingAdmin ring;
 

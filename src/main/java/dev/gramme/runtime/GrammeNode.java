@@ -1,6 +1,5 @@
 package dev.gramme.runtime;
 
-import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.protocol.node.follow.FollowTimings;
 import dev.gramme.runtime.beans.FollowedChange;
@@ -13,6 +12,7 @@ import dev.gramme.runtime.metrics.NodeMetrics;
 import dev.gramme.runtime.security.NodeCertificates;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.Settings;
+import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.transport.HostAndPort;
 import io.quarkus.runtime.Quarkus;
 import io.quarkus.runtime.ShutdownDelayInitiatedEvent;

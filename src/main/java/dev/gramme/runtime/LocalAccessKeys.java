@@ -12,7 +12,6 @@ import io.smallrye.mutiny.Uni;
 
 /** The access keys as the control plane published them last. */
 final class LocalAccessKeys implements AccessKeys {
-
     private final ControlLoop control;
     private final NodeEnvironment environment;
 

@@ -1,6 +1,5 @@
 package dev.gramme.runtime;
 
-import dev.gramme.runtime.metrics.OperatorReports;
 import dev.gramme.api.cluster.Scrub;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
@@ -11,6 +10,7 @@ import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.loops.DataLoops;
 import dev.gramme.runtime.metrics.ExchangeStatistics;
+import dev.gramme.runtime.metrics.OperatorReports;
 import dev.gramme.runtime.metrics.PurgeStatistics;
 import dev.gramme.storage.NodeStorage;
 import dev.gramme.storage.scrub.ScrubFinding;
@@ -19,9 +19,7 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /** The repairs, purges and scrubs of this node. */
-final class LocalAntiEntropy
-        implements AntiEntropy {
-
+final class LocalAntiEntropy implements AntiEntropy {
     private final NodeId self;
     private final RingAdmin ring;
     private final DataLoops loops;

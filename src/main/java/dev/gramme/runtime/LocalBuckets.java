@@ -17,9 +17,7 @@ import java.util.SortedMap;
 import java.util.function.LongFunction;
 
 /** The buckets' properties as the control plane published them last. */
-final class LocalBuckets
-        implements Buckets {
-
+final class LocalBuckets implements Buckets {
     private final int partitions;
     private final ControlLoop control;
     private final TableLoop tables;

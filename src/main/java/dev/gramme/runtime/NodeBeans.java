@@ -1,12 +1,10 @@
 package dev.gramme.runtime;
 
-import jakarta.inject.Named;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.Backups;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.BulkDeletes;
-import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.Changes;
 import dev.gramme.runtime.beans.ClusterLoad;
 import dev.gramme.runtime.beans.ClusterReports;
@@ -15,10 +13,12 @@ import dev.gramme.runtime.beans.NotReadyException;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.beans.TransactionCoordinator;
+import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.traffic.ClusterTop;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Named;
 import jakarta.inject.Singleton;
 import org.eclipse.microprofile.config.Config;
 

@@ -1,7 +1,5 @@
 package dev.gramme.runtime;
 
-import dev.gramme.runtime.loops.LoopEnvironment;
-import dev.gramme.runtime.metrics.OperatorReports;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
@@ -20,9 +18,11 @@ import dev.gramme.runtime.log.ClusterLog;
 import dev.gramme.runtime.loops.ControlLoop;
 import dev.gramme.runtime.loops.DataLoops;
 import dev.gramme.runtime.loops.DiskReaders;
+import dev.gramme.runtime.loops.LoopEnvironment;
 import dev.gramme.runtime.loops.TransactionLoop;
 import dev.gramme.runtime.metrics.MemberMetrics;
 import dev.gramme.runtime.metrics.NodeMetrics;
+import dev.gramme.runtime.metrics.OperatorReports;
 import dev.gramme.runtime.metrics.SiteMetrics;
 import dev.gramme.runtime.security.OpenAccess;
 import dev.gramme.runtime.traffic.NodeTraffic;

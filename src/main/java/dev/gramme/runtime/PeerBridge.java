@@ -1,14 +1,14 @@
 package dev.gramme.runtime;
 
-import dev.gramme.runtime.loops.Bridge;
-import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.core.Effects;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.node.Effect;
+import dev.gramme.runtime.loops.Bridge;
 import dev.gramme.runtime.loops.MessageRouter;
 import dev.gramme.runtime.security.NodeCertificates;
+import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.transport.HostAndPort;
 import dev.gramme.transport.PeerTransport;
 import dev.gramme.transport.TransportSettings;
@@ -41,7 +41,6 @@ final class PeerBridge implements Bridge, AutoCloseable {
     public PeerTransport transport() {
         return transport;
     }
-
 
     /** @throws StartRefusedException if the port is in use */
     static PeerBridge open(

@@ -1,12 +1,12 @@
 package dev.gramme.runtime;
 
-import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.StoredAccessKeys;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Dot;
 import dev.gramme.protocol.codec.AccessKeyCodec;
+import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.storage.NodeStorage;
 
 /** Reads the keys of clients that the last run has left in the data directory. */

@@ -1,12 +1,12 @@
 package dev.gramme.runtime;
 
-import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.codec.MessageCodec;
 import dev.gramme.protocol.message.Message;
+import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.storage.NodeStorage;
 import java.util.ArrayList;
 import java.util.HashSet;

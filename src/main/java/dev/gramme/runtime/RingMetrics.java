@@ -16,7 +16,6 @@ import java.util.function.ToLongFunction;
 
 /** Registers the metrics of the members and the ring, as this node knows them, of gossip, and of the loops. */
 final class RingMetrics {
-
     private final NodeId self;
     private final ControlLoop control;
     private final DataLoops loops;
@@ -28,7 +27,6 @@ final class RingMetrics {
         this.loops = loops;
         this.metrics = metrics;
     }
-
 
     void register() {
         for (Liveness.State state : Liveness.State.values()) {

@@ -1,6 +1,5 @@
 package dev.gramme.runtime;
 
-import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.access.StoredAccessKeys;
 import dev.gramme.model.ring.NodeId;
@@ -16,18 +15,16 @@ import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.node.background.BackgroundController;
 import dev.gramme.protocol.node.follow.FollowTimings;
 import dev.gramme.protocol.node.transition.PersistedTopology;
-import dev.gramme.protocol.node.transition.RingStatus;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.AntiEntropy;
 import dev.gramme.runtime.beans.Backups;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.FollowedChange;
 import dev.gramme.runtime.beans.LocalNode;
 import dev.gramme.runtime.beans.TransactionCoordinator;
+import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.doctor.NodeFacts;
 import dev.gramme.runtime.doctor.NodeProblem;
-import dev.gramme.runtime.doctor.Rule;
 import dev.gramme.runtime.follow.FollowLoop;
 import dev.gramme.runtime.follow.PodObserver;
 import dev.gramme.runtime.loops.BulkDeleteLoop;
@@ -48,7 +45,7 @@ import dev.gramme.runtime.security.NewKeyWatch;
 import dev.gramme.runtime.security.NodeCertificates;
 import dev.gramme.runtime.security.OpenAccess;
 import dev.gramme.runtime.security.PlainTraffic;
-import dev.gramme.runtime.settings.SettingDisagreements;
+import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.runtime.traffic.ClusterTop;
 import dev.gramme.runtime.traffic.TrafficTimer;
 import dev.gramme.storage.NodeStorage;
@@ -89,7 +86,7 @@ final class RunningNode {
     private final SharedBackgroundController background;
     private final NodeEnvironment environment;
 
-    private final NodeCertificates certificates;
+    private final ProblemSources problemSources;
     private final PlainTraffic plainTraffic;
     private final PeerBridge peerBridge;
     private final SeedResolver seeds;
@@ -155,7 +152,6 @@ final class RunningNode {
             BiConsumer<String, @Nullable Throwable> onStop) {
         this.settings = settings;
         this.storage = storage;
-        this.certificates = certificates;
         plainTraffic = new PlainTraffic(List.of(HostAndPort.parse(http), settings.bind()), certificates);
         background = new SharedBackgroundController(new BackgroundController(settings.backgroundPace()));
 
@@ -219,6 +215,17 @@ final class RunningNode {
                 vertx,
                 environment.stopOnFailureOf("a background delete or the upkeep of tables"));
         tables = bulkDeletes.tables(settings.self(), control, environment);
+        problemSources = new ProblemSources(
+                control,
+                storage,
+                antiEntropy,
+                seeds,
+                settingsWatch,
+                following,
+                certificates,
+                environment,
+                openAccess,
+                plainTraffic);
     }
 
     /** The keys that the last run has saved, and those that the operator has put on this machine. */
@@ -378,64 +385,14 @@ final class RunningNode {
                 .state();
     }
 
-    /**
-     * The problems of the cluster, and of this node's disk. While this node knows no ring, also the reasons why it
-     * can't find one.
-     */
     List<String> problems() {
-        List<String> problems = new ArrayList<>(control.cluster().problems());
-        String ofDisk = NodeHealth.ofDisk(storage.status());
-        if (!ofDisk.isEmpty()) {
-            problems.add(ofDisk);
-        }
-        antiEntropy.rebuild().obstacle().ifPresent(problems::add);
-        problems.addAll(seeds.problems());
-        problems.addAll(settingsWatch.problems());
-        following.ifPresent(loop -> problems.addAll(loop.problems()));
-        problems.addAll(certificates.problems());
-        if (environment.accessKeys() == null) {
-            problems.add(NodeHealth.ASKING_FOR_KEYS);
-        }
-        openAccess.warning().ifPresent(problems::add);
-        plainTraffic.warning().ifPresent(problems::add);
-        RingStatus ring = control.cluster().ring();
-        if (ring.topology().settled().version() == 0) {
-            problems.addAll(ring.waitingFor());
-            peerBridge.transport().contacts().values().stream()
-                    .filter(seed -> !seed.lastError().isEmpty())
-                    .forEach(seed -> problems.add("the seed " + seed.address() + ": " + seed.lastError()));
-        }
-        return problems;
+        return problemSources.problems();
     }
 
     private NodeFacts facts() {
-        List<NodeProblem> problems =
-                problems().stream().map(text -> ruleOf(text).problem(text)).toList();
+        List<NodeProblem> problems = problemSources.withRules();
         return NodeFacts.read(
                 storage, loops.changesLagMillis(), control.sites(), antiEntropy.purges(), problems, backupAge.last());
-    }
-
-    /** Finds the rule for one of the {@link #problems} by its source. */
-    private Rule ruleOf(String problem) {
-        if (problem.equals(NodeHealth.DISK_FULL)) {
-            return Rule.DISK_FULL;
-        }
-        if (problem.equals(NodeHealth.ofDisk(storage.status()))) {
-            return Rule.DISK_DAMAGE;
-        }
-        if (problem.startsWith(SettingDisagreements.PREFIX)) {
-            return Rule.MIXED_SETTINGS;
-        }
-        if (following.map(FollowLoop::problems).orElse(List.of()).contains(problem)) {
-            return Rule.SCALING_BLOCKED;
-        }
-        if (certificates.problems().contains(problem)) {
-            return Rule.CERTIFICATE_EXPIRING;
-        }
-        if (List.of(openAccess.warning(), plainTraffic.warning()).contains(Optional.of(problem))) {
-            return Rule.UNSECURED;
-        }
-        return Rule.NODE_PROBLEM;
     }
 
     Optional<String> loneWarning() {

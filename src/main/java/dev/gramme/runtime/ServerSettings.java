@@ -1,6 +1,5 @@
 package dev.gramme.runtime;
 
-import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.model.access.AccessKey;
 import dev.gramme.model.access.Grant;
 import dev.gramme.model.ring.NodeId;
@@ -21,6 +20,7 @@ import dev.gramme.runtime.settings.InitialMembership;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.PlainBridge;
 import dev.gramme.runtime.settings.Settings;
+import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.storage.StorageSettings;
 import dev.gramme.transport.HostAndPort;
 import java.io.IOException;

@@ -15,14 +15,11 @@ final class ShutdownHandoff {
     private final LongSupplier waiting;
     private final long deadlineNanos;
 
-    /**
-     * @param waiting the number of entries that could be delivered
-     */
+    /** @param waiting the number of entries that could be delivered */
     ShutdownHandoff(LongSupplier waiting, long deadlineNanos) {
         this.waiting = waiting;
         this.deadlineNanos = deadlineNanos;
     }
-
 
     void await() {
         long before = waiting.getAsLong();

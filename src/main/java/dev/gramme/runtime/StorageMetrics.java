@@ -23,7 +23,6 @@ final class StorageMetrics {
         this.metrics = metrics;
     }
 
-
     void register() {
         metrics.gauge(
                 "gramme.hints",

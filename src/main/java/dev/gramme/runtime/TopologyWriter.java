@@ -1,11 +1,11 @@
 package dev.gramme.runtime;
 
-import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.model.encoding.MalformedException;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.node.transition.PersistedTopology;
 import dev.gramme.protocol.node.transition.PersistedTopologyCodec;
+import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.storage.NodeStorage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;

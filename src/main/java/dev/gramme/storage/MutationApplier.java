@@ -21,7 +21,6 @@ import java.util.Set;
  * log.
  */
 final class MutationApplier {
-
     private final StateStore states;
     private final HintStore hints;
 

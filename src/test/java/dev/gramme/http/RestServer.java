@@ -7,6 +7,7 @@ import dev.gramme.http.rest.bucket.BucketResource;
 import dev.gramme.http.rest.bucket.StrongBuckets;
 import dev.gramme.http.rest.cluster.TopResource;
 import dev.gramme.http.rest.kv.BatchResource;
+import dev.gramme.http.rest.kv.BulkDeleteRequests;
 import dev.gramme.http.rest.kv.BulkDeleteResource;
 import dev.gramme.http.rest.kv.ChangesResource;
 import dev.gramme.http.rest.kv.DocumentWrites;
@@ -92,7 +93,8 @@ public final class RestServer implements AutoCloseable {
         KvWrites writes = new KvWrites(coordinator, buckets, node.contexts(), limits, ids, documents);
         KeyListings listings =
                 new KeyListings(coordinator, buckets, new IndexBuilds(coordinator, buckets), node.contexts(), limits);
-        var deletes = new BulkDeleteResource(runner, node.bulkDeletes(), buckets, node.ring(), ids, limits, audit);
+        var deletes = new BulkDeleteRequests(node.bulkDeletes(), buckets, node.ring(), ids, limits, audit);
+        var deleteResource = new BulkDeleteResource(runner, deletes);
         KvResource kv = new KvResource(runner, buckets, reads, writes, documents, listings, deletes, ids, limits);
         BatchResource batch = new BatchResource(runner, reads, writes, coordinator, ids, limits, buckets, audit);
         StrongBuckets strong = new StrongBuckets(buckets, coordinator, node.accessKeys(), node.changes());
@@ -111,7 +113,7 @@ public final class RestServer implements AutoCloseable {
         ChangesResource changes = new ChangesResource(node.changes(), buckets, listings, access, runner);
         router.get("/v1/changes/:bucket").handler(answer(http -> changes.read(http.pathParam("bucket"), http)));
         router.get("/v1/deletes/:bucket/:id")
-                .handler(answer(http -> deletes.progress(http.pathParam("bucket"), http.pathParam("id"), http)));
+                .handler(answer(http -> deleteResource.progress(http.pathParam("bucket"), http.pathParam("id"), http)));
         router.get("/v1/cluster/top").handler(answer(new TopResource(node.traffic(), runner)::top));
         router.post("/v1/batch").handler(answer(batch::run));
         var transactions = new TransactionResource(runner, node.transactions(), ids, limits, buckets, node.contexts());

@@ -232,7 +232,13 @@ final class ArchitectureRules {
     }
 
     private ArchRule hasNoDependency(String from, String to) {
-        return noClasses().that().resideInAPackage(root + "." + from).should().dependOnClassesThat().resideInAPackage(root + "." + to).because("that would close a cycle");
+        return noClasses()
+                .that()
+                .resideInAPackage(root + "." + from)
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(root + "." + to)
+                .because("that would close a cycle");
     }
 
     /** Every package has a package-info that turns the null checks on. */

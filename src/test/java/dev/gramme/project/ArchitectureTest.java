@@ -115,7 +115,9 @@ class ArchitectureTest {
     @Test
     void a_dependency_between_a_package_and_its_subpackages_is_found_in_either_direction() {
         assertTrue(program.usesNoneOfItsSubpackages("runtime").evaluate(PROGRAM).hasViolation());
-        assertTrue(program.isNotUsedByItsSubpackages("protocol.coordinator").evaluate(PROGRAM).hasViolation());
+        assertTrue(program.isNotUsedByItsSubpackages("protocol.coordinator")
+                .evaluate(PROGRAM)
+                .hasViolation());
     }
 
     @Test

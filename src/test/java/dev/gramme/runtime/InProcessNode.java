@@ -7,7 +7,6 @@ import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.Backups;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.BulkDeletes;
-import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.Changes;
 import dev.gramme.runtime.beans.ClusterTraffic;
 import dev.gramme.runtime.beans.FollowedChange;
@@ -16,6 +15,7 @@ import dev.gramme.runtime.beans.LocalNode.NodeState;
 import dev.gramme.runtime.beans.RequestCoordinator;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.beans.TransactionCoordinator;
+import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.metrics.LoadMeters;
 import dev.gramme.runtime.metrics.NodeMetrics;
 import dev.gramme.runtime.security.NodeCertificates;
@@ -96,7 +96,7 @@ public final class InProcessNode implements LocalNode, AutoCloseable {
     }
 
     public VectorClocks contexts() {
-        return node.contexts();
+        return node.vectorClocks();
     }
 
     public Backups backups() {

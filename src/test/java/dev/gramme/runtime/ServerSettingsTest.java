@@ -1,6 +1,5 @@
 package dev.gramme.runtime;
 
-import dev.gramme.runtime.settings.StartRefusedException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +13,7 @@ import dev.gramme.protocol.node.transition.PersistedTopology;
 import dev.gramme.runtime.settings.InitialMembership;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.NodeConfig.Given;
+import dev.gramme.runtime.settings.StartRefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

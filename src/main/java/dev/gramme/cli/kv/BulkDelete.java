@@ -41,7 +41,6 @@ final class BulkDelete {
         this.isConfirmed = isConfirmed;
     }
 
-
     /** @param prefix null for the whole bucket */
     int deleteKeys(@Nullable String prefix) throws IOException, InterruptedException {
         String path = "/v1/kv/" + KeyArguments.encodeBucket(bucket)

@@ -38,7 +38,6 @@ final class CertificateDirectory {
         this.directory = directory;
     }
 
-
     /**
      * Makes a CA, and a cluster key if there is none: a cluster that gets another CA keeps its key. The CA's
      * certificate comes last, so that an interrupted call can be repeated.

@@ -24,7 +24,6 @@ import org.eclipse.microprofile.health.HealthCheckResponse;
 @HealthGroup("cluster")
 @Singleton
 public final class ClusterCheck implements HealthCheck {
-
     private final LocalNode node;
     private final RingAdmin ringAdmin;
     private final AntiEntropy antiEntropy;

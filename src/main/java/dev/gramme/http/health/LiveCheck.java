@@ -10,7 +10,6 @@ import org.eclipse.microprofile.health.Liveness;
 @Liveness
 @Singleton
 public final class LiveCheck implements HealthCheck {
-
     private final LocalNode node;
 
     public LiveCheck(LocalNode node) {

@@ -16,7 +16,6 @@ import org.eclipse.microprofile.health.Startup;
 @Startup
 @Singleton
 public final class StartedCheck implements HealthCheck {
-
     private final LocalNode node;
     private final RingAdmin ring;
 

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.changes;
 
-import dev.gramme.model.version.Invariants;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.ChangeStream;
 import dev.gramme.model.request.Action;
@@ -12,6 +11,7 @@ import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.changes.WaitingKeys.Waiting;
 import dev.gramme.protocol.codec.Formats;
@@ -140,7 +140,7 @@ final class Publisher {
     }
 
     private void next() {
-Invariants.check(taken.isEmpty(), "a page begins only after the keys of the last one have their answers");
+        Invariants.check(taken.isEmpty(), "a page begins only after the keys of the last one have their answers");
         isPageFull = false;
         isContended = false;
         published = 0;
@@ -302,8 +302,8 @@ Invariants.check(taken.isEmpty(), "a page begins only after the keys of the last
     }
 
     private void append(Settled before, List<Page.Entry> entries) {
-Invariants.check(before.equals(head), "a page follows the head that was settled last");
-Invariants.check(!before.link.isLast(), "no page follows the last one of a stream");
+        Invariants.check(before.equals(head), "a page follows the head that was settled last");
+        Invariants.check(!before.link.isLast(), "no page follows the last one of a stream");
         long wallMillis = requests.node.now().wallMillis();
         Page page = new Page(before.number + 1, wallMillis, entries, linkTo(before, wallMillis));
         head = null;

@@ -4,9 +4,7 @@ import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.encoding.MalformedException;
-import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.model.version.Content;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.message.BulkPiece;
 import dev.gramme.protocol.message.BulkRequest;
@@ -99,9 +97,6 @@ public final class MessageCodec {
     private static final int BULK_PIECE = 54;
     private static final int TRANSACTION = 55;
     private static final int POD_POLL = 60;
-
-    /** Enough for nearly every message without values. */
-    private static final int SMALL_MESSAGE_BYTES = 192;
 
     private MessageCodec() {}
 
@@ -247,6 +242,11 @@ public final class MessageCodec {
                 bucket.indexes().wereAny() || bucket.table() != null ? ofIndexes : ofRecords);
     }
 
+    /** Estimates how many bytes {@code message} takes. */
+    public static int sizeHint(Message message) {
+        return MessageSizes.of(message);
+    }
+
     private static void writeStrictRing(ByteWriter out, int format, long ring) {
         if (format >= Formats.STRICT_RINGS) {
             out.varint(ring);
@@ -267,47 +267,6 @@ public final class MessageCodec {
 
     static long readFence(ByteReader in, int format) {
         return format >= Formats.FENCES ? in.varint("a fence") : 0;
-    }
-
-    /** Estimates how many bytes {@code message} takes. */
-    public static int sizeHint(Message message) {
-        return switch (message) {
-            case Message.CoordinatePut m ->
-                SMALL_MESSAGE_BYTES
-                        + StateCodec.sizeHint(CommandCodec.contentOf(m.command().action()))
-                        + CommandCodec.stateBytes(m.command());
-            case Message.CoordinatePutReply m
-            when m.outcome() instanceof PutOutcome.Written written && written.shown() instanceof Content shown ->
-                SMALL_MESSAGE_BYTES + StateCodec.sizeHint(shown);
-            case Message.ReplicaPut m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
-            case Message.ReplicaGetReply m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
-            case VoteRequest.Accept m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
-            case VoteRequest.AcceptDelta m -> SMALL_MESSAGE_BYTES + StateDeltas.sizeHint(m.delta());
-            case Vote m -> SMALL_MESSAGE_BYTES + StateCodec.sizeHint(m.state());
-            case Message.Requests m ->
-                m.all().stream().mapToInt(MessageCodec::sizeHint).sum();
-            case Message.StatesPage m -> TransferCodec.sizeHint(m);
-            case Message.PullPartition m ->
-                SMALL_MESSAGE_BYTES + Long.BYTES * m.knownLeaves().size();
-            case BulkPiece m -> TransferCodec.sizeHint(m);
-            case TreeReply.TreeHashes m -> RepairCodec.sizeHint(m);
-            case TreeReply.LeafDigests m -> RepairCodec.sizeHint(m);
-            case PurgeRequest.Ask m -> PurgeCodec.sizeHint(m.keys());
-            case PurgeRequest.Commit m -> PurgeCodec.sizeHint(m.keys());
-            case ListReply m -> ListCodec.sizeHint(m);
-            case IndexRequest m -> IndexCodec.sizeHint(m);
-            case ShardMessage m -> ShardCodec.sizeHint(m);
-            case TransactionMessage m -> SMALL_MESSAGE_BYTES;
-            case Message.KeyRequest m -> SMALL_MESSAGE_BYTES;
-            case Message.PartitionRequest m -> SMALL_MESSAGE_BYTES;
-            case Message.KeyReply m -> SMALL_MESSAGE_BYTES;
-            case Message.Exchange m ->
-                SMALL_MESSAGE_BYTES + (m.buckets() == null ? 0 : m.buckets().sizeBytes());
-            case Message.Control m -> SMALL_MESSAGE_BYTES;
-            case Message.Fragment m -> SMALL_MESSAGE_BYTES + m.part().size();
-            case Message.Report m -> SMALL_MESSAGE_BYTES + m.json().size();
-            case Message.Load m -> SMALL_MESSAGE_BYTES;
-        };
     }
 
     /**

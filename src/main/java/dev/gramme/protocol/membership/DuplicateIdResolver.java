@@ -46,11 +46,7 @@ final class DuplicateIdResolver {
     private final MembershipEffects out;
 
     DuplicateIdResolver(
-            Timings timings,
-            Members members,
-            MemberProbes probes,
-            GossipSender gossipSender,
-            MembershipEffects out) {
+            Timings timings, Members members, MemberProbes probes, GossipSender gossipSender, MembershipEffects out) {
         this.timeoutNanos = Timings.nanos(timings.probeMillis());
         this.members = members;
         this.probes = probes;

@@ -73,7 +73,7 @@ final class MemberProbes {
         this.members = members;
         this.sender = sender;
         this.sequence = firstSequence;
-this.relays = new RelayedPings(timings, sender, this::nextSequence);
+        this.relays = new RelayedPings(timings, sender, this::nextSequence);
     }
 
     long nextSequence() {
@@ -106,10 +106,12 @@ this.relays = new RelayedPings(timings, sender, this::nextSequence);
         sender.ping(target, number);
     }
 
-void handleRequest(NodeId requester, long requestersSequence, NodeId target, long nowNanos) { relays.ping(requester, requestersSequence, target, nowNanos); }
+    void handleRequest(NodeId requester, long requestersSequence, NodeId target, long nowNanos) {
+        relays.ping(requester, requestersSequence, target, nowNanos);
+    }
 
     void acked(NodeId from, long number, long nowNanos) {
-if (relays.acked(number)) {
+        if (relays.acked(number)) {
             members.reachability().recordAnswer(from);
             return;
         }
@@ -152,7 +154,7 @@ if (relays.acked(number)) {
 
     /** Handles a ping or ping request that could not be sent to {@code to}. */
     void undeliverable(NodeId to, long number) {
-if (relays.undeliverable(number)) {
+        if (relays.undeliverable(number)) {
             return;
         }
         Probe probe = probes.get(number);
@@ -186,7 +188,7 @@ if (relays.undeliverable(number)) {
             }
         });
         due.forEach(number -> advance(number, probes.get(number), nowNanos));
-relays.tick(nowNanos);
+        relays.tick(nowNanos);
         timedOut.values().removeIf(j -> nowNanos >= j.untilNanos());
     }
 

@@ -5,7 +5,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
-/** Pings members on behalf of others that do not reach them, and passes on the answer or a nack (Das et al. 2002, 3.1). */
+/**
+ * Pings members on behalf of others that do not reach them, and passes on the answer or a nack (Das et al. 2002, 3.1).
+ */
 final class RelayedPings {
     /** Beyond this number, requests of other nodes are ignored. */
     private static final int MAX_RELAYS = 1_024;
@@ -18,13 +20,17 @@ final class RelayedPings {
      */
     private record Relay(NodeId requester, long requestersSequence, long nackNanos) {}
 
-private final Timings timings;
-private final GossipSender sender;
-private final LongSupplier sequence;
-private final SortedMap<Long, Relay> relays = new TreeMap<>();
+    private final Timings timings;
+    private final GossipSender sender;
+    private final LongSupplier sequence;
+    private final SortedMap<Long, Relay> relays = new TreeMap<>();
 
-/** @param sequence shared with this node's own probes, because the answers look the same */
-RelayedPings(Timings timings, GossipSender sender, LongSupplier sequence) { this.timings = timings; this.sender = sender; this.sequence = sequence; }
+    /** @param sequence shared with this node's own probes, because the answers look the same */
+    RelayedPings(Timings timings, GossipSender sender, LongSupplier sequence) {
+        this.timings = timings;
+        this.sender = sender;
+        this.sequence = sequence;
+    }
 
     /** Pings {@code target} for a member that does not reach it. */
     void ping(NodeId requester, long requestersSequence, NodeId target, long nowNanos) {
@@ -37,18 +43,32 @@ RelayedPings(Timings timings, GossipSender sender, LongSupplier sequence) { this
         }
     }
 
-/** Returns whether the answer was to a relayed ping. */
-boolean acked(long number) { Relay relay = relays.remove(number); if (relay != null) { sender.ack(relay.requester(), relay.requestersSequence()); } return relay != null; }
+    /** Returns whether the answer was to a relayed ping. */
+    boolean acked(long number) {
+        Relay relay = relays.remove(number);
+        if (relay != null) {
+            sender.ack(relay.requester(), relay.requestersSequence());
+        }
+        return relay != null;
+    }
 
-/** Returns whether the message was a relayed ping. */
-boolean undeliverable(long number) { Relay relay = relays.remove(number); if (relay != null) { nack(relay); } return relay != null; }
+    /** Returns whether the message was a relayed ping. */
+    boolean undeliverable(long number) {
+        Relay relay = relays.remove(number);
+        if (relay != null) {
+            nack(relay);
+        }
+        return relay != null;
+    }
 
-long dueNanos() { return relays.values().stream().mapToLong(Relay::nackNanos).min().orElse(Long.MAX_VALUE); }
+    long dueNanos() {
+        return relays.values().stream().mapToLong(Relay::nackNanos).min().orElse(Long.MAX_VALUE);
+    }
 
-void tick(long nowNanos) {
+    void tick(long nowNanos) {
         relays.values().stream().filter(relay -> nowNanos >= relay.nackNanos).forEach(this::nack);
         relays.values().removeIf(relay -> nowNanos >= relay.nackNanos);
-}
+    }
 
     private void nack(Relay relay) {
         if (timings.lifeguard()) {
@@ -56,5 +76,7 @@ void tick(long nowNanos) {
         }
     }
 
-void extendDeadlines(long nanos) {relays.replaceAll((number, old) -> new Relay(old.requester, old.requestersSequence, old.nackNanos + nanos));}
+    void extendDeadlines(long nanos) {
+        relays.replaceAll((number, old) -> new Relay(old.requester, old.requestersSequence, old.nackNanos + nanos));
+    }
 }

@@ -339,8 +339,7 @@ public final class Swim {
         }
         switch (message) {
             case Message.Ping ping -> gossipSender.ack(from, ping.sequence());
-            case Message.PingRequest asked ->
-                probes.handleRequest(from, asked.sequence(), asked.target(), nowNanos);
+            case Message.PingRequest asked -> probes.handleRequest(from, asked.sequence(), asked.target(), nowNanos);
             case Message.Nack nack -> probes.nacked(from, nack.sequence());
             case Message.Ack ack -> {
                 duplicateIdResolver.answered(from, gossip.runId(), ack.sequence());

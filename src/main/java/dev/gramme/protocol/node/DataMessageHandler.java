@@ -30,7 +30,6 @@ import dev.gramme.protocol.tombstone.TombstonePurge;
  * concerns.
  */
 final class DataMessageHandler {
-
     private final RingAccess ringAccess;
     private final StaleRequestGuard staleRequestGuard;
     private final Replica replica;
@@ -44,7 +43,19 @@ final class DataMessageHandler {
     private final Notices notices;
     private final PendingRequests pendingRequests;
 
-    DataMessageHandler(RingAccess ringAccess, StaleRequestGuard staleRequestGuard, Replica replica, PeerRequestHandler peerRequests, Acceptor acceptor, Coordinator coordinator, PartitionHandoffs handoffs, Exchanges exchanges, TombstonePurge purge, IndexUpkeep indexes, Notices notices, PendingRequests pendingRequests) {
+    DataMessageHandler(
+            RingAccess ringAccess,
+            StaleRequestGuard staleRequestGuard,
+            Replica replica,
+            PeerRequestHandler peerRequests,
+            Acceptor acceptor,
+            Coordinator coordinator,
+            PartitionHandoffs handoffs,
+            Exchanges exchanges,
+            TombstonePurge purge,
+            IndexUpkeep indexes,
+            Notices notices,
+            PendingRequests pendingRequests) {
         this.ringAccess = ringAccess;
         this.staleRequestGuard = staleRequestGuard;
         this.replica = replica;

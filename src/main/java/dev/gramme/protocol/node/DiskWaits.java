@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
  * state is in memory, and if this node keeps no hint of the partition.
  */
 final class DiskWaits {
-
     private final NodeId self;
     private final ReplicaStore store;
     private final Hints hints;
@@ -29,7 +28,15 @@ final class DiskWaits {
     private final WriteWaiters writeWaiters;
     private final RecordBundles bundles;
 
-    DiskWaits(NodeId self, ReplicaStore store, Hints hints, OutboxStore outbox, DotSource dots, Coordinator coordinator, WriteWaiters writeWaiters, RecordBundles bundles) {
+    DiskWaits(
+            NodeId self,
+            ReplicaStore store,
+            Hints hints,
+            OutboxStore outbox,
+            DotSource dots,
+            Coordinator coordinator,
+            WriteWaiters writeWaiters,
+            RecordBundles bundles) {
         this.self = self;
         this.store = store;
         this.hints = hints;

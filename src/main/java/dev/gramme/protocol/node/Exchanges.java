@@ -15,7 +15,6 @@ import dev.gramme.protocol.core.pending.PendingRequests;
 
 /** The exchanges of one data plane: those that it begins, and its answers to those of other owners. */
 final class Exchanges {
-
     private final ExchangeInitiator initiator;
     private final ExchangeResponder responder;
     private final TreeBuildQueue trees;

@@ -18,9 +18,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** The parts of this plane that the upkeep of indexes uses. */
-final class LocalIndexStore
-        implements IndexStore {
-
+final class LocalIndexStore implements IndexStore {
     private final Replica replica;
     private final ReplicaStore store;
     private final Coordinator coordinator;

@@ -28,11 +28,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The parts of this plane that the tombstone purge uses: its store, its hints, and the writes that it coordinates.
- */
-final class LocalPurgeStore
-        implements PurgeStore {
+/** The parts of this plane that the tombstone purge uses: its store, its hints, and the writes that it coordinates. */
+final class LocalPurgeStore implements PurgeStore {
     /** Looking at an entry costs little, so a page holds more of them than one whose entries are merged. */
     private static final int MIN_ENTRY_BYTES = 128;
 
@@ -47,10 +44,16 @@ final class LocalPurgeStore
     private final BiPredicate<Key, VersionSet> isKept;
     private final QuarantinePlanner quarantine;
 
-    /**
-     * @param isKept tells which states must stay, whatever their age
-     */
-    LocalPurgeStore(Replica replica, ReplicaStore store, Hints hints, DotSource dots, Coordinator coordinator, IncompletePartitions incompletePartitions, BiPredicate<Key, VersionSet> isKept, QuarantinePlanner quarantine) {
+    /** @param isKept tells which states must stay, whatever their age */
+    LocalPurgeStore(
+            Replica replica,
+            ReplicaStore store,
+            Hints hints,
+            DotSource dots,
+            Coordinator coordinator,
+            IncompletePartitions incompletePartitions,
+            BiPredicate<Key, VersionSet> isKept,
+            QuarantinePlanner quarantine) {
         this.replica = replica;
         this.store = store;
         this.hints = hints;
@@ -60,7 +63,6 @@ final class LocalPurgeStore
         this.isKept = isKept;
         this.quarantine = quarantine;
     }
-
 
     @Override
     public long purgedFence(int partition) {

@@ -25,16 +25,19 @@ import org.jspecify.annotations.Nullable;
  * This plane's stores as transfers, exchanges and the delivery of hints use them. A store itself reports when it is
  * broken; here a broken store only means null or false.
  */
-final class LocalStores
-        implements TransferStore, HintDelivery.Holder, BulkCopies.Receiver {
-
+final class LocalStores implements TransferStore, HintDelivery.Holder, BulkCopies.Receiver {
     private final Replica replica;
     private final ReplicaStore store;
     private final Hints hints;
     private final DotSource dots;
     private final IncompletePartitions incompletePartitions;
 
-    LocalStores(Replica replica, ReplicaStore store, Hints hints, DotSource dots, IncompletePartitions incompletePartitions) {
+    LocalStores(
+            Replica replica,
+            ReplicaStore store,
+            Hints hints,
+            DotSource dots,
+            IncompletePartitions incompletePartitions) {
         this.replica = replica;
         this.store = store;
         this.hints = hints;

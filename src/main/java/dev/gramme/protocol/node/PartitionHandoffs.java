@@ -17,14 +17,18 @@ import dev.gramme.protocol.transfer.TransferSource;
 
 /** Moves data between this plane and other nodes apart from requests: hints, and partitions when the ring changes. */
 final class PartitionHandoffs {
-
     private final HintDelivery hintDelivery;
     private final IncomingTransfers incomingTransfers;
     private final TransferSource transferSource;
     private final BulkSource bulkSource;
     private final PartitionCleanup partitionCleanup;
 
-    PartitionHandoffs(HintDelivery hintDelivery, IncomingTransfers incomingTransfers, TransferSource transferSource, BulkSource bulkSource, PartitionCleanup partitionCleanup) {
+    PartitionHandoffs(
+            HintDelivery hintDelivery,
+            IncomingTransfers incomingTransfers,
+            TransferSource transferSource,
+            BulkSource bulkSource,
+            PartitionCleanup partitionCleanup) {
         this.hintDelivery = hintDelivery;
         this.incomingTransfers = incomingTransfers;
         this.transferSource = transferSource;

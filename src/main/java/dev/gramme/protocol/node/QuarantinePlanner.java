@@ -41,16 +41,13 @@ final class QuarantinePlanner {
     private final Hints hints;
     private final long maxBytes;
 
-    /**
-     * @param maxBytes of the states that one record keeps, and as many of hints
-     */
+    /** @param maxBytes of the states that one record keeps, and as many of hints */
     QuarantinePlanner(Replica replica, ReplicaStore store, Hints hints, long maxBytes) {
         this.replica = replica;
         this.store = store;
         this.hints = hints;
         this.maxBytes = maxBytes;
     }
-
 
     /** Mutations up to both bounds. The first one always fits, however large it is. */
     private final class BoundedMutations {

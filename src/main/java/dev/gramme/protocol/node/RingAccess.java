@@ -19,7 +19,6 @@ import dev.gramme.protocol.node.admin.RestoreOutcome;
  * requests are refused.
  */
 final class RingAccess {
-
     private final NodeId self;
 
     RingAccess(NodeId self) {

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * one: a hint with a state keeps having one, and a pointer to data that this node no longer owns becomes a state.
  */
 final class HintWriter {
-
     private final NodeId self;
     private final PendingStateView stateView;
     private final StateMerger stateMerger;

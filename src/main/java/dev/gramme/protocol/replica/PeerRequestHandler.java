@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers the reads and writes of coordinators at other nodes. A write is answered when it is durable. */
 public final class PeerRequestHandler {
-
     private final NodeId self;
     private final Replica replica;
 

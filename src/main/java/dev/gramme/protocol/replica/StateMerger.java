@@ -11,7 +11,6 @@ import dev.gramme.protocol.core.MetricEvent;
 
 /** Merges the states of other nodes into the state that this node holds as an owner. */
 final class StateMerger {
-
     private final DotSource dots;
     private final HybridLogicalClock clock;
 

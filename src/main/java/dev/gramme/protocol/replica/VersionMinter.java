@@ -28,7 +28,6 @@ final class VersionMinter {
         this.currentRunDots = currentRunDots;
     }
 
-
     /**
      * Fixes the time at which the client asked for its put, and so its expiry. The node that received the request does
      * this once. However often the put is forwarded and applied, and however late, none of its versions is newer or

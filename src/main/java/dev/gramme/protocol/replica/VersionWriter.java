@@ -27,14 +27,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Turns clients' puts into versions, and renews the expiry of versions. */
 final class VersionWriter {
-
     private final PendingStateView stateView;
     private final HintWriter hints;
     private final StateMerger stateMerger;
     private final VersionMinter minter;
     private final DocumentWriter documents;
 
-    VersionWriter(PendingStateView stateView, HintWriter hints, StateMerger stateMerger, VersionMinter minter, DocumentWriter documents) {
+    VersionWriter(
+            PendingStateView stateView,
+            HintWriter hints,
+            StateMerger stateMerger,
+            VersionMinter minter,
+            DocumentWriter documents) {
         this.stateView = stateView;
         this.hints = hints;
         this.stateMerger = stateMerger;

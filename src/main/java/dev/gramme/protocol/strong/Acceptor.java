@@ -31,8 +31,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Votes on the keys of strong buckets that this node owns. It is the acceptor of CASPaxos (Rystsov 2018), whose rules are
- * those of "Paxos Made Simple" (Lamport 2001). The package's essay explains Gramme's additions.
+ * Votes on the keys of strong buckets that this node owns. It is the acceptor of CASPaxos (Rystsov 2018), whose rules
+ * are those of "Paxos Made Simple" (Lamport 2001). The package's essay explains Gramme's additions.
  */
 public final class Acceptor {
     /**

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.strong;
 
-import dev.gramme.model.version.Invariants;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.document.DocumentState;
@@ -23,6 +22,7 @@ import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.HybridLogicalClock;
+import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.KeyLock;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
@@ -301,7 +301,7 @@ public final class Decision {
 
     /** Every write comes through here, also those of transactions. */
     private void replace(Dot dot, Content content, long time) {
-Invariants.check(lock == null, "no write replaces a locked value");
+        Invariants.check(lock == null, "no write replaces a locked value");
         change(new Version(dot, Math.max(time, current.time() + 1), content), ItemExpiry.isBy(content));
     }
 

@@ -12,7 +12,6 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.codec.StateDigest;
-import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.GetRequest;
 import dev.gramme.protocol.coordinator.Operation;
@@ -21,6 +20,7 @@ import dev.gramme.protocol.coordinator.PutRequest;
 import dev.gramme.protocol.coordinator.ReplicaSelector;
 import dev.gramme.protocol.coordinator.ReplyTarget;
 import dev.gramme.protocol.coordinator.Wait;
+import dev.gramme.protocol.coordinator.dispatch.Coordinator;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 import dev.gramme.protocol.core.UnsentChanges;
@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * Otherwise the read becomes a command that changes nothing.
  */
 final class StrongRead extends Operation {
-
     private final PutRequest request;
     private final LocalProposer proposer;
     private final Acceptor acceptor;

@@ -1,6 +1,5 @@
 package dev.gramme.protocol.transaction;
 
-import dev.gramme.model.version.Invariants;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.Action;
@@ -10,6 +9,7 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.core.InternalClient;
@@ -66,7 +66,8 @@ final class LockedKeys {
     }
 
     void locked(Key key, PutOutcome.Written lock) {
-Invariants.check(key.equals(inKeyOrder.get(held.size()).key()), "keys are locked in order, which prevents deadlocks");
+        Invariants.check(
+                key.equals(inKeyOrder.get(held.size()).key()), "keys are locked in order, which prevents deadlocks");
         held.put(key, new Held(lock.dot(), LockedValue.decode(Objects.requireNonNull(lock.shown()))));
     }
 
@@ -122,7 +123,7 @@ Invariants.check(key.equals(inKeyOrder.get(held.size()).key()), "keys are locked
 
     /** Carries out each command on the value that its key has, as the key's proposer would. */
     Result decide(Dot attempt) {
-Invariants.check(held.size() == inKeyOrder.size(), "a transaction decides only while it holds all its locks");
+        Invariants.check(held.size() == inKeyOrder.size(), "a transaction decides only while it holds all its locks");
         List<PutOutcome> outcomes = new ArrayList<>();
         List<TransactionRecord.Release> writes = new ArrayList<>();
         for (Transaction.Operation operation : transaction.operations()) {

@@ -70,7 +70,7 @@ final class TransactionRun implements TransactionQueue.Entry {
 
     private final Backoff releasePauses = new Backoff(250, 1_000);
     private RunState state = RunState.QUEUED;
-private boolean isAnswered;
+    private boolean isAnswered;
     private Dot attempt = Register.NEVER_WRITTEN;
     private Heartbeats.@Nullable Heartbeat heartbeat;
     private int releaseTries;
@@ -97,7 +97,9 @@ private boolean isAnswered;
         this.beyondDeadline = steps.withTimeout(() -> Math.max(leftMillis(), RequestOptions.DEFAULT_TIMEOUT_MILLIS));
     }
 
-private void enter(RunState next) { state = state.to(next); }
+    private void enter(RunState next) {
+        state = state.to(next);
+    }
 
     private long leftMillis() {
         return (deadlineNanos - node.now().nanos()) / EventContext.NANOS_PER_MILLI;
@@ -119,9 +121,9 @@ private void enter(RunState next) { state = state.to(next); }
 
     @Override
     public void start() {
-enter(RunState.OPENING);
-if (heartbeats.coverRecord(transaction.name())) {
-enter(RunState.AWAITING_EARLIER);
+        enter(RunState.OPENING);
+        if (heartbeats.coverRecord(transaction.name())) {
+            enter(RunState.AWAITING_EARLIER);
             untilDeadline.after(LOOK_MILLIS, this::look);
         } else {
             untilDeadline.write(record, null, TransactionRecord.open(transaction.digest()), 0, this::opened);
@@ -139,13 +141,13 @@ enter(RunState.AWAITING_EARLIER);
 
     private void opened(PutOutcome outcome) {
         if (outcome instanceof PutOutcome.Written written && !written.dot().equals(Decision.OUTDATED)) {
-enter(RunState.LOCKING);
-attempt = written.dot();
+            enter(RunState.LOCKING);
+            attempt = written.dot();
             heartbeat = heartbeats.forCoordinator(transaction.name(), attempt);
             lock(keys.next());
         } else if (outcome instanceof PutOutcome.Written || Steps.isRefused(outcome, Failure.CONDITION_FAILED)) {
-enter(RunState.AWAITING_EARLIER);
-look();
+            enter(RunState.AWAITING_EARLIER);
+            look();
         } else {
             endWith(failure(outcome, false));
         }
@@ -198,8 +200,8 @@ look();
         } else if (asksForValues && !tryReserve()) {
             abandon(noMemory());
         } else if (next.isEmpty()) {
-enter(RunState.READING);
-awaitMemory(node.nanosIn(Math.min(leftMillis() / 2, Sweep.PATIENCE_MILLIS)));
+            enter(RunState.READING);
+            awaitMemory(node.nanosIn(Math.min(leftMillis() / 2, Sweep.PATIENCE_MILLIS)));
         } else if (isLate()) {
             abandon(late(next.getFirst().key() + " could not be locked before the deadline", false));
         } else {
@@ -315,10 +317,11 @@ awaitMemory(node.nanosIn(Math.min(leftMillis() / 2, Sweep.PATIENCE_MILLIS)));
     }
 
     private void finish(TransactionRecord.Stored stored, List<PutOutcome> outcomes) {
-enter(RunState.RELEASING);
-release(stored, outcomes); }
+        enter(RunState.RELEASING);
+        release(stored, outcomes);
+    }
 
-private void release(TransactionRecord.Stored stored, List<PutOutcome> outcomes) {
+    private void release(TransactionRecord.Stored stored, List<PutOutcome> outcomes) {
         if (stored.record().state() == TransactionRecord.State.ENDED) {
             answer(new Transaction.Decided(outcomes));
             drop(keys.drops(), this::end);
@@ -352,8 +355,8 @@ private void release(TransactionRecord.Stored stored, List<PutOutcome> outcomes)
 
     /** Gives up an attempt that has sent no decision. No other node can decide it. */
     private void abandon(Transaction.Outcome why) {
-enter(RunState.ABANDONING);
-answer(why);
+        enter(RunState.ABANDONING);
+        answer(why);
         drop(keys.drops(), () -> beyondDeadline.abort(record, attempt, aborted -> end()));
     }
 
@@ -386,7 +389,7 @@ answer(why);
     }
 
     private void end() {
-enter(RunState.ENDED);
+        enter(RunState.ENDED);
         stopHeartbeat();
         memory.release();
         listener.ended(this);

@@ -246,7 +246,8 @@ public final class DataLoop implements AutoCloseable {
             execute(event);
         } else if (environment.waitingBytes().get() < storage.maxQueuedBytes()) {
             environment.waitingBytes().addAndGet(bytes);
-            loop.execute(new CountedTask(new EventTask(event), () -> environment.waitingBytes().addAndGet(-bytes)));
+            loop.execute(new CountedTask(
+                    new EventTask(event), () -> environment.waitingBytes().addAndGet(-bytes)));
         }
     }
 

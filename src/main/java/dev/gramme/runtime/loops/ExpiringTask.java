@@ -5,7 +5,6 @@ package dev.gramme.runtime.loops;
  * have written something newer since.
  */
 final class ExpiringTask implements SerialLoop.Task {
-
     private final SerialLoop.Task request;
     private final long endNanos;
     private final Runnable refusal;

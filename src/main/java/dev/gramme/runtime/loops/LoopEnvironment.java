@@ -1,6 +1,5 @@
 package dev.gramme.runtime.loops;
 
-import dev.gramme.runtime.metrics.OperatorReports;
 import dev.gramme.model.access.AccessKeyTable;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.Catalogue;
@@ -10,6 +9,7 @@ import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
 import dev.gramme.protocol.node.admin.ClusterSnapshot;
 import dev.gramme.protocol.node.admin.SiteStatus;
+import dev.gramme.runtime.metrics.OperatorReports;
 import dev.gramme.runtime.traffic.NodeTraffic;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

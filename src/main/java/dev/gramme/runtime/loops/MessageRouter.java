@@ -12,21 +12,24 @@ import dev.gramme.protocol.node.Event;
  * partition. An answer goes to the loop whose number is part of its id. All others go to the control loop.
  */
 public final class MessageRouter {
-
     private final DataLoops loops;
     private final ControlLoop control;
     private final MemberReports reports;
     private final ChangesLoop changes;
     private final TransactionLoop transactions;
 
-    public MessageRouter(DataLoops loops, ControlLoop control, MemberReports reports, ChangesLoop changes, TransactionLoop transactions) {
+    public MessageRouter(
+            DataLoops loops,
+            ControlLoop control,
+            MemberReports reports,
+            ChangesLoop changes,
+            TransactionLoop transactions) {
         this.loops = loops;
         this.control = control;
         this.reports = reports;
         this.changes = changes;
         this.transactions = transactions;
     }
-
 
     public void received(NodeId from, Message message) {
         switch (message) {

@@ -26,7 +26,6 @@ public final class LoadMeters {
         this.registry = registry;
     }
 
-
     /** Asks the file system too, so an event loop must not call it. */
     public NodeLoad read(Path dataDirectory) {
         SortedMap<Long, Long> counts = new TreeMap<>();

@@ -15,7 +15,6 @@ import jakarta.inject.Singleton;
  */
 @Singleton
 public final class ClientCertificateRequest implements HttpServerOptionsCustomizer {
-
     private final NodeCertificates certificates;
 
     public ClientCertificateRequest(NodeCertificates certificates) {

@@ -1,10 +1,10 @@
 package dev.gramme.runtime.security;
 
 import dev.gramme.model.version.Bytes;
-import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.runtime.settings.NodeConfig;
 import dev.gramme.runtime.settings.PlainBridge;
 import dev.gramme.runtime.settings.Settings;
+import dev.gramme.runtime.settings.StartRefusedException;
 import dev.gramme.tls.CertificateFiles;
 import java.io.IOException;
 import java.nio.file.Files;

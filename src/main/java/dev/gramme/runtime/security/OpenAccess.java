@@ -12,7 +12,6 @@ import org.jspecify.annotations.Nullable;
  * listens to more than its own machine.
  */
 public final class OpenAccess {
-
     private final String http;
     private final String data;
     private final Supplier<@Nullable AccessKeyTable> accessKeys;

@@ -5,17 +5,12 @@ import dev.gramme.transport.HostAndPort;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Warns operators while others can read what this node sends: it has no TLS, and is reached from other machines.
- */
+/** Warns operators while others can read what this node sends: it has no TLS, and is reached from other machines. */
 public final class PlainTraffic {
-
     private final List<HostAndPort> addresses;
     private final NodeCertificates certificates;
 
-    /**
-     * @param addresses of the REST API and of the bridge
-     */
+    /** @param addresses of the REST API and of the bridge */
     public PlainTraffic(List<HostAndPort> addresses, NodeCertificates certificates) {
         this.addresses = addresses;
         this.certificates = certificates;

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 @Singleton
 @Identifier(QuarkusProperties.TLS_CONFIGURATION)
 public final class RestKeyStore implements KeyStoreProvider {
-
     private final NodeCertificates certificates;
 
     public RestKeyStore(NodeCertificates certificates) {

@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The outbox on disk. Its updates lie among the hints, under an owner that no node can be. */
 public final class StoredOutbox implements OutboxStore {
-
     private final HintStore hints;
 
     public StoredOutbox(HintStore hints) {

@@ -11,9 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Lists a page of a table's items whose attribute has a time up to {@code wallMillis}. It reads no stored item. */
-final class ExpirySearch
-        implements LayeredRead<KeyPage> {
-
+final class ExpirySearch implements LayeredRead<KeyPage> {
     private final RecentStates memtable;
     private final KeyRange range;
     private final int maxKeys;

@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  * Reads one page of a range of names. It walks side by side over the memtable's names, the index of the partition's
  * file, and its sorted records. The page ends where the copy of the memtable does.
  */
-final class KeyPageScan
-        implements LayeredRead<KeyPage> {
+final class KeyPageScan implements LayeredRead<KeyPage> {
     /** A page ends when it has looked at this much. */
     static final int PAGE_BYTES = 128 << 10;
     /** Each key counts as at least this much. */
@@ -39,9 +38,7 @@ final class KeyPageScan
     private final boolean withStates;
     private final long wallMillis;
 
-    /**
-     * @param withStates whether the page has the states of its records
-     */
+    /** @param withStates whether the page has the states of its records */
     KeyPageScan(RecentNames recent, KeyRange range, int maxKeys, boolean withStates, long wallMillis) {
         this.recent = recent;
         this.range = range;
@@ -49,7 +46,6 @@ final class KeyPageScan
         this.withStates = withStates;
         this.wallMillis = wallMillis;
     }
-
 
     /**
      * A name that the scan has come to.

@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * @param <P> the page
  */
 final class PartitionScan<P> implements LayeredRead<P> {
-
     private final List<Recent> recent;
     private final boolean recentComplete;
     private final @Nullable Key after;

@@ -17,9 +17,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a page of the keys that were deleted, or had expired, by {@code wallMillis}. It reads no other states. */
-final class PurgeSearch
-        implements LayeredRead<ReplicaStore.Candidates> {
-
+final class PurgeSearch implements LayeredRead<ReplicaStore.Candidates> {
     private final RecentStates memtable;
     private final @Nullable Key after;
     private final int maxBytes;

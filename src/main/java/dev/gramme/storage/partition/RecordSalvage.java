@@ -28,14 +28,11 @@ final class RecordSalvage {
     private final StorageContext context;
     private final long maxNanos;
 
-    /**
-     * @param maxNanos the time limit for one file
-     */
+    /** @param maxNanos the time limit for one file */
     RecordSalvage(StorageContext context, long maxNanos) {
         this.context = context;
         this.maxNanos = maxNanos;
     }
-
 
     /**
      * Makes a new file at {@code copy} from the damaged one.

@@ -9,7 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One map of a {@link RecordFile}, whose values have the {@link RecordFormat}. */
 final class RecordMap {
-
     private final Path file;
     private final MVMap<byte[], byte[]> entries;
     private final LargeStates largeStates;

@@ -3,6 +3,7 @@ package dev.gramme.storage.run;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Invariants;
 import dev.gramme.model.version.Visibility;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.storage.record.IndexKeys;
@@ -79,6 +80,7 @@ final class Flush {
         }
         values.commit();
         run.finish((manifest, newest) -> {
+            Invariants.check(nextValueId >= manifest.nextValueId(), "a flush never reuses the id of a large value");
             replacedValues.build().forEach(before.values()::remove);
             List<BlockRun> runs =
                     Stream.concat(newest.stream(), manifest.runs().stream()).toList();

@@ -1,6 +1,8 @@
 package dev.gramme.storage.run;
 
+import dev.gramme.model.version.Invariants;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** Merges runs into one. Only the newest entry of each key remains, and large values stay where they are. */
@@ -13,7 +15,9 @@ final class Merge {
         List<Run> older = all.subList(all.indexOf(inputs.getLast()) + 1, all.size());
         write(inputs, older, file, progress).finish((manifest, output) -> {
             List<BlockRun> runs = new ArrayList<>(manifest.runs());
-            runs.addAll(runs.indexOf(inputs.getFirst()), output);
+            int first = Collections.indexOfSubList(runs, inputs);
+            Invariants.check(first >= 0, "a merge replaces adjacent runs, so newer states stay in front");
+            runs.addAll(first, output);
             runs.removeAll(inputs);
             inputs.forEach(run -> file.store().removePagedMap(BlockRun.mapName(run.id())));
             return manifest.withRuns(runs);

@@ -19,7 +19,6 @@ import java.util.TreeMap;
  * together.
  */
 public final class ScrubParts {
-
     private final StateAndHintStores stores;
     private final LogWriter log;
     private final LogEndMark logEnd;
@@ -28,9 +27,16 @@ public final class ScrubParts {
     private final SortedMap<String, byte[]> saved;
 
     /**
-     * @param saved a live view of the metadata files that other parts of the node have saved, by name, with their contents
+     * @param saved a live view of the metadata files that other parts of the node have saved, by name, with their
+     *     contents
      */
-    public ScrubParts(StateAndHintStores stores, LogWriter log, LogEndMark logEnd, Checkpointer checkpointer, DamageReport damageReport, SortedMap<String, byte[]> saved) {
+    public ScrubParts(
+            StateAndHintStores stores,
+            LogWriter log,
+            LogEndMark logEnd,
+            Checkpointer checkpointer,
+            DamageReport damageReport,
+            SortedMap<String, byte[]> saved) {
         this.stores = stores;
         this.log = log;
         this.logEnd = logEnd;

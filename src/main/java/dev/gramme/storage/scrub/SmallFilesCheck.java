@@ -16,9 +16,7 @@ import java.util.function.Consumer;
 /**
  * Reads the metadata files of a running node. A damaged one is copied to the quarantine and written again from memory.
  */
-final class SmallFilesCheck
-        implements ScrubTask {
-
+final class SmallFilesCheck implements ScrubTask {
     private final DataDirectory directory;
     private final SortedMap<String, Rewrite> files;
     private final Consumer<String> onDamage;

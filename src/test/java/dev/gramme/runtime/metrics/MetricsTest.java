@@ -1,6 +1,5 @@
 package dev.gramme.runtime.metrics;
 
-import dev.gramme.runtime.BackgroundMetrics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.model.ring.Liveness;
@@ -16,6 +15,7 @@ import dev.gramme.protocol.core.PurgeReport;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.background.BackgroundController;
 import dev.gramme.protocol.node.background.BackgroundPace;
+import dev.gramme.runtime.BackgroundMetrics;
 import dev.gramme.runtime.SharedBackgroundController;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;

@@ -34,7 +34,6 @@ public final class BucketListings {
         this.buckets = buckets;
     }
 
-
     Uni<Reply> list(RoutingContext http) {
         int partitions = ring.view().ring().partitions();
         String after = after(http.request().query());

@@ -28,7 +28,6 @@ import java.util.function.Supplier;
  */
 @Singleton
 public final class StrongBuckets {
-
     private final Buckets buckets;
     private final RequestCoordinator coordinator;
     private final AccessKeys accessKeys;
@@ -40,7 +39,6 @@ public final class StrongBuckets {
         this.accessKeys = accessKeys;
         this.changes = changes;
     }
-
 
     /** Sets the properties if all members are up and the bucket is empty, and waits until all members have them. */
     Uni<BucketProperties> begin(BucketProperties strong, Set<BucketProperties.Property> named) {

@@ -28,13 +28,13 @@ import dev.gramme.runtime.beans.RingAdmin;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.ext.web.RoutingContext;
+import jakarta.inject.Singleton;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import jakarta.inject.Singleton;
 
 /** Translates the requests that begin, show and cancel background deletes, and their answers. */
 @Singleton
@@ -58,7 +58,7 @@ public final class BulkDeleteRequests {
     private final RestLimits limits;
     private final AuditLog auditLog;
 
-    BulkDeleteRequests(
+    public BulkDeleteRequests(
             BulkDeletes deletes,
             Buckets buckets,
             RingAdmin ring,
@@ -96,7 +96,9 @@ public final class BulkDeleteRequests {
                 .map(answer -> reply(http, answer, bucket, 202, idempotencyKey));
     }
 
-Uni<Reply> find(RoutingContext http, String bucket, String id) { return deletes.find(id).map(answer -> reply(http, answer, bucket, 200, null)); }
+    Uni<Reply> find(RoutingContext http, String bucket, String id) {
+        return deletes.find(id).map(answer -> reply(http, answer, bucket, 200, null));
+    }
 
     /** Finds those that the client may read. */
     Uni<Reply> findAll(RoutingContext http, String bucket) {

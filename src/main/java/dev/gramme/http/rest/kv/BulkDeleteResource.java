@@ -18,10 +18,13 @@ import jakarta.ws.rs.core.MediaType;
 @Path(BulkDeleteRequests.PATH + "{bucket}")
 @Produces(MediaType.WILDCARD)
 public class BulkDeleteResource {
-private final RequestRunner requestRunner;
-private final BulkDeleteRequests requests;
+    private final RequestRunner requestRunner;
+    private final BulkDeleteRequests requests;
 
-public BulkDeleteResource(RequestRunner requestRunner, BulkDeleteRequests requests) { this.requestRunner = requestRunner; this.requests = requests; }
+    public BulkDeleteResource(RequestRunner requestRunner, BulkDeleteRequests requests) {
+        this.requestRunner = requestRunner;
+        this.requests = requests;
+    }
 
     @GET
     public Uni<Reply> list(@PathParam("bucket") String bucket, @Context RoutingContext http) {
@@ -33,7 +36,8 @@ public BulkDeleteResource(RequestRunner requestRunner, BulkDeleteRequests reques
     @Path("{id}")
     public Uni<Reply> progress(
             @PathParam("bucket") String bucket, @PathParam("id") String id, @Context RoutingContext http) {
-        return requestRunner.run(MeasuredOperation.BULK_DELETE, http, () -> requests.find(http, KeyPath.checkBucketName(bucket), id));
+        return requestRunner.run(
+                MeasuredOperation.BULK_DELETE, http, () -> requests.find(http, KeyPath.checkBucketName(bucket), id));
     }
 
     @DELETE

@@ -12,8 +12,8 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.RequestCoordinator;
+import dev.gramme.runtime.beans.VectorClocks;
 import io.smallrye.mutiny.Uni;
 import java.util.function.Function;
 

@@ -24,8 +24,8 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.RequestCoordinator;
+import dev.gramme.runtime.beans.VectorClocks;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.MultiMap;
 import jakarta.inject.Singleton;
@@ -55,14 +55,18 @@ public final class DocumentWrites {
     private final RestLimits limits;
     private final IdempotencyKeys idempotencyKeys;
 
-    public DocumentWrites(RequestCoordinator coordinator, Buckets buckets, VectorClocks contexts, RestLimits limits, IdempotencyKeys idempotencyKeys) {
+    public DocumentWrites(
+            RequestCoordinator coordinator,
+            Buckets buckets,
+            VectorClocks contexts,
+            RestLimits limits,
+            IdempotencyKeys idempotencyKeys) {
         this.coordinator = coordinator;
         this.buckets = buckets;
         this.contexts = contexts;
         this.limits = limits;
         this.idempotencyKeys = idempotencyKeys;
     }
-
 
     /** The same writes through another coordinator. */
     DocumentWrites through(RequestCoordinator other) {

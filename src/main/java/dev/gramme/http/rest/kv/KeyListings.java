@@ -27,8 +27,8 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Version;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.RequestCoordinator;
+import dev.gramme.runtime.beans.VectorClocks;
 import io.smallrye.mutiny.Uni;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.inject.Singleton;
@@ -49,14 +49,18 @@ public final class KeyListings {
     private final VectorClocks contexts;
     private final RestLimits limits;
 
-    public KeyListings(RequestCoordinator coordinator, Buckets buckets, IndexBuilds builds, VectorClocks contexts, RestLimits limits) {
+    public KeyListings(
+            RequestCoordinator coordinator,
+            Buckets buckets,
+            IndexBuilds builds,
+            VectorClocks contexts,
+            RestLimits limits) {
         this.coordinator = coordinator;
         this.buckets = buckets;
         this.builds = builds;
         this.contexts = contexts;
         this.limits = limits;
     }
-
 
     Uni<Reply> list(RoutingContext http) {
         KeyPath path = KeyPathFilter.of(http);

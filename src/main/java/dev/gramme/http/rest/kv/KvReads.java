@@ -8,15 +8,14 @@ import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.Reservation;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.RequestCoordinator;
+import dev.gramme.runtime.beans.VectorClocks;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
 
 /** Carries out reads, with their headers and conditions. */
 @Singleton
 public final class KvReads {
-
     private final RequestCoordinator coordinator;
     private final Buckets buckets;
     private final VectorClocks contexts;
@@ -26,7 +25,6 @@ public final class KvReads {
         this.buckets = buckets;
         this.contexts = contexts;
     }
-
 
     /** The same reads through another coordinator. */
     KvReads through(RequestCoordinator other) {

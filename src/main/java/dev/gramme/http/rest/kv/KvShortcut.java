@@ -21,7 +21,6 @@ import jakarta.inject.Singleton;
  */
 @Singleton
 public final class KvShortcut implements HttpServerOptionsCustomizer {
-
     private final KvResource resource;
 
     public KvShortcut(KvResource resource) {

@@ -24,8 +24,8 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
 import dev.gramme.runtime.beans.Buckets;
-import dev.gramme.runtime.beans.VectorClocks;
 import dev.gramme.runtime.beans.RequestCoordinator;
+import dev.gramme.runtime.beans.VectorClocks;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.MultiMap;
 import io.vertx.core.http.HttpServerRequest;
@@ -37,7 +37,6 @@ import java.util.function.Supplier;
 /** Carries out puts, deletes and renewals, with their headers and conditions. */
 @Singleton
 public final class KvWrites {
-
     private final RequestCoordinator coordinator;
     private final Buckets buckets;
     private final VectorClocks contexts;
@@ -45,7 +44,13 @@ public final class KvWrites {
     private final IdempotencyKeys idempotencyKeys;
     private final DocumentWrites documents;
 
-    public KvWrites(RequestCoordinator coordinator, Buckets buckets, VectorClocks contexts, RestLimits limits, IdempotencyKeys idempotencyKeys, DocumentWrites documents) {
+    public KvWrites(
+            RequestCoordinator coordinator,
+            Buckets buckets,
+            VectorClocks contexts,
+            RestLimits limits,
+            IdempotencyKeys idempotencyKeys,
+            DocumentWrites documents) {
         this.coordinator = coordinator;
         this.buckets = buckets;
         this.contexts = contexts;
@@ -57,7 +62,6 @@ public final class KvWrites {
     public DocumentWrites documents() {
         return documents;
     }
-
 
     /** The same writes for a request for one key, which is charged for what they read. */
     KvWrites within(Reservation memory) {

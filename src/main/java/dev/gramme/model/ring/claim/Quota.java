@@ -33,7 +33,6 @@ final class Quota {
         this.constraints = constraints;
     }
 
-
     /** @param current the number of places that each node has now */
     static int[] of(ClaimConstraints constraints, int[] current) {
         return new Quota(constraints).quotas(current);

@@ -1,11 +1,11 @@
 package dev.gramme.protocol.coordinator.put;
 
-import dev.gramme.protocol.coordinator.SharedVersions;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.ring.Key;
 import dev.gramme.protocol.coordinator.Admission;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.PutRequest;
+import dev.gramme.protocol.coordinator.SharedVersions;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.RequestOrigin;
 import java.util.ArrayList;

@@ -25,7 +25,11 @@ final class ChangeValidator {
     private final SortedMap<NodeId, Liveness> liveness;
     private final Catalogue buckets;
 
-    ChangeValidator(Topology topology, SortedMap<NodeId, MemberRecord> records, SortedMap<NodeId, Liveness> liveness, Catalogue buckets) {
+    ChangeValidator(
+            Topology topology,
+            SortedMap<NodeId, MemberRecord> records,
+            SortedMap<NodeId, Liveness> liveness,
+            Catalogue buckets) {
         this.topology = topology;
         this.records = records;
         this.liveness = liveness;
@@ -35,7 +39,6 @@ final class ChangeValidator {
     Catalogue buckets() {
         return buckets;
     }
-
 
     /** @param others the changes staged for other nodes */
     String objection(StagedChange change, Collection<StagedChange> others) {

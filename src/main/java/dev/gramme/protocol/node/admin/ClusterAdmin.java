@@ -19,9 +19,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Carries out one operator's command about the ring.
- */
+/** Carries out one operator's command about the ring. */
 public final class ClusterAdmin {
     /** The share of a disk's free space that a plan may fill if no operator has reviewed it. Merges need the rest. */
     private static final double MAX_SHARE_OF_FREE_SPACE = 0.8;
@@ -36,10 +34,17 @@ public final class ClusterAdmin {
     private final ClaimCache claimCache;
     private final boolean hasSites;
 
-    /**
-     * @param rival a higher proposal that this node can't switch to; null if there is none
-     */
-    public ClusterAdmin(NodeId self, RingTransition transition, StagedChanges staged, @Nullable Proposal rival, SortedMap<NodeId, MemberRecord> records, SortedMap<NodeId, Liveness> liveness, Catalogue buckets, ClaimCache claimCache, boolean hasSites) {
+    /** @param rival a higher proposal that this node can't switch to; null if there is none */
+    public ClusterAdmin(
+            NodeId self,
+            RingTransition transition,
+            StagedChanges staged,
+            @Nullable Proposal rival,
+            SortedMap<NodeId, MemberRecord> records,
+            SortedMap<NodeId, Liveness> liveness,
+            Catalogue buckets,
+            ClaimCache claimCache,
+            boolean hasSites) {
         this.self = self;
         this.transition = transition;
         this.staged = staged;
@@ -50,7 +55,6 @@ public final class ClusterAdmin {
         this.claimCache = claimCache;
         this.hasSites = hasSites;
     }
-
 
     /** @param propose receives the proposal that a command makes */
     public ClusterCommandOutcome administer(ClusterCommand command, Consumer<Proposal> propose) {

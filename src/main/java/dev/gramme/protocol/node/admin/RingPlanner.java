@@ -18,14 +18,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Makes a {@link RingPlan} of staged changes: the members afterwards, the next ring, and what it costs. */
 final class RingPlanner {
-
     private final Ring settled;
     private final SortedMap<NodeId, MemberRecord> records;
     private final ChangeValidator changeValidator;
     private final ClaimCache claimCache;
     private final boolean hasSites;
 
-    RingPlanner(Ring settled, SortedMap<NodeId, MemberRecord> records, ChangeValidator changeValidator, ClaimCache claimCache, boolean hasSites) {
+    RingPlanner(
+            Ring settled,
+            SortedMap<NodeId, MemberRecord> records,
+            ChangeValidator changeValidator,
+            ClaimCache claimCache,
+            boolean hasSites) {
         this.settled = settled;
         this.records = records;
         this.changeValidator = changeValidator;

@@ -1,11 +1,11 @@
 package dev.gramme.protocol.node.transition;
 
-import dev.gramme.model.version.Invariants;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Phase;
 import dev.gramme.model.ring.Proposal;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
+import dev.gramme.model.version.Invariants;
 import dev.gramme.protocol.message.TransitionProgress;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -180,7 +180,7 @@ public final class RingTransition {
             case RECEIVE -> reach(Phase.RECEIVED);
             case LOCK -> reach(Phase.LOCKED);
             case READ -> {
-Invariants.check(phase != null, "a node writes to the new owners before it reads from them");
+                Invariants.check(phase != null, "a node writes to the new owners before it reads from them");
                 isReadingNew = true;
                 newEpoch();
             }
@@ -193,9 +193,11 @@ Invariants.check(phase != null, "a node writes to the new owners before it reads
         topology = snapshot();
     }
 
-private void reach(Phase next) {
-Invariants.check(phase == null || next.isAtLeast(phase), "a node never goes back to an earlier phase of a proposal");
-phase = next; }
+    private void reach(Phase next) {
+        Invariants.check(
+                phase == null || next.isAtLeast(phase), "a node never goes back to an earlier phase of a proposal");
+        phase = next;
+    }
 
     public void caughtUp(int loop, long caughtUpEpoch) {
         if (loop >= 0 && loop < caughtUp.length) {
