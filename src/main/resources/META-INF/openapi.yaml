@@ -1315,7 +1315,7 @@ paths:
         - {name: id, in: path, required: true, schema: {type: string, pattern: "^[0-9a-f]{16}$"}, description: A random name for this snapshot., example: 5d1f0c2a9b3e4f60}
         - {name: step, in: query, required: true, schema: {type: string, enum: [hold, watch, cut, confirm, keep, end]}, description: The step to take., example: end}
       responses:
-        "200": {description: Whether the step has succeeded., content: {application/json: {schema: {$ref: "#/components/schemas/SnapshotState"}, example: {obstacle: "", epoch: 2, majority: 2}}}}
+        "200": {description: Whether the step has succeeded., content: {application/json: {schema: {$ref: "#/components/schemas/SnapshotState"}, example: {obstacle: "", ringVersion: 2, majority: 2}}}}
         "400": {$ref: "#/components/responses/bad"}
         "503": {$ref: "#/components/responses/unavailable"}
   /v1/backups/reports:

@@ -10,8 +10,8 @@ public record SnapshotState(
         @Schema(description = "Why the step has failed. Empty if it has succeeded.")
         String obstacle,
 
-        @Schema(description = "The epoch of the node's topology.")
-        long epoch,
+        @Schema(description = "The version of the node's ring.")
+        long ringVersion,
 
         @Schema(description = "The number of a partition's owners that make a majority.")
         int majority) {}

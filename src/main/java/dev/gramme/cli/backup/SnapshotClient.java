@@ -88,7 +88,7 @@ final class SnapshotClient implements SnapshotAttempt.Members, AutoCloseable {
                         answer.statusCode() == 404 ? "it runs a version before 0.5" : ProblemText.describe(answer));
             }
             SnapshotState state = RestClient.read(answer.body(), SnapshotState.class);
-            return new SnapshotReply(state.obstacle(), state.epoch(), state.majority());
+            return new SnapshotReply(state.obstacle(), state.ringVersion(), state.majority());
         } catch (RestClient.RequestFailedException e) {
             return SnapshotReply.failed(String.valueOf(e.getMessage()));
         }

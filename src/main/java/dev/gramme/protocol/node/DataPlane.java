@@ -174,6 +174,7 @@ public final class DataPlane {
         this.explainOperation = new ExplainOperation(settings.self(), replica, requests);
         this.sweep = new Sweep(store::read);
         this.snapshot = new LoopSnapshot(
+                settings.self(),
                 store,
                 incompletePartitions,
                 sweep,

@@ -1,5 +1,6 @@
 package dev.gramme.protocol.snapshot;
 
+import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.model.ring.Topology;
 import dev.gramme.model.version.VersionSet;
@@ -37,6 +38,7 @@ public final class LoopSnapshot {
     private final ReplicaStore store;
     private final IncompletePartitions incomplete;
     private final Sweep sweep;
+    private final NodeId self;
     private final int[] partitions;
 
     private State state = State.NONE;
@@ -49,7 +51,9 @@ public final class LoopSnapshot {
     private long leaseEndNanos;
 
     /** @param partitions those of this loop */
-    public LoopSnapshot(ReplicaStore store, IncompletePartitions incomplete, Sweep sweep, IntStream partitions) {
+    public LoopSnapshot(
+            NodeId self, ReplicaStore store, IncompletePartitions incomplete, Sweep sweep, IntStream partitions) {
+        this.self = self;
         this.store = store;
         this.incomplete = incomplete;
         this.sweep = sweep;
@@ -75,14 +79,16 @@ public final class LoopSnapshot {
             obstacle = failure;
         }
         return new SnapshotReply(
-                obstacle, topology.epoch(), Ring.majorityOf(topology.settled().ownersPerPartition()));
+                obstacle,
+                topology.settled().version(),
+                Ring.majorityOf(topology.settled().ownersPerPartition()));
     }
 
     private String obstacle(Topology topology) {
         if (topology.target() != null) {
             return SnapshotReply.RING_CHANGES;
         }
-        if (isRebuilding()) {
+        if (isRebuilding(topology)) {
             return LOST_DATA;
         }
         return sweep.mayKnowDecision() ? SnapshotReply.BUSY : "";
@@ -92,7 +98,7 @@ public final class LoopSnapshot {
         id = snapshot;
         maxBytes = allowedBytes;
         epoch = topology.epoch();
-        generations = generations();
+        generations = generations(topology);
         failure = obstacle(topology);
         state = failure.isEmpty() ? State.WATCHING : State.NONE;
     }
@@ -102,7 +108,7 @@ public final class LoopSnapshot {
             giveUp("the snapshot has ended");
         } else if (topology.epoch() != epoch) {
             giveUp(SnapshotReply.RING_CHANGES);
-        } else if (isRebuilding() || generations() != generations) {
+        } else if (isRebuilding(topology) || generations(topology) != generations) {
             giveUp(LOST_DATA);
         } else if (step == SnapshotStep.CUT && state == State.WATCHING) {
             state = State.CUT;
@@ -111,13 +117,17 @@ public final class LoopSnapshot {
         }
     }
 
-    private boolean isRebuilding() {
-        return IntStream.of(partitions).anyMatch(incomplete::isIncomplete);
+    private IntStream owned(Topology topology) {
+        return IntStream.of(partitions).filter(partition -> topology.settled().owns(self, partition));
+    }
+
+    private boolean isRebuilding(Topology topology) {
+        return owned(topology).anyMatch(incomplete::isIncomplete);
     }
 
     /** Grows whenever states change without a write, such as by the loss of a file. */
-    private long generations() {
-        return IntStream.of(partitions).mapToLong(store::generation).sum();
+    private long generations(Topology topology) {
+        return owned(topology).mapToLong(store::generation).sum();
     }
 
     /** Must see each log record before the store does. */

@@ -6,10 +6,10 @@ import java.util.List;
  * The answer of a loop or a member to a step.
  *
  * @param obstacle empty if the step has succeeded
- * @param epoch of its topology
- * @param majority of a partition's owners in that topology
+ * @param ringVersion of its settled ring
+ * @param majority of a partition's owners in that ring
  */
-public record SnapshotReply(String obstacle, long epoch, int majority) {
+public record SnapshotReply(String obstacle, long ringVersion, int majority) {
     static final String BUSY = "transactions were still committing";
     static final String RING_CHANGES = "the ring is changing";
 

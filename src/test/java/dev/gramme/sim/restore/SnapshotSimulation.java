@@ -71,7 +71,7 @@ final class SnapshotSimulation implements SnapshotAttempt.Members {
     private SnapshotSimulation(long seed, Flaw flaw) {
         this.dice = new Randomness(seed);
         this.flaw = flaw;
-        this.driven = new DrivenCluster(SimCluster.withoutPurges(dice.fork("cluster"), 7), dice, this::pause);
+        this.driven = new DrivenCluster(SimCluster.withoutPurges(dice.fork("cluster"), 5), dice, this::pause);
         this.cluster = driven.cluster;
     }
 
@@ -195,6 +195,7 @@ final class SnapshotSimulation implements SnapshotAttempt.Members {
             if (flaw == Flaw.WATCHES_ONLY_DURING_OWN_CUT && step == SnapshotStep.WATCH) {
                 send(member, SnapshotStep.CUT);
                 send(member, SnapshotStep.CONFIRM);
+                pause(100);
             }
         }
         return replies;

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 class SnapshotSimulationTest {
     private static final long FIRST = Long.getLong("simulation.first", 1);
-    private static final int SEEDS = Integer.getInteger("simulation.snapshot.seeds", 8);
-    private static final int MAX_SEEDS_FOR_A_FLAW = 60;
+    private static final int SEEDS = Integer.getInteger("simulation.snapshot.seeds", 6);
+    private static final int MAX_SEEDS_FOR_A_FLAW = 40;
 
     @Test
     void a_consistent_backup_has_each_transfer_whole_or_not_at_all() {

@@ -46,8 +46,8 @@ public class BackupControlResource {
                 throw ProblemKind.BAD_PARAMETER.exception("the id of a snapshot must be 16 hexadecimal digits");
             }
             return backups.snapshot(Long.parseUnsignedLong(id, 16), step)
-                    .map(reply ->
-                            Reply.json(200, new SnapshotState(reply.obstacle(), reply.epoch(), reply.majority())));
+                    .map(reply -> Reply.json(
+                            200, new SnapshotState(reply.obstacle(), reply.ringVersion(), reply.majority())));
         });
     }
 
