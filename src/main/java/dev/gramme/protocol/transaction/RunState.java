@@ -3,7 +3,7 @@ package dev.gramme.protocol.transaction;
 import dev.gramme.model.version.Invariants;
 
 /**
- * What a {@link TransactionRun} is waiting for. Without failures, a run passes through these states:
+ * The progress of a {@link TransactionRun}. Without failures, a run passes through these states:
  *
  * <pre>QUEUED, OPENING, LOCKING, READING, COMMITTING, RELEASING, ENDED</pre>
  */

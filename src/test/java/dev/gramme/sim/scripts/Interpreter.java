@@ -1,5 +1,6 @@
 package dev.gramme.sim.scripts;
 
+import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
@@ -12,7 +13,11 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
+import dev.gramme.protocol.message.StagedChange;
 import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.admin.ClusterCommand;
+import dev.gramme.protocol.node.admin.RingPlan;
+import dev.gramme.protocol.transaction.Transaction;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimNode;
 import dev.gramme.sim.disk.DiskContents;
@@ -29,6 +34,8 @@ final class Interpreter {
     /** The longest deadline, so that a request outlasts the pause of its node. */
     private static final RequestOptions OPTIONS =
             RequestOptions.DEFAULT.withTimeoutMillis(RequestOptions.MAX_TIMEOUT_MILLIS);
+
+    private static final long REMEMBERED_MILLIS = 600_000;
 
     private final UnaryOperator<Effect> mutant;
     /** The dot of each value that was written, for conditions. */
@@ -53,6 +60,13 @@ final class Interpreter {
             throw new IllegalArgumentException("a script begins with: [strong] key NAME");
         } else if (command.matches("run until \\w+")) {
             cluster.runUntilNextMessageIs(words[2]);
+        } else if (command.matches("run until all are \\w+")) {
+            cluster.runUntilAllAre(words[4]);
+        } else if (command.matches("transact \\w+ via \\w, crash when \\w+") && isStrong) {
+            String via = words[3].substring(0, 1);
+            transact(words[1], via);
+            cluster.runUntilAgreed(words[6]);
+            cluster.node(via).crash();
         } else {
             act(command, words);
             cluster.settle();
@@ -74,6 +88,8 @@ final class Interpreter {
             when c.matches("put \\w+ via \\w if \\w+") && isStrong -> put(words[1], words[3], ifIs(words[5]));
             case String c when c.matches("delete via \\w") -> write(Content.delete(), words[2], Terms.NONE);
             case String c when c.matches("get via \\w") -> get(words[2]);
+            case "summarize" -> cluster.summarize();
+            case String c when c.matches("leave \\w") -> leave(words[1]);
             case "show" -> cluster.preferenceList().forEach(this::show);
             case String c when c.matches("crash \\w") -> cluster.node(words[1]).crash();
             case String c
@@ -87,6 +103,33 @@ final class Interpreter {
             case String c when c.matches("run \\d+s") -> cluster.runFor(Integer.parseInt(words[1].replace("s", "")));
             default -> throw new IllegalArgumentException("no such command; package-info.java lists them");
         }
+    }
+
+    private void leave(String node) {
+        cluster.administer(
+                node,
+                new ClusterCommand.Stage(
+                        StagedChange.Kind.LEAVE, cluster.node(node).id(), 0, null));
+        RingPlan plan = cluster.administer(node, new ClusterCommand.Plan()).plan();
+        cluster.administer(node, new ClusterCommand.Commit(plan.id()));
+    }
+
+    private void transact(String value, String via) {
+        Bytes name = Bytes.utf8("w" + ++writes);
+        PutCommand put = command(Content.value(Bytes.utf8(value), "text/plain").withIdempotencyKey(name), Terms.NONE);
+        Transaction transaction = new Transaction(
+                name,
+                name,
+                List.of(new Transaction.Operation(put, true)),
+                RequestOptions.DEFAULT_TIMEOUT_MILLIS,
+                REMEMBERED_MILLIS);
+        SimNode node = cluster.node(via);
+        cluster.process(via)
+                .transactions()
+                .run(
+                        transaction,
+                        Catalogue.of(node.buckets()),
+                        outcome -> cluster.print(node.id(), "tells the client: " + outcome));
     }
 
     private Terms ifIs(String value) {

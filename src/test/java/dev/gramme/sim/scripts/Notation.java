@@ -130,7 +130,7 @@ final class Notation {
                 + (register.promised().isAbove(register.accepted()) ? ", promised " + ballot(register.promised()) : "");
     }
 
-    private static String siblings(VersionSet state) {
+    static String siblings(VersionSet state) {
         return state.siblings().stream().allMatch(version -> version.dot().equals(Register.NEVER_WRITTEN))
                 ? "no value"
                 : state.siblings().stream()

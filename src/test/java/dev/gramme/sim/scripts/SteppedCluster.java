@@ -5,10 +5,13 @@ import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.MessageCodec;
+import dev.gramme.protocol.core.Mutation;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.RepairRequest;
 import dev.gramme.protocol.node.Effect;
 import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.admin.ClusterCommand;
+import dev.gramme.protocol.node.admin.ClusterCommandOutcome;
 import dev.gramme.sim.NodeProcess;
 import dev.gramme.sim.SimCluster;
 import dev.gramme.sim.SimNode;
@@ -53,7 +56,10 @@ final class SteppedCluster implements Tampering {
     private final Map<Write, List<String>> pendingWrites = new HashMap<>();
 
     private final List<String> output = new ArrayList<>();
+    private final AgreedStates agreedStates = new AgreedStates();
+    private final RingMilestones ringMilestones;
     private boolean isRecording;
+    private boolean isSummarizing;
 
     /**
      * Starts the nodes, creates the key's bucket, and waits until the cluster is ready.
@@ -65,6 +71,7 @@ final class SteppedCluster implements Tampering {
         this.cluster = SimCluster.forScript(this);
         this.preferenceList = cluster.pool().founding().walk(cluster.partitionOf(key));
         this.notation = new Notation(preferenceList);
+        this.ringMilestones = new RingMilestones(preferenceList.size());
         cluster.nodes().forEach(SimNode::start);
         advance(3 * Timeline.SECOND);
         int quorum = cluster.bucketQuorum();
@@ -136,6 +143,32 @@ final class SteppedCluster implements Tampering {
         runUntil(() -> next().filter(it -> it.text.startsWith(word + " ")).isPresent(), "no such message was sent");
     }
 
+    /** From now on, shows what the owners of strong keys agree on instead of their messages and writes. */
+    void summarize() {
+        isSummarizing = true;
+    }
+
+    /** Stops with idle disks, and before the proposer has learned of the agreement. */
+    void runUntilAgreed(String lastWord) {
+        runUntil(
+                () -> pendingWrites.isEmpty() && output.stream().anyMatch(line -> line.endsWith(lastWord)),
+                "the owners agreed on no such state");
+    }
+
+    void runUntilAllAre(String phase) {
+        runUntil(() -> output.addAll(ringMilestones.takeUntil(phase)), "the ring change did not get so far");
+    }
+
+    ClusterCommandOutcome administer(String node, ClusterCommand command) {
+        List<ClusterCommandOutcome> answers = new ArrayList<>();
+        process(node).administer(command, answers::add);
+        runUntil(() -> !answers.isEmpty(), "the command was not answered");
+        if (!answers.getFirst().refusal().isEmpty()) {
+            throw new IllegalArgumentException(answers.getFirst().refusal());
+        }
+        return answers.getFirst();
+    }
+
     private void runUntil(BooleanSupplier isDone, String otherwise) {
         long endNanos = cluster.timeline().nowNanos() + MAX_WAIT_SECONDS * Timeline.SECOND;
         while (!isDone.getAsBoolean()) {
@@ -173,12 +206,13 @@ final class SteppedCluster implements Tampering {
         inFlight.remove(envelope);
         SimNode receiver = cluster.node(envelope.to);
         String line = notation.name(envelope.from) + " -> " + notation.name(envelope.to) + "  " + envelope.text;
+        if (!isSummarizing) {
+            output.add(receiver.isUp() ? line : line + UNDELIVERABLE);
+        }
         if (receiver.isUp()) {
-            output.add(line);
             delivered.add(envelope);
             receiver.receive(envelope.from, MessageCodec.decode(MessageCodec.encode(envelope.message)));
         } else {
-            output.add(line + UNDELIVERABLE);
             cluster.node(envelope.from).undeliverable(envelope.to, envelope.message);
         }
     }
@@ -188,7 +222,7 @@ final class SteppedCluster implements Tampering {
         if (event instanceof Event.Persisted persisted) {
             List<String> stored = pendingWrites.remove(new Write(self, persisted.token()));
             if (stored != null) {
-                stored.forEach(text -> print(self, text));
+                output.addAll(stored);
             }
         }
         return event;
@@ -202,6 +236,8 @@ final class SteppedCluster implements Tampering {
             Effect effect = mutant.apply(original);
             if (isRecording && effect instanceof Effect.Persist persist) {
                 record(self, persist);
+            } else if (isRecording && effect instanceof Effect.PersistTopology persist) {
+                ringMilestones.stored(self, persist.topology());
             }
             if (!(isRecording && effect instanceof Effect.Send send && intercept(self, send))) {
                 passedOn.add(effect);
@@ -215,9 +251,16 @@ final class SteppedCluster implements Tampering {
         pendingWrites.put(
                 new Write(self, persist.token()),
                 persist.mutations().stream()
-                        .map(mutation -> notation.mutation(self, mutation))
-                        .filter(Objects::nonNull)
+                        .map(mutation -> describe(self, mutation))
+                        .flatMap(Optional::stream)
                         .toList());
+    }
+
+    private Optional<String> describe(NodeId self, Mutation mutation) {
+        if (isSummarizing && mutation instanceof Mutation.SetState set) {
+            return agreedStates.stored(self, set.key(), set.state());
+        }
+        return Optional.ofNullable(notation.mutation(self, mutation)).map(text -> notation.name(self) + ": " + text);
     }
 
     /** Queues a message about the key, and drops one of anti-entropy. Returns false for all others. */

@@ -19,6 +19,11 @@
  * replay A -&gt; B               delivers a copy of the first message from A to B
  * run 10s                     lets time pass, and does not show undeliverable messages
  * run until promise           lets time pass until the next message begins with this word
+ * leave A                     stages, plans and commits a ring without A
+ * run until all are ready     lets time pass until all nodes have reached this phase of the ring change
+ * summarize                   shows only what the owners of strong keys agree on, and what clients are told
+ * transact tea via D, crash when locked
+ *                             starts a transaction, and kills D once a line of the summary ends with this word
  * </pre>
  *
  * <p>The nodes are named after their place in the key's preference list: A, B and C are its owners, and D is the

@@ -2,7 +2,7 @@
  * The entry point for the requests of one loop. {@link Coordinator} chooses the node that coordinates a request (Dynamo
  * 4.5), starts an operation from {@code put}, {@code get} or {@code list}, and passes replies and timeouts on to it.
  *
- * <p>This is the only package that knows all three kinds of operations. What they share is in {@link
+ * <p>This is the only package that knows all three kinds of operations. Their shared code is in {@link
  * dev.gramme.protocol.coordinator}, whose essay explains the quorums.
  */
 @NullMarked
