@@ -81,6 +81,9 @@ while (inserted.length < 4) {
 }
 assert.deepEqual(inserted.sort(), ["30", "31", "32", "33"]);
 
+await client.putItem({ TableName, Item: { ...key(40), text: { S: "long ".repeat(2000) } } });
+assert.equal((await client.getItem({ TableName, Key: key(40) })).Item.text.S.length, 10000);
+
 await assert.rejects(clientWith("wrong").listTables({}), { name: "InvalidSignatureException" });
 await client.deleteTable({ TableName });
 assert.ok(!(await client.listTables({})).TableNames.includes(TableName));

@@ -187,6 +187,8 @@ class ProbesTest {
             "/v1/backup get",
             "/v1/backup/{partition} get",
             "/v1/backup/pages get",
+            "/v1/backups/snapshots/{id} post",
+            "/v1/backups/reports post",
             "/v1/restore post",
             "/v1/keys get post",
             "/v1/keys/{name} delete",

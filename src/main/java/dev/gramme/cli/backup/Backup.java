@@ -36,6 +36,7 @@ final class Backup {
     private final SortedMap<Integer, PartitionBackup> reads = new TreeMap<>();
 
     private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
+    private final Map<String, Long> created = new TreeMap<>();
     private int total;
 
     /**
@@ -127,6 +128,7 @@ final class Backup {
     }
 
     private synchronized void done(int number, PartitionBackup partition, PartitionBackup.@Nullable Result result) {
+        created.putAll(partition.created());
         PartitionBackup.Result before = results.get(number);
         // A second read that also lacks an owner is no better, so the first one is kept, with its warnings.
         boolean isBetter = before == null || (result != null && !partition.ownerMissing());
@@ -134,9 +136,7 @@ final class Backup {
             reads.put(number, partition);
         }
         if (isBetter && result != null) {
-            // The first read has created the file if the second one finds it.
-            long newBytes = before != null && result.newBytes() == 0 ? before.newBytes() : result.newBytes();
-            results.put(number, new PartitionBackup.Result(result.file(), newBytes));
+            results.put(number, result);
         }
     }
 
@@ -180,13 +180,6 @@ final class Backup {
 
     /** Returns the sizes of the files that this backup created, by their names. */
     synchronized Map<String, Long> newFiles() {
-        Map<String, Long> created = new TreeMap<>();
-        for (PartitionBackup.Result result : results.values()) {
-            if (result.newBytes() > 0 && result.file() instanceof BackupManifest.File file) {
-                created.put(
-                        file.changes() == null ? file.file() : file.changes().file(), result.newBytes());
-            }
-        }
-        return created;
+        return new TreeMap<>(created);
     }
 }

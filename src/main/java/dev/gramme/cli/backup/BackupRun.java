@@ -26,6 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Makes one backup, from the first request to the manifest. The caller holds the lock of the archive. */
@@ -73,7 +74,7 @@ final class BackupRun {
         Manifest last = lastManifest();
         discardUploads();
         PreviousBackup previous = new PreviousBackup(archive, last, began);
-        Backup backup = isConsistent ? copySnapshot(previous, last == null) : copy(previous);
+        Backup backup = isConsistent ? copySnapshot(previous, last == null, lock) : copy(previous);
         line.end(backup.progress());
         if (!archive.location().sync(Manifest.DATA)) {
             System.err.println("gramme: warning: the file system of " + archive + " can't fsync directories."
@@ -84,7 +85,7 @@ final class BackupRun {
         Manifest manifest = new Manifest(
                 Manifest.nameAfter(last, began),
                 content(backup, isConsistent, !incomplete.isEmpty() || backup.hintsMissing()));
-        deleteSuperseded(manifest, lock);
+        deleteCreatedExcept(manifest.fileNames(), lock);
         publish(manifest, lock);
         warn(manifest, backup, backup.missing(wanted));
         return new Outcome(
@@ -100,7 +101,14 @@ final class BackupRun {
         if (names.isEmpty()) {
             return null;
         }
-        Manifest last = Manifest.read(archive, names.getLast());
+        Manifest last;
+        try {
+            last = Manifest.read(archive, names.getLast());
+        } catch (IOException e) {
+            throw new IOException(
+                    "can't continue the last backup: " + Main.describe(e) + ". If that manifest is damaged, delete it",
+                    e);
+        }
         if (!last.cluster().equals(overview.cluster()) || last.partitions() != overview.partitions()) {
             throw new IOException(archive + " holds backups of cluster " + last.cluster() + " with "
                     + last.partitions() + " partitions. Use another location for cluster " + overview.cluster()
@@ -139,7 +147,8 @@ final class BackupRun {
     }
 
     /** A snapshot takes memory while it lasts. So if much has to be copied, an ordinary pass comes first. */
-    private Backup copySnapshot(PreviousBackup previous, boolean isFirst) throws IOException, InterruptedException {
+    private Backup copySnapshot(PreviousBackup previous, boolean isFirst, Location.Lock lock)
+            throws IOException, InterruptedException {
         boolean needsPass = isFirst;
         Backoff pauses = new Backoff(250, 16_000);
         for (int attempt = 1; ; attempt++) {
@@ -163,6 +172,7 @@ final class BackupRun {
             if (failure.isEmpty()) {
                 return backup;
             }
+            deleteCreatedExcept(previous.summarised().stream(), lock);
             if (attempt == MAX_SNAPSHOT_ATTEMPTS) {
                 throw new IOException(
                         "no consistent backup was made: " + failure + ". Try again later, or without --consistent");
@@ -222,10 +232,11 @@ final class BackupRun {
                 files);
     }
 
-    /** Deletes the files of earlier passes that the last one has replaced. */
-    private void deleteSuperseded(Manifest manifest, Location.Lock lock) throws IOException, InterruptedException {
+    /** Deletes the files of this run that a later pass has replaced, or can't build on. */
+    private void deleteCreatedExcept(Stream<String> needed, Location.Lock lock)
+            throws IOException, InterruptedException {
         Set<String> superseded = new HashSet<>(created.keySet());
-        manifest.fileNames().forEach(superseded::remove);
+        needed.forEach(superseded::remove);
         created.keySet().removeAll(superseded);
         lock.confirm();
         Workers.forEach(superseded, "files removed", name -> archive.location().delete(Manifest.DATA + name));

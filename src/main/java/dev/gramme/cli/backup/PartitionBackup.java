@@ -46,6 +46,7 @@ final class PartitionBackup {
     private final Semaphore copies;
     private final BooleanSupplier hasFailed;
     private final List<String> warnings = new ArrayList<>();
+    private final Map<String, Long> created = new TreeMap<>();
     private boolean hintsMissing;
     private boolean ownerMissing;
     private boolean moved;
@@ -66,9 +67,8 @@ final class PartitionBackup {
      * The result of a partition's backup.
      *
      * @param file the manifest's entry; null if the partition is empty
-     * @param newBytes the size of the file that was created; 0 if there was no need for one
      */
-    record Result(BackupManifest.@Nullable File file, long newBytes) {}
+    record Result(BackupManifest.@Nullable File file) {}
 
     /**
      * @param previous the last backup in the same archive
@@ -99,6 +99,11 @@ final class PartitionBackup {
     /** Returns one line for each node that did not answer, with what may be missing as a result. */
     List<String> warnings() {
         return warnings;
+    }
+
+    /** Returns the sizes of all files that it has written, by their names. The result may not use them all. */
+    Map<String, Long> created() {
+        return created;
     }
 
     /** Returns the fence of the file: its records are at least this recent. */
@@ -189,7 +194,7 @@ final class PartitionBackup {
         }
         PartitionChanges changes =
                 PartitionChanges.find(partition, partitions, previous, byRoot.values(), hints.keySet());
-        if (changes == null && copy == Copy.NONE) {
+        if ((changes == null || changes.isLarge()) && copy == Copy.NONE) {
             copy = copies.tryAcquire() ? Copy.PERMITTED : Copy.WAITS;
         }
         return copy == Copy.WAITS || hasFailed.getAsBoolean() ? null : fetch(groups, hints, changes);
@@ -271,37 +276,34 @@ final class PartitionBackup {
     /** Returns the files that hold exactly what the owners do; null if there are none. */
     private @Nullable Result existing(long root, List<String> owners) {
         if (root == 0) {
-            return new Result(null, 0);
+            return new Result(null);
         }
         BackupManifest.File last = previous.of(partition);
         if (last != null && root == BackupFile.root(last)) {
             if (previous.isUnchanged(last)) {
-                return result(last, owners, last.changes(), 0);
+                return result(last, owners, last.changes());
             }
             warnings.add("a file of partition " + partition + " in the last backup, " + last.file()
                     + " or the one with its changes, is damaged; fetching the partition again");
         }
         BackupFile.Facts whole = previous.summary(partition);
         return whole != null && whole.root() == root && previous.isUnchanged(whole.entry(partition))
-                ? result(whole.entry(partition), owners, null, 0)
+                ? result(whole.entry(partition), owners, null)
                 : null;
     }
 
     /** Returns a result that refers to a whole file. */
-    private Result result(
-            BackupManifest.File last, List<String> from, BackupManifest.@Nullable Changes changes, long newBytes) {
-        return new Result(
-                new BackupManifest.File(
-                        partition,
-                        last.file(),
-                        last.records(),
-                        last.bytes(),
-                        last.sha256(),
-                        last.root(),
-                        fence(),
-                        from,
-                        changes),
-                newBytes);
+    private Result result(BackupManifest.File last, List<String> from, BackupManifest.@Nullable Changes changes) {
+        return new Result(new BackupManifest.File(
+                partition,
+                last.file(),
+                last.records(),
+                last.bytes(),
+                last.sha256(),
+                last.root(),
+                fence(),
+                from,
+                changes));
     }
 
     /**
@@ -320,7 +322,7 @@ final class PartitionBackup {
             try (BackupFileWriter writer = new BackupFileWriter(archive, partition, partitions, wanted)) {
                 merge.write(new TreeMap<>(hints), writer);
                 if (changes == null && writer.isEmpty()) {
-                    return new Result(null, 0);
+                    return new Result(null);
                 }
                 return written(writer.finish(), ids(owners), changes);
             } catch (UnavailableException e) {
@@ -336,14 +338,15 @@ final class PartitionBackup {
     }
 
     private Result written(BackupFile.Facts file, List<String> from, @Nullable PartitionChanges changes) {
+        created.put(file.name(), file.bytes());
         if (changes != null) {
-            return result(changes.before(), from, changes.written(file), file.bytes());
+            return result(changes.before(), from, changes.written(file));
         }
         try {
             previous.save(partition, file);
         } catch (IOException failure) {
             warnings.add("can't write a summary, so the next backup will copy whole partitions: " + failure);
         }
-        return result(file.entry(partition), from, null, file.bytes());
+        return result(file.entry(partition), from, null);
     }
 }

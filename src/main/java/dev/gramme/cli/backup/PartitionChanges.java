@@ -23,6 +23,8 @@ record PartitionChanges(BackupManifest.File before, LeafTotals leavesBefore, Bit
     /** For a smaller partition, finding the changes costs about as much as reading all of it. */
     static final long LEAST_BYTES = 64 << 10;
 
+    private static final long LARGE_BYTES = 256 << 10;
+
     /**
      * Finds the leaves that have changed.
      *
@@ -60,6 +62,11 @@ record PartitionChanges(BackupManifest.File before, LeafTotals leavesBefore, Bit
         return isWorthwhile && previous.isUnchanged(before)
                 ? new PartitionChanges(before, leavesBefore, changed)
                 : null;
+    }
+
+    /** Whether the changes count as a copy, of which few run at once, because an upload holds its data in memory. */
+    boolean isLarge() {
+        return before.bytes() / MerkleTree.LEAVES * leaves.cardinality() > LARGE_BYTES;
     }
 
     /** Returns the manifest's entry for the new file of changes. */

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -43,6 +44,7 @@ final class PreviousBackup {
     private final Set<String> intact = ConcurrentHashMap.newKeySet();
 
     private final Map<Integer, BackupManifest.File> files = new TreeMap<>();
+    private final Map<Integer, String> summarised = new ConcurrentHashMap<>();
     private final Instant written;
     private final long turn;
     private final boolean readsAll;
@@ -60,7 +62,7 @@ final class PreviousBackup {
         this.written = last == null ? Instant.MIN : ended(last);
         this.turn = Duration.between(Instant.EPOCH, now).toHours();
         this.readsAll = written.isBefore(now.minus(RARE));
-        this.isNewTurn = written.plus(TIME_STEP).isBefore(now.truncatedTo(ChronoUnit.HOURS));
+        this.isNewTurn = last == null || Manifest.timeOf(last.name()).isBefore(now.truncatedTo(ChronoUnit.HOURS));
     }
 
     private static Instant ended(Manifest manifest) {
@@ -94,6 +96,7 @@ final class PreviousBackup {
 
     void save(int partition, BackupFile.Facts whole) throws IOException {
         intact.add(whole.name());
+        summarised.put(partition, whole.name());
         ByteWriter out = new ByteWriter(LeafTotals.ENCODED_BYTES)
                 .bytes(Bytes.utf8(whole.name()))
                 .varint(whole.records())
@@ -102,6 +105,11 @@ final class PreviousBackup {
                 .bytes(Bytes.utf8(whole.sha256()))
                 .bytes(Bytes.of(whole.leaves().encode().array()));
         archive.write(summaryName(partition), out.toBytes().array());
+    }
+
+    /** Returns the files whose summaries this process has saved last. */
+    List<String> summarised() {
+        return List.copyOf(summarised.values());
     }
 
     static String summaryName(int partition) {

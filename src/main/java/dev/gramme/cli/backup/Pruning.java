@@ -64,12 +64,13 @@ final class Pruning {
         return expired;
     }
 
+    /** An empty backup replaces no other, because the cluster may have lost everything. */
     private static Retention.Backup describe(Manifest manifest) {
         return new Retention.Backup(
                 manifest.name(),
                 manifest.ended(),
                 manifest.content().scope(),
-                manifest.isComplete(),
+                manifest.isComplete() && manifest.records() > 0,
                 manifest.isOfAllMembers(),
                 manifest.content().consistent());
     }

@@ -98,6 +98,9 @@ public final class StoredBackup {
         if (!missing.isEmpty()) {
             System.err.println("gramme: backup " + manifest.name() + " does not contain partitions " + missing
                     + lastWith(missing));
+        } else if (!manifest.isComplete()) {
+            System.err.println("gramme: backup " + manifest.name()
+                    + " is incomplete, because partitions moved or hints could not be read while it was made");
         }
         List<String> unanswered = manifest.content().unanswered();
         if (!unanswered.isEmpty()) {

@@ -114,7 +114,8 @@ public final class ImportCommand extends ClientCommand {
             names = "--concurrency",
             paramLabel = "NUMBER",
             defaultValue = "2000",
-            description = "Number of records to write at once, in a few requests (default: ${DEFAULT-VALUE}).")
+            description = "Number of records to write at once, in a few requests (default: ${DEFAULT-VALUE})."
+                    + " A whole export of DynamoDB always uses 200.")
     private int concurrency;
 
     @Option(

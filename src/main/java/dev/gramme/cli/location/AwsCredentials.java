@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -29,9 +30,16 @@ final class AwsCredentials {
 
     synchronized Credentials get() throws IOException {
         if (found == null || Instant.now().plus(RENEWAL).isAfter(found.expires())) {
-            found = find();
+            try {
+                found = find();
+            } catch (IOException e) {
+                // Each request tries again for as long as the old credentials last.
+                if (found == null || Instant.now().isAfter(found.expires())) {
+                    throw e;
+                }
+            }
         }
-        return found.credentials();
+        return Objects.requireNonNull(found).credentials();
     }
 
     private Found find() throws IOException {

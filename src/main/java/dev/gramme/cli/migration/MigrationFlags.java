@@ -51,7 +51,7 @@ public final class MigrationFlags {
     public void create(String table, RestClient nodes, Duration giveUp) throws IOException {
         Input file = Input.of(new Address(String.valueOf(description)), new LocationFlags());
         new TableClient(nodes, table, giveUp).call("CreateTable", TableDescription.toRequest(file, table));
-        System.err.println("created table " + table + ", without a stream, TTL, tags and encryption settings");
+        System.err.println("created table " + table + ", with only its keys, indexes and capacity");
     }
 
     /** @param bucket of the table */

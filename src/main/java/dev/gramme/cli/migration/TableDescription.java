@@ -33,7 +33,6 @@ final class TableDescription {
                         "KeySchema",
                         "AttributeDefinitions",
                         "ProvisionedThroughput",
-                        "DeletionProtectionEnabled",
                         Table.LOCAL_INDEXES,
                         Table.GLOBAL_INDEXES);
         request.removeIf(member -> member.isArray() && member.isEmpty());

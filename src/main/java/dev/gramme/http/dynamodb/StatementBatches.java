@@ -6,6 +6,7 @@ import dev.gramme.http.dynamodb.request.Capacity;
 import dev.gramme.http.dynamodb.request.Input;
 import dev.gramme.http.dynamodb.request.Replies;
 import dev.gramme.http.dynamodb.request.WriteParameters;
+import dev.gramme.model.item.ItemCall;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.table.Refusal;
 import io.smallrye.mutiny.Uni;
@@ -59,7 +60,8 @@ class StatementBatches implements Operations {
                 parsed.add(asked);
                 responses.add(prepare(call, asked, wanted, written)
                         .onFailure()
-                        .recoverWithItem(failure -> error(asked.worded(Replies.refusalOf(failure)), asked.isRead()))
+                        .recoverWithItem(failure ->
+                                error(asked.worded(Replies.refusalOf(failure)), asked.isRead() || !call.mayBeRetry()))
                         .map(response -> response.put("TableName", asked.tableName())));
             } catch (Refusal refusal) {
                 responses.add(Uni.createFrom().item(error(refusal, false)));
@@ -88,15 +90,17 @@ class StatementBatches implements Operations {
                 response.has("Attributes") ? response.set("Item", response.remove("Attributes")) : response);
     }
 
-    /** A throttled write may have been carried out by an earlier attempt, so it has no error of its own either. */
-    private static ObjectNode error(Refusal refusal, boolean isRead) {
+    /** @param isCertain false if an earlier attempt may have carried out a write that is throttled now */
+    private static ObjectNode error(Refusal refusal, boolean isCertain) {
         boolean isOfStatement = switch (refusal.kind()) {
             case VALIDATION, NOT_FOUND, CONDITION_FAILED, DUPLICATE_ITEM -> true;
-            case THROTTLING -> isRead;
+            case THROTTLING -> isCertain;
             default -> false;
         };
         if (!isOfStatement) {
-            throw refusal;
+            throw Replies.isAboutAccess(refusal) || refusal.kind().status >= 500
+                    ? refusal
+                    : ItemCall.unknown(String.valueOf(refusal.getMessage()));
         }
         return Replies.object()
                 .set(

@@ -78,6 +78,9 @@ class StatementOperations implements Operations {
         asked.paths().forEach(path -> path.checkAgainst(stored.table()));
         SelectPlan plan = SelectPlan.of(select, index == null ? stored.table().key() : index.key());
         List<KeyCondition> left = plan.from(asked.start());
+        if (left.size() > 1) {
+            call.countOperations(left.size());
+        }
         if (left.isEmpty() && !plan.queries().isEmpty()) {
             throw invalidToken();
         }

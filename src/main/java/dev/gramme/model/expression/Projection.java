@@ -1,6 +1,7 @@
 package dev.gramme.model.expression;
 
 import dev.gramme.model.table.Item;
+import dev.gramme.model.table.Refusal;
 import dev.gramme.model.table.Value;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +32,10 @@ public final class Projection {
 
     /** Returns a projection that makes an attribute of each path, named after its end, as PartiQL's SELECT does. */
     public static Projection ofColumns(List<Path> paths) {
+        if (paths.stream().map(Projection::columnName).distinct().count() < paths.size()) {
+            throw Refusal.invalid(
+                    "Duplicate identifiers in select clause. Select the attributes that contain them instead");
+        }
         return new Projection(paths, true);
     }
 
@@ -60,14 +65,16 @@ public final class Projection {
 
     private Item columnsOf(Item item) {
         Map<String, Value> columns = new LinkedHashMap<>();
-        for (Path path : paths) {
-            String name = "";
-            for (Path.Step step : path.steps()) {
-                name = (step instanceof Path.Name ? "" : name) + step;
-            }
-            columns.computeIfAbsent(name, first -> path.in(item));
-        }
+        paths.forEach(path -> columns.computeIfAbsent(columnName(path), first -> path.in(item)));
         return new Item(columns);
+    }
+
+    private static String columnName(Path path) {
+        String name = "";
+        for (Path.Step step : path.steps()) {
+            name = (step instanceof Path.Name ? "" : name) + step;
+        }
+        return name;
     }
 
     private static @Nullable Value select(@Nullable Value value, @Nullable Wanted wanted) {

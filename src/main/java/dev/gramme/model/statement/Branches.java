@@ -51,7 +51,7 @@ final class Branches {
 
     private List<Map<String, Condition.Test>> union(Stream<Condition> parts) {
         List<Map<String, Condition.Test>> all =
-                parts.flatMap(part -> of(part).stream()).toList();
+                parts.flatMap(part -> of(part).stream()).distinct().toList();
         if (all.stream().anyMatch(Map::isEmpty)) {
             return ANY_KEY;
         }

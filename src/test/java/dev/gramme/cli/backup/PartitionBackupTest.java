@@ -114,7 +114,7 @@ class PartitionBackupTest {
     @Test
     void a_purge_during_the_wait_does_not_make_the_copy_useless() throws IOException {
         Semaphore copies = after(() -> Stream.of(first, second, third).forEach(owner -> owner.purgedFence = 7));
-        assertThat(backUp(copies).newBytes()).isPositive();
+        assertThat(backUp(copies).file()).isNotNull();
         assertThat(copies()).isEqualTo(1);
     }
 

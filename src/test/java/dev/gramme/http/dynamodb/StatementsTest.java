@@ -62,6 +62,7 @@ class StatementsTest {
         SELECT * FROM shop WHERE id = 'a | is not closed
         SELECT * FROM shop WHERE id = ? | Number of parameters
         SELECT * FROM shop WHERE id IN ['a', true] | does not match schema type
+        SELECT billing.city, shipping.city FROM shop | Duplicate identifiers
         SELECT * FROM shop ORDER BY id | hash key condition
         SELECT * FROM shop WHERE id = 'a' ORDER BY n | part of the primary key
         UPDATE shop SET n = 1 WHERE id > 'a' | mandatory equality
