@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * that fail, or for which the memory has no room, come back as unprocessed.
  */
 @Singleton
-record BatchOperations(Tables tables, ItemStore items) implements Operations {
+class BatchOperations implements Operations {
     private static final int MAX_KEYS = 100;
     private static final int MAX_WRITES = 25;
     private static final int MAX_ANSWER_BYTES = 16 << 20;
@@ -129,6 +129,14 @@ record BatchOperations(Tables tables, ItemStore items) implements Operations {
 
     /** @param json null if there is no item */
     private record Found(int bytes, @Nullable JsonNode json) {}
+
+    private final Tables tables;
+    private final ItemStore items;
+
+    BatchOperations(Tables tables, ItemStore items) {
+        this.tables = tables;
+        this.items = items;
+    }
 
     @Override
     public Map<String, Function<Call, Uni<ObjectNode>>> byName() {

@@ -24,7 +24,15 @@ import java.util.function.Function;
 
 /** GetItem, PutItem, UpdateItem and DeleteItem. */
 @Singleton
-record ItemOperations(Tables tables, ItemStore items) implements Operations {
+class ItemOperations implements Operations {
+
+    private final Tables tables;
+    private final ItemStore items;
+
+    ItemOperations(Tables tables, ItemStore items) {
+        this.tables = tables;
+        this.items = items;
+    }
 
     @Override
     public Map<String, Function<Call, Uni<ObjectNode>>> byName() {

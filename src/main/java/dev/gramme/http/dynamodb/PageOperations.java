@@ -32,8 +32,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Query and Scan. */
 @Singleton
-record PageOperations(Tables tables, ItemStore items, IndexBuilds builds) implements Operations {
+class PageOperations implements Operations {
     private static final int MAX_SEGMENTS = 1_000_000;
+
+    private final Tables tables;
+    private final ItemStore items;
+    private final IndexBuilds builds;
+
+    PageOperations(Tables tables, ItemStore items, IndexBuilds builds) {
+        this.tables = tables;
+        this.items = items;
+        this.builds = builds;
+    }
 
     @Override
     public Map<String, Function<Call, Uni<ObjectNode>>> byName() {

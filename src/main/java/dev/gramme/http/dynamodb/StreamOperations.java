@@ -39,13 +39,21 @@ import org.jspecify.annotations.Nullable;
 
 /** The operations of DynamoDB Streams. A table's stream is the history of its bucket, and its shards never split. */
 @Singleton
-record StreamOperations(Tables tables, Changes changes) implements Operations {
+class StreamOperations implements Operations {
     private static final int MAX_LISTED = 100;
 
     /** Longer than a change takes to reach its stream, so a client that polls right after its write finds it. */
     private static final int WAIT_MILLIS = 500;
 
     private static final Pattern ARN = Pattern.compile("arn:[^:]+:dynamodb:([^:]*):[^:]*:table/([^/]+)/stream/([^/]+)");
+
+    private final Tables tables;
+    private final Changes changes;
+
+    StreamOperations(Tables tables, Changes changes) {
+        this.tables = tables;
+        this.changes = changes;
+    }
 
     @Override
     public Map<String, Function<Call, Uni<ObjectNode>>> byName() {

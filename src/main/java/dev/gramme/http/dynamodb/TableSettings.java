@@ -17,7 +17,13 @@ import java.util.function.Function;
 
 /** The operations on a table's tags and its time to live, and those that describe fixed settings. */
 @Singleton
-record TableSettings(Tables tables) implements Operations {
+class TableSettings implements Operations {
+
+    private final Tables tables;
+
+    TableSettings(Tables tables) {
+        this.tables = tables;
+    }
 
     @Override
     public Map<String, Function<Call, Uni<ObjectNode>>> byName() {

@@ -43,9 +43,7 @@ import java.util.stream.Stream;
 
 /** TransactWriteItems and TransactGetItems. */
 @Singleton
-record TransactOperations(
-        Tables tables, ItemStore items, TransactionCoordinator coordinator, IdempotencyKeys idempotencyKeys)
-        implements Operations {
+class TransactOperations implements Operations {
     private static final int MAX_BYTES = 4 << 20;
     private static final int MAX_TOKEN_CHARACTERS = 36;
     private static final long REMEMBERED_MILLIS = TimeUnit.MINUTES.toMillis(10);
@@ -59,6 +57,19 @@ record TransactOperations(
     record Part(StoredTable stored, WriteParameters asked, boolean isCheck, UnaryOperator<Refusal> wording) {}
 
     private record Write(StoredTable stored, ItemCall call, boolean isCheck) {}
+
+    private final Tables tables;
+    private final ItemStore items;
+    private final TransactionCoordinator coordinator;
+    private final IdempotencyKeys idempotencyKeys;
+
+    TransactOperations(
+            Tables tables, ItemStore items, TransactionCoordinator coordinator, IdempotencyKeys idempotencyKeys) {
+        this.tables = tables;
+        this.items = items;
+        this.coordinator = coordinator;
+        this.idempotencyKeys = idempotencyKeys;
+    }
 
     @Override
     public Map<String, Function<Call, Uni<ObjectNode>>> byName() {
