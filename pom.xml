@@ -27,12 +27,10 @@
     <surefire-plugin.version>3.5.4</surefire-plugin.version>
     <enforcer-plugin.version>3.6.2</enforcer-plugin.version>
     <exec-plugin.version>3.6.2</exec-plugin.version>
-    <properties-plugin.version>1.3.1</properties-plugin.version>
     <build-helper-plugin.version>3.6.1</build-helper-plugin.version>
     <clean-plugin.version>3.5.0</clean-plugin.version>
-    <assembly-plugin.version>3.8.0</assembly-plugin.version>
+    <cyclonedx-plugin.version>2.9.1</cyclonedx-plugin.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
-    <jdeb.version>1.14</jdeb.version>
     <spotless-plugin.version>3.11.0</spotless-plugin.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <error-prone.version>2.50.0</error-prone.version>
@@ -503,33 +501,16 @@
       </build>
     </profile>
 
-    <!-- target/gramme-VERSION.tar.gz and target/gramme_VERSION.deb. With -Dquick they are left out. -->
+    <!-- The start caches in target/quarkus-app. With -Dquick they are left out. -->
     <profile>
-      <id>packages</id>
+      <id>start-cache</id>
       <activation><property><name>!quick</name></property></activation>
       <build>
         <plugins>
-          <!-- First, because plugins of one phase run in this order, and the packages need the program. -->
+          <!-- First, because plugins of one phase run in this order, and the caches need the program. -->
           <plugin>
             <groupId>${quarkus.platform.group-id}</groupId>
             <artifactId>quarkus-maven-plugin</artifactId>
-            <executions>
-              <!-- What native-image would be given, in target/native-sources: takes no GraalVM, and shows that Quarkus can
-                   make it. After the tests: Quarkus notes the last build as the one that they are to start. -->
-              <execution>
-                <id>native-sources</id>
-                <phase>post-integration-test</phase>
-                <goals><goal>build</goal></goals>
-                <configuration>
-                  <properties>
-                    <quarkus.native.enabled>true</quarkus.native.enabled>
-                    <quarkus.native.sources-only>true</quarkus.native.sources-only>
-                    <quarkus.package.jar.enabled>false</quarkus.package.jar.enabled>
-                    <quarkus.native.additional-build-args>${native.build-args}</quarkus.native.additional-build-args>
-                  </properties>
-                </configuration>
-              </execution>
-            </executions>
           </plugin>
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
@@ -537,129 +518,43 @@
             <version>${exec-plugin.version}</version>
             <executions>
               <execution>
-                <id>package-contents</id>
+                <id>start-cache</id>
                 <phase>package</phase>
                 <goals><goal>exec</goal></goals>
                 <configuration>
-                  <executable>${project.basedir}/src/main/packages/contents.sh</executable>
-                  <arguments><argument>${java.home}</argument><argument>${project.build.directory}</argument></arguments>
+                  <skip>${quarkus.native.enabled}</skip>
+                  <executable>${project.basedir}/src/main/packages/start-cache.sh</executable>
+                  <arguments><argument>${java.home}</argument><argument>${project.build.directory}/quarkus-app</argument></arguments>
                 </configuration>
               </execution>
             </executions>
           </plugin>
           <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>properties-maven-plugin</artifactId>
-            <version>${properties-plugin.version}</version>
-            <executions>
-              <execution>
-                <id>package-properties</id>
-                <phase>package</phase>
-                <goals><goal>read-project-properties</goal></goals>
-                <configuration><files><file>${project.build.directory}/package.properties</file></files></configuration>
-              </execution>
-            </executions>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables><build.start-cache>true</build.start-cache></systemPropertyVariables>
+            </configuration>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- The libraries that a release ships, with their licences, in target/bom.json. -->
+    <profile>
+      <id>sbom</id>
+      <build>
+        <plugins>
           <plugin>
-            <artifactId>maven-assembly-plugin</artifactId>
-            <version>${assembly-plugin.version}</version>
-            <executions>
-              <execution>
-                <id>archive</id>
-                <phase>package</phase>
-                <goals><goal>single</goal></goals>
-                <configuration>
-                  <finalName>gramme-${project.version}</finalName>
-                  <appendAssemblyId>false</appendAssemblyId>
-                  <attach>false</attach>
-                  <tarLongFileMode>posix</tarLongFileMode>
-                  <descriptors><descriptor>src/main/packages/archive.xml</descriptor></descriptors>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.vafer</groupId>
-            <artifactId>jdeb</artifactId>
-            <version>${jdeb.version}</version>
-            <executions>
-              <execution>
-                <id>deb</id>
-                <phase>package</phase>
-                <goals><goal>jdeb</goal></goals>
-                <configuration>
-                  <deb>${project.build.directory}/gramme_${project.version}.deb</deb>
-                  <controlDir>${project.basedir}/src/main/packages/deb</controlDir>
-                  <attach>false</attach>
-                  <verbose>false</verbose>
-                  <snapshotExpand>true</snapshotExpand>
-                  <compression>gzip</compression>
-                  <changesEnabled>false</changesEnabled>
-                  <outputTimestamp>${package.seconds}</outputTimestamp>
-                  <dataSet>
-                    <data>
-                      <type>directory</type><src>${project.build.directory}/packages</src>
-                      <includes>**</includes><excludes>runtime/bin/**,runtime/lib/jspawnhelper,runtime/lib/jexec,gramme-runner</excludes>
-                      <mapper><type>perm</type><prefix>/opt/gramme</prefix><filemode>644</filemode><dirmode>755</dirmode><user>root</user><group>root</group></mapper>
-                    </data>
-                    <data>
-                      <type>directory</type><src>${project.build.directory}/packages</src>
-                      <includes>runtime/bin/**,runtime/lib/jspawnhelper,runtime/lib/jexec,gramme-runner</includes>
-                      <mapper><type>perm</type><prefix>/opt/gramme</prefix><filemode>755</filemode><dirmode>755</dirmode><user>root</user><group>root</group></mapper>
-                    </data>
-                    <data>
-                      <type>file</type><src>gramme</src><dst>/opt/gramme/gramme</dst>
-                      <mapper><type>perm</type><filemode>755</filemode><user>root</user><group>root</group></mapper>
-                    </data>
-                    <data><type>link</type><linkName>/usr/bin/gramme</linkName><linkTarget>/opt/gramme/gramme</linkTarget><symlink>true</symlink></data>
-                    <data>
-                      <type>file</type><src>LICENSE</src><dst>/usr/share/doc/gramme/copyright</dst>
-                      <mapper><type>perm</type><filemode>644</filemode><user>root</user><group>root</group></mapper>
-                    </data>
-                    <data>
-                      <type>file</type><src>README.md</src><dst>/opt/gramme/README.md</dst>
-                      <mapper><type>perm</type><filemode>644</filemode><user>root</user><group>root</group></mapper>
-                    </data>
-                    <data>
-                      <type>directory</type><src>docs</src>
-                      <mapper><type>perm</type><prefix>/opt/gramme/docs</prefix><filemode>644</filemode><dirmode>755</dirmode><user>root</user><group>root</group></mapper>
-                    </data>
-                    <data>
-                      <type>directory</type><src>src/test/resources/scripts</src>
-                      <mapper><type>perm</type><prefix>/opt/gramme/src/test/resources/scripts</prefix><filemode>644</filemode><dirmode>755</dirmode><user>root</user><group>root</group></mapper>
-                    </data>
-                    <data>
-                      <type>directory</type><src>deploy</src><includes>README.md,kubernetes.md,compose.yaml,helm/**,kubernetes/**,kubernetes-distinct-hosts/**,systemd/**</includes>
-                      <mapper><type>perm</type><prefix>/opt/gramme/deploy</prefix><filemode>644</filemode><dirmode>755</dirmode><user>root</user><group>root</group></mapper>
-                    </data>
-                    <data>
-                      <type>directory</type><src>examples</src><includes>*.js,package.json,shop/*.*,shop/src/**</includes>
-                      <mapper><type>perm</type><prefix>/opt/gramme/examples</prefix><filemode>644</filemode><dirmode>755</dirmode><user>root</user><group>root</group></mapper>
-                    </data>
-                    <data>
-                      <type>file</type><src>deploy/systemd/gramme.service</src><dst>/lib/systemd/system/gramme.service</dst>
-                      <mapper><type>perm</type><filemode>644</filemode><user>root</user><group>root</group></mapper>
-                    </data>
-                    <data>
-                      <type>file</type><src>deploy/systemd/gramme-backup.service</src><dst>/lib/systemd/system/gramme-backup.service</dst>
-                      <mapper><type>perm</type><filemode>644</filemode><user>root</user><group>root</group></mapper>
-                    </data>
-                    <data>
-                      <type>file</type><src>deploy/systemd/gramme-backup.timer</src><dst>/lib/systemd/system/gramme-backup.timer</dst>
-                      <mapper><type>perm</type><filemode>644</filemode><user>root</user><group>root</group></mapper>
-                    </data>
-                    <data>
-                      <type>file</type><src>deploy/systemd/backup.env</src><dst>/etc/gramme/backup.env</dst><conffile>true</conffile>
-                      <mapper><type>perm</type><filemode>600</filemode><user>root</user><group>root</group></mapper>
-                    </data>
-                    <data>
-                      <type>file</type><src>src/main/packages/gramme.env</src><dst>/etc/gramme/gramme.env</dst><conffile>true</conffile>
-                      <mapper><type>perm</type><filemode>644</filemode><user>root</user><group>root</group></mapper>
-                    </data>
-                  </dataSet>
-                </configuration>
-              </execution>
-            </executions>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>${cyclonedx-plugin.version}</version>
+            <configuration>
+              <projectType>application</projectType>
+              <outputFormat>json</outputFormat>
+              <includeProvidedScope>false</includeProvidedScope>
+              <includeLicenseText>true</includeLicenseText>
+            </configuration>
+            <executions><execution><phase>package</phase><goals><goal>makeBom</goal></goals></execution></executions>
           </plugin>
         </plugins>
       </build>

@@ -1,13 +1,17 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.gramme</groupId>
   <artifactId>gramme-clients</artifactId>
   <version>0.5.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Gramme clients</name>
+  <description>The clients of Gramme, a replicated key-value store.</description>
+  <!-- release/clients.sh adds the repository's address here. -->
+  <developers><developer><name>The Gramme developers</name></developer></developers>
   <licenses><license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0</url></license></licenses>
 
   <modules>
@@ -34,6 +38,18 @@
         <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.14.1</version></plugin>
         <plugin><artifactId>maven-jar-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version></plugin>
+        <plugin>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.12.0</version>
+          <configuration>
+            <doclint>all,-missing</doclint>
+            <quiet>true</quiet>
+            <legacyMode>true</legacyMode>
+            <detectJavaApiLink>false</detectJavaApiLink>
+            <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+          </configuration>
+          <executions><execution><goals><goal>jar</goal></goals></execution></executions>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -46,6 +62,12 @@
   </build>
 
   <profiles>
+    <!-- Maven Central requires Javadoc for every jar. -->
+    <profile>
+      <id>release</id>
+      <build><plugins><plugin><artifactId>maven-javadoc-plugin</artifactId></plugin></plugins></build>
+    </profile>
+
     <!-- Error Prone and NullAway on the main code, with JDK 21 or later. The server's build checks the format. -->
     <profile>
       <id>checks</id>

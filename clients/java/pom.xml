@@ -35,18 +35,7 @@
           <archive><manifestEntries><Automatic-Module-Name>dev.gramme.client</Automatic-Module-Name></manifestEntries></archive>
         </configuration>
       </plugin>
-      <plugin>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <version>3.12.0</version>
-        <configuration>
-          <doclint>all,-missing</doclint>
-          <quiet>true</quiet>
-          <legacyMode>true</legacyMode>
-          <detectJavaApiLink>false</detectJavaApiLink>
-          <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
-        </configuration>
-        <executions><execution><goals><goal>jar</goal></goals></execution></executions>
-      </plugin>
+      <plugin><artifactId>maven-javadoc-plugin</artifactId></plugin>
     </plugins>
   </build>
 </project>

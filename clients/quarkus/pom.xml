@@ -11,6 +11,7 @@
   <artifactId>quarkus-gramme-parent</artifactId>
   <packaging>pom</packaging>
   <name>Gramme for Quarkus: parent</name>
+  <description>The parent of the modules of the Quarkus extension for Gramme.</description>
 
   <modules>
     <module>runtime</module>

@@ -10,6 +10,7 @@
   </parent>
   <artifactId>quarkus-gramme-deployment</artifactId>
   <name>Gramme for Quarkus: deployment</name>
+  <description>The build steps of the Quarkus extension for Gramme.</description>
 
   <dependencies>
     <dependency><groupId>dev.gramme</groupId><artifactId>quarkus-gramme</artifactId><version>${project.version}</version></dependency>

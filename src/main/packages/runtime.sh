@@ -1,12 +1,7 @@
 #!/bin/sh
-# runtime.sh JAVA_HOME OUTPUT: makes the Java runtime that the packages bring, unless a native executable was built.
-# Debian 12 has no Java 21.
+# runtime.sh JAVA_HOME OUTPUT: makes the Java runtime that the JVM packages bring. Debian 12 has no Java 21.
 set -eu
 java_home=$1 output=$2
-
-# One that is there was made by the same JDK: it takes a while.
-if [ -x "$output/bin/java" ] && cmp -s "$java_home/release" "$output/made-by"; then exit 0; fi
-rm -rf "$output"
 
 # jlink finds no module that is loaded by name: other character sets, elliptic curves (a part of java.base from JDK 22
 # on), zip file systems, name servers.
@@ -17,4 +12,3 @@ done
 "$java_home/bin/jlink" --add-modules "$modules" --strip-java-debug-attributes --no-header-files --no-man-pages \
   --compress "$("$java_home/bin/jlink" --help | grep -q 'zip-\[0-9\]' && echo zip-6 || echo 2)" \
   --generate-cds-archive --output "$output" >/dev/null
-cp "$java_home/release" "$output/made-by"

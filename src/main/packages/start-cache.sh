@@ -6,6 +6,8 @@
 # The first cache holds what a node loads that joins another one, serves clients with and without TLS for a while and
 # stops, and the second one what a backup loads. They fit only this JVM and these jars, at any place. A program without a
 # cache works as well, so the script warns and succeeds if it can't make one.
+#
+# TRAINING_SECONDS is the duration of the load (default: 25). With less, nodes start as fast, but warm up more slowly.
 set -u
 java_home=$1 app=$2
 # The settings of this machine's own node are not for these two, which must stay alone.
@@ -154,7 +156,7 @@ if [ "$version" -ge 25 ]; then
   # Both nodes get load, because n2 must learn the work of a replica too. The rarer requests come in between: code that
   # was compiled without them is thrown away at the first one.
   client bench --url "http://127.0.0.1:$first,http://127.0.0.1:$second" --keys 2000 --distribution zipfian \
-    --warmup 0 --seconds 25 &
+    --warmup 0 --seconds "${TRAINING_SECONDS:-25}" &
   load=$!
   while sleep 3 && kill -0 "$load" 2>/dev/null; do ask_around; done
   wait "$load" || fail "no load"

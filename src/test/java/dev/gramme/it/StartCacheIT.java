@@ -5,30 +5,13 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.gramme.it.harness.Program;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The build succeeds without a start cache, and a JVM silently ignores one that does not fit. Only this test tells. */
 class StartCacheIT {
-    private static final Path PACKAGED = Path.of("target/packages/quarkus-app");
-
-    @BeforeEach
-    void the_build_makes_caches() {
-        assumeTrue(Files.exists(PACKAGED) && !Program.isNative(), "a quick or a native build makes no start cache");
-        assumeTrue(
-                PACKAGED.toFile().lastModified() >= Program.own().jar().toFile().lastModified(),
-                "the packages are of an earlier build");
-    }
-
-    @Test
-    void the_packages_have_a_cache() {
-        assertThat(PACKAGED.resolve("gramme.jvm")).exists();
-    }
-
     @Test
     void the_cache_of_the_checkout_fits_the_flags_of_a_node() throws Exception {
+        assumeTrue(Boolean.getBoolean("build.start-cache") && !Program.isNative(), "a quick or a native build makes no start cache");
         assertThat(Program.own().jar().resolveSibling("gramme.jvm")).exists();
         Program.Build node = Program.deployed("");
         ProcessBuilder builder = new ProcessBuilder(Program.command(node, "--version")).redirectErrorStream(true);

@@ -389,7 +389,7 @@ class LauncherTest {
         assertThat(mavenArguments())
                 .containsExactlyInAnyOrder(
                         "-q spotless:check -Dtest=One",
-                        "verify -Pshort,!packages -Dspotless.check.skip -Dtest=One",
+                        "verify -Pshort,!start-cache -Dspotless.check.skip -Dtest=One",
                         "verify",
                         "test-compile surefire:test@simulator-test -Dquick");
     }

@@ -1,0 +1,72 @@
+#!/usr/bin/env bash
+# Publishes a release from the directories that build.sh made, one for each architecture: the images that images.sh
+# pushed under common tags, all files on GitHub, and the clients on Maven Central. docker and gh must be logged in.
+#
+# CENTRAL_TOKEN        the Base64 of NAME:PASSWORD of a Central Portal user token; without it, Maven Central is skipped
+# SIGNING_KEY          the ASCII-armoured OpenPGP private key that signs the clients
+# SIGNING_PASSPHRASE   its passphrase, if it has one
+source "$(dirname "$0")/common.sh"
+
+main() {
+  [ $# -ge 3 ] || fail "Usage: release/publish.sh TAG IMAGE DIR..."
+  check_tag "$1"
+  require docker gh
+  files=$work/files
+  gather "${@:3}"
+  [ -z "${CENTRAL_TOKEN-}" ] || sign_clients
+
+  join_images "${2,,}" native
+  join_images "${2,,}" jvm
+  gh release create "$1" "$files"/* --verify-tag --title "Gramme $version" \
+    --notes "See docs/deployment.md for which file to download, and read docs/upgrade.md before you upgrade."
+  # This comes last, because nothing on Maven Central can be withdrawn.
+  if [ -n "${CENTRAL_TOKEN-}" ]; then
+    upload_clients
+  else
+    say "warning: CENTRAL_TOKEN is not set, so the clients were not sent to Maven Central."
+  fi
+}
+
+# Each directory has the chart and the clients, which don't depend on the architecture.
+gather() {
+  local directory
+  mkdir "$files"
+  for directory in "$@"; do
+    (cd "$directory" && sha256sum --check --quiet SHA256SUMS) || fail "$directory is damaged. Build it again."
+    cp "$directory/gramme-$version"-* "$files"
+  done
+  write_checksums "$files"
+}
+
+sign_clients() {
+  local file
+  require gpg curl zip unzip
+  [ -n "${SIGNING_KEY-}" ] || fail "Maven Central requires signatures. Set SIGNING_KEY."
+  export GNUPGHOME=$work/gnupg
+  mkdir -m 700 "$GNUPGHOME"
+  gpg --batch --quiet --import <<<"$SIGNING_KEY"
+  unzip -q "$files/gramme-$version-clients.zip" -d "$work/clients"
+  find "$work/clients" -name '*.jar' -o -name '*.pom' | while read -r file; do
+    gpg --batch --pinentry-mode loopback --passphrase-fd 0 --armor --detach-sign "$file" <<<"${SIGNING_PASSPHRASE-}"
+  done
+  (cd "$work/clients" && zip -q -r -D "$work/signed.zip" dev)
+}
+
+join_images() {
+  local tag=$1:$version-$2 archive parts=()
+  for archive in "$files/gramme-$version-$2"-linux-*.tar.gz; do
+    archive=${archive%.tar.gz}
+    parts+=("$tag-${archive##*-}")
+  done
+  docker buildx imagetools create --tag "$tag" "${parts[@]}"
+}
+
+upload_clients() {
+  local deployment
+  deployment=$(curl --fail --silent --show-error --header @- --form "bundle=@$work/signed.zip" \
+    "https://central.sonatype.com/api/v1/publisher/upload?name=gramme-$version&publishingType=AUTOMATIC" \
+    <<<"Authorization: Bearer $CENTRAL_TOKEN")
+  say "Maven Central is validating the deployment $deployment. Check its outcome in the Central Portal."
+}
+
+main "$@"
