@@ -71,18 +71,32 @@ class OpenApiTest {
 
     @ParameterizedTest
     @EnumSource
-    void the_document_still_has_every_name_of_a_release(Release release) throws IOException {
+    void the_document_still_has_every_name_type_and_default_of_a_release(Release release) throws IOException {
         Set<String> released = PublishedNames.releasedDocument(release);
         Set<String> today =
                 PublishedNames.ofDocument(Json.tree(document().toBuffer().getBytes()));
         released.removeAll(today);
-        // OpenAPI allows one id and one schema for an operation, and the releases disagree: see docs/upgrade.md.
-        Set<String> renamed = switch (release) {
-            case FIRST -> Set.of("put /v1/buckets/{bucket} takes JSON that is #/components/schemas/Bucket");
-            case SECOND -> Set.of("patch /v1/kv/{bucket}/{key} is called renew");
-            case THIRD, FOURTH -> Set.of();
+        for (String change : documentedChangesSince(release)) {
+            assertTrue(released.removeIf(name -> name.matches(change)), change);
+        }
+        assertEquals(Set.of(), released);
+    }
+
+    /** Patterns for the differences between the releases themselves, each of which docs/upgrade.md describes. */
+    private static Set<String> documentedChangesSince(Release release) {
+        String quorum = ".* with query quorum defaults to \"sloppy\"";
+        String values = "get /v1/kv/\\S+ with query values has the types \\[boolean]";
+        String bucket = "(schema Bucket|\\w+ /v1/buckets/\\{bucket} .*json)\\.";
+        return switch (release) {
+            case FIRST -> Set.of(quorum,
+                "put /v1/buckets/\\{bucket} takes JSON that is #/components/schemas/Bucket",
+                bucket + "(n|r|w|ttlSeconds) has the types \\[integer]",
+                bucket + "(conflictPolicy|ttlSeconds) defaults to .*",
+                ".* (application/octet-stream|multipart/mixed|\\*/\\*) (is|has) .*");
+            case SECOND -> Set.of(quorum, values, "patch /v1/kv/\\{bucket}/\\{key} is called renew");
+            case THIRD -> Set.of(quorum, values);
+            case FOURTH -> Set.of();
         };
-        assertEquals(renamed, released);
     }
 
     @Test

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -14,6 +13,7 @@ import java.util.regex.Pattern;
 public final class PublishedNames {
     private static final Pattern METRIC = Pattern.compile("(?m)^(gramme_\\w+)(?:\\{([^}]*)})?");
     private static final Pattern LABEL = Pattern.compile("(\\w+)=\"");
+    private static final List<String> CHOICES = List.of("allOf", "anyOf", "oneOf");
 
     private final Set<String> names = new TreeSet<>();
     private final JsonNode document;
@@ -32,7 +32,7 @@ public final class PublishedNames {
 
     /**
      * The operations of an OpenAPI document, with their ids, tags, parameters, statuses, headers and media types, and
-     * its schemas with their fields, types and values. Generated clients name their methods and classes after these.
+     * its schemas with their fields, types, defaults and values. Generated clients name their methods and classes after these.
      */
     public static Set<String> ofDocument(JsonNode document) {
         PublishedNames found = new PublishedNames(document);
@@ -77,9 +77,8 @@ public final class PublishedNames {
             JsonNode resolved = resolved(response.getValue());
             resolved.path("headers")
                     .propertyStream()
-                    .map(Map.Entry::getKey)
-                    .filter(PublishedNames::isName)
-                    .forEach(header -> names.add(answer + " with " + header));
+.filter(header -> isName(header.getKey()))
+.forEach(header -> addSchema(answer + " with " + header.getKey(), resolved(header.getValue()).path("schema")));
             addFields(answer + " has ", resolved);
         });
     }
@@ -103,14 +102,35 @@ public final class PublishedNames {
         return !name.contains("*");
     }
 
-    /** Follows references, because a later release may give a name to a schema that had none. */
+    /** All types of a schema form one name, because an additional type changes the signatures of a generated client. */
     private void addSchema(String where, JsonNode schema) {
+        Set<String> types = typesOf(schema);
+        JsonNode value = (schema.has("default") ? schema : resolved(schema)).path("default");
+        if (!types.isEmpty()) {
+            names.add(where + " has the types " + types);
+            names.add(where + (value.isMissingNode() ? " has no default" : " defaults to " + value));
+        }
+        addParts(where, schema);
+    }
+
+    private Set<String> typesOf(JsonNode reference) {
+        JsonNode schema = resolved(reference);
+        JsonNode declared = schema.path("type");
+        String format = schema.has("format") ? "/" + schema.path("format").asText() : "";
+        Set<String> types = new TreeSet<>();
+        (declared.isTextual() ? List.of(declared) : declared).forEach(type -> types.add(type.asText() + format));
+        CHOICES.forEach(choice -> schema.path(choice).forEach(one -> types.addAll(typesOf(one))));
+        return types;
+    }
+
+    /** Follows references, because a later release may give a name to a schema that had none. */
+    private void addParts(String where, JsonNode schema) {
         names.add(where);
         if (schema.has("$ref")) {
             String reference = schema.path("$ref").asText();
             names.add(where + " is " + reference);
             if (followed.add(reference)) {
-                addSchema(where, resolved(schema));
+                addParts(where, resolved(schema));
                 followed.remove(reference);
             }
         }
@@ -125,14 +145,18 @@ public final class PublishedNames {
                 addSchema(where + "[]", schema.path(nested));
             }
         }
-        for (String choice : List.of("allOf", "anyOf", "oneOf")) {
-            schema.path(choice).forEach(one -> addSchema(where, one));
+        for (String choice : CHOICES) {
+            schema.path(choice).forEach(one -> addParts(where, one));
         }
     }
 
     /** The first release showed most fields only in examples. */
     private void addFields(String where, JsonNode body) {
-        body.path("content").fieldNames().forEachRemaining(type -> names.add(where + "the type " + type));
+        body.path("content").properties().forEach(type -> {
+names.add(where + "the type " + type.getKey());
+JsonNode schema = type.getValue().path("schema");
+addSchema(where + type.getKey(), resolved(schema));
+});
         JsonNode json = body.path("content").path("application/json");
         if (json.path("schema").has("$ref")) {
             names.add(where + "JSON that is " + json.path("schema").path("$ref").asText());
