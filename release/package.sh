@@ -60,9 +60,9 @@ make_debian_package() {
   mv "$tree" "$package/opt/gramme"
   ln -s /opt/gramme/gramme "$package/usr/bin/gramme"
   cp "$root/LICENSE" "$package/usr/share/doc/gramme/copyright"
-  find "$root/deploy/systemd" -type f ! -name '*.example' -exec cp -t "$package/lib/systemd/system" {} +
-  cp "$sources/gramme.env" "$package/etc/gramme"
-  echo /etc/gramme/gramme.env >"$package/DEBIAN/conffiles"
+  cp "$root"/deploy/systemd/*.{service,timer} "$package/lib/systemd/system"
+  cp "$sources/gramme.env" "$root/deploy/systemd/backup.env" "$package/etc/gramme"
+  printf '/etc/gramme/%s\n' gramme.env backup.env >"$package/DEBIAN/conffiles"
   install -m 755 "$sources"/deb/{postinst,postrm,prerm} "$package/DEBIAN"
   (cd "$package" && find lib opt usr -type f -exec md5sum {} + | sort -k 2 >DEBIAN/md5sums)
   # With a tilde, a snapshot sorts before its release. A statically linked executable needs no particular glibc.
@@ -70,6 +70,7 @@ make_debian_package() {
     -e "s/@LIBC@/libc6${glibc:+ (>= $glibc)}/" -e "s/@KIBIBYTES@/$(du -sk --apparent-size "$package" | cut -f 1)/" \
     "$sources/deb/control" >"$package/DEBIAN/control"
   normalise "$package"
+  chmod 600 "$package/etc/gramme/backup.env" # The operator adds credentials for S3.
   dpkg-deb --root-owner-group -Zgzip "-z${GZIP_LEVEL:-6}" --build "$package" "$1" >/dev/null
 }
 

@@ -69,7 +69,8 @@ class PackagesIT {
         Shell.run("env", "DPKG_ROOT=" + machine, machine + "/DEBIAN/postinst", "configure", "");
 
         assertThat(machine.resolve("etc/gramme/tls/tls.key")).isNotEmptyFile();
-        assertThat(machine.resolve("DEBIAN/conffiles")).hasContent("/etc/gramme/gramme.env");
+        assertThat(machine.resolve("DEBIAN/conffiles")).hasContent("/etc/gramme/gramme.env\n/etc/gramme/backup.env");
+assertThat(Shell.run("dpkg-deb", "--contents", debianPackage)).containsPattern("-rw------- root/root .* ./etc/gramme/backup.env");
         assertThat(machine.resolve("lib/systemd/system").toFile().list())
                 .containsExactlyInAnyOrder(Path.of("deploy/systemd").toFile().list((parent, name) -> name.matches(".*\\.(service|timer)")));
     }
