@@ -10,7 +10,7 @@
   <packaging>pom</packaging>
   <name>Gramme clients</name>
   <description>The clients of Gramme, a replicated key-value store.</description>
-  <!-- release/clients.sh adds the repository's address here. -->
+  <!-- .ci/release/clients.sh adds the repository's address here. -->
   <developers><developer><name>The Gramme developers</name></developer></developers>
   <licenses><license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0</url></license></licenses>
 

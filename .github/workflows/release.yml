@@ -42,7 +42,7 @@ jobs:
           registry: ghcr.io
           username: ${{ github.actor }}
           password: ${{ github.token }}
-      - run: release/images.sh dist "$IMAGE" "$GITHUB_REF_NAME"
+      - run: .ci/release/images.sh dist "$IMAGE" "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.runner }}
@@ -65,7 +65,7 @@ jobs:
           registry: ghcr.io
           username: ${{ github.actor }}
           password: ${{ github.token }}
-      - run: release/publish.sh "$GITHUB_REF_NAME" "$IMAGE" dist/*
+      - run: .ci/release/publish.sh "$GITHUB_REF_NAME" "$IMAGE" dist/*
         env:
           GH_TOKEN: ${{ github.token }}
           CENTRAL_TOKEN: ${{ secrets.CENTRAL_TOKEN }}

@@ -50,7 +50,10 @@ class DocumentationTest {
         try (Stream<Path> files = Files.walk(Path.of("docs"))) {
             return Stream.concat(
                             Stream.of(
-                                    Path.of("README.md"), Path.of("CONTRIBUTING.md"), Path.of("deploy/README.md"), Path.of("deploy/kubernetes.md")),
+                                    Path.of("README.md"),
+                                    Path.of("CONTRIBUTING.md"),
+                                    Path.of("deploy/README.md"),
+                                    Path.of("deploy/kubernetes.md")),
                             files)
                     .filter(file -> file.toString().endsWith(".md"))
                     .toList();
@@ -120,8 +123,9 @@ class DocumentationTest {
 
     @Test
     void the_archive_holds_all_that_its_pages_link_to() throws IOException {
-        List<PathMatcher> held = read(Path.of("release/contents.txt")).lines()
-.map(pattern -> FileSystems.getDefault().getPathMatcher("glob:" + pattern + "{,/**}"))
+        List<PathMatcher> held = read(Path.of(".ci/release/contents.txt"))
+                .lines()
+                .map(pattern -> FileSystems.getDefault().getPathMatcher("glob:" + pattern + "{,/**}"))
                 .toList();
         List<String> missing = new ArrayList<>();
         for (Path page : pages()) {

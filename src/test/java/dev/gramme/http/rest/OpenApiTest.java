@@ -88,11 +88,13 @@ class OpenApiTest {
         String values = "get /v1/kv/\\S+ with query values has the types \\[boolean]";
         String bucket = "(schema Bucket|\\w+ /v1/buckets/\\{bucket} .*json)\\.";
         return switch (release) {
-            case FIRST -> Set.of(quorum,
-                "put /v1/buckets/\\{bucket} takes JSON that is #/components/schemas/Bucket",
-                bucket + "(n|r|w|ttlSeconds) has the types \\[integer]",
-                bucket + "(conflictPolicy|ttlSeconds) defaults to .*",
-                ".* (application/octet-stream|multipart/mixed|\\*/\\*) (is|has) .*");
+            case FIRST ->
+                Set.of(
+                        quorum,
+                        "put /v1/buckets/\\{bucket} takes JSON that is #/components/schemas/Bucket",
+                        bucket + "(n|r|w|ttlSeconds) has the types \\[integer]",
+                        bucket + "(conflictPolicy|ttlSeconds) defaults to .*",
+                        ".* (application/octet-stream|multipart/mixed|\\*/\\*) (is|has) .*");
             case SECOND -> Set.of(quorum, values, "patch /v1/kv/\\{bucket}/\\{key} is called renew");
             case THIRD -> Set.of(quorum, values);
             case FOURTH -> Set.of();

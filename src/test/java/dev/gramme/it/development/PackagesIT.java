@@ -31,15 +31,27 @@ class PackagesIT {
 
     @BeforeAll
     static void packageAndUnpack() throws Exception {
-        JavaScript.requireInCi(Stream.of("dpkg-deb", "readelf").allMatch(tool -> Files.exists(Path.of("/usr/bin", tool))), "needs dpkg and binutils");
+        JavaScript.requireInCi(
+                Stream.of("dpkg-deb", "readelf").allMatch(tool -> Files.exists(Path.of("/usr/bin", tool))),
+                "needs dpkg and binutils");
         String kind = Program.isNative() ? "native" : "jvm";
         String program = Program.isNative() ? Program.command().getFirst() : "target/quarkus-app";
         Path notices = Files.writeString(directory.resolve("notices"), "the notices");
-        Shell.run("env", "GZIP_LEVEL=1", "TRAINING_SECONDS=1", "release/package.sh", kind, program, notices.toString(), directory.toString());
+        Shell.run(
+                "env",
+                "GZIP_LEVEL=1",
+                "TRAINING_SECONDS=1",
+                ".ci/release/package.sh",
+                kind,
+                program,
+                notices.toString(),
+                directory.toString());
 
-        unpacked = directory.resolve(Program.run(directory, "--version").out().strip().replace(' ', '-'));
+        unpacked = directory.resolve(
+                Program.run(directory, "--version").out().strip().replace(' ', '-'));
         machine = directory.resolve("machine");
-        String name = unpacked + "-" + kind + "-linux-" + Shell.run("dpkg", "--print-architecture").strip();
+        String name = unpacked + "-" + kind + "-linux-"
+                + Shell.run("dpkg", "--print-architecture").strip();
         debianPackage = name + ".deb";
         Shell.run("tar", "-xf", name + ".tar.gz", "-C", directory.toString());
         Shell.run("dpkg-deb", "--raw-extract", debianPackage, machine.toString());
@@ -57,9 +69,14 @@ class PackagesIT {
 
     @Test
     void the_debian_package_depends_on_the_glibc_that_its_binaries_need() throws Exception {
-        String symbols = Shell.run("sh", "-c", "find \"$0\" -type f -exec objdump -p {} + || true", unpacked.toString());
-        int needed = Pattern.compile("GLIBC_2\\.(\\d+)").matcher(symbols).results()
-                .mapToInt(version -> Integer.parseInt(version.group(1))).max().orElseThrow();
+        String symbols =
+                Shell.run("sh", "-c", "find \"$0\" -type f -exec objdump -p {} + || true", unpacked.toString());
+        int needed = Pattern.compile("GLIBC_2\\.(\\d+)")
+                .matcher(symbols)
+                .results()
+                .mapToInt(version -> Integer.parseInt(version.group(1)))
+                .max()
+                .orElseThrow();
 
         assertThat(Shell.run("dpkg-deb", "--field", debianPackage, "Depends")).contains("libc6 (>= 2." + needed + ")");
     }
@@ -70,9 +87,12 @@ class PackagesIT {
 
         assertThat(machine.resolve("etc/gramme/tls/tls.key")).isNotEmptyFile();
         assertThat(machine.resolve("DEBIAN/conffiles")).hasContent("/etc/gramme/gramme.env\n/etc/gramme/backup.env");
-assertThat(Shell.run("dpkg-deb", "--contents", debianPackage)).containsPattern("-rw------- root/root .* ./etc/gramme/backup.env");
+        assertThat(Shell.run("dpkg-deb", "--contents", debianPackage))
+                .containsPattern("-rw------- root/root .* ./etc/gramme/backup.env");
         assertThat(machine.resolve("lib/systemd/system").toFile().list())
-                .containsExactlyInAnyOrder(Path.of("deploy/systemd").toFile().list((parent, name) -> name.matches(".*\\.(service|timer)")));
+                .containsExactlyInAnyOrder(Path.of("deploy/systemd")
+                        .toFile()
+                        .list((parent, name) -> name.matches(".*\\.(service|timer)")));
     }
 
     @Test
@@ -83,14 +103,20 @@ assertThat(Shell.run("dpkg-deb", "--contents", debianPackage)).containsPattern("
 
     private static void runThreeNodes(Path installation, Path home) throws Exception {
         Path log = home.resolve("demo.txt");
-        Process demo = new ProcessBuilder(command(installation, "demo --nodes 3 --data demo --http-port 28181 --bridge-port 27901"))
-                .directory(home.toFile()).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        Process demo = new ProcessBuilder(
+                        command(installation, "demo --nodes 3 --data demo --http-port 28181 --bridge-port 27901"))
+                .directory(home.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
         try {
-            await().atMost(Duration.ofMinutes(3)).untilAsserted(() -> assertThat(log).content().contains("nodes are ready"));
+            await().atMost(Duration.ofMinutes(3))
+                    .untilAsserted(() -> assertThat(log).content().contains("nodes are ready"));
             List<String> urls = urlsIn(log);
             Shell.run(command(installation, "put greetings world hello --url " + urls.getFirst()));
 
-            assertThat(Shell.run(command(installation, "get greetings world --url " + urls.getLast()))).isEqualToIgnoringNewLines("hello");
+            assertThat(Shell.run(command(installation, "get greetings world --url " + urls.getLast())))
+                    .isEqualToIgnoringNewLines("hello");
             // The launcher could find this machine's JDK even without an environment.
             assertThat(Stream.concat(Stream.of(demo.toHandle()), demo.descendants()))
                     .map(process -> Path.of(process.info().command().orElseThrow()))
@@ -103,10 +129,18 @@ assertThat(Shell.run("dpkg-deb", "--contents", debianPackage)).containsPattern("
     }
 
     private static List<String> urlsIn(Path log) throws IOException {
-        return Pattern.compile("http://127\\.0\\.0\\.1:\\d+").matcher(Files.readString(log)).results().map(MatchResult::group).distinct().toList();
+        return Pattern.compile("http://127\\.0\\.0\\.1:\\d+")
+                .matcher(Files.readString(log))
+                .results()
+                .map(MatchResult::group)
+                .distinct()
+                .toList();
     }
 
     private static String[] command(Path installation, String arguments) {
-        return Stream.concat(Stream.of("env", "-i", "PATH=/usr/bin:/bin", installation + "/gramme"), Stream.of(arguments.split(" "))).toArray(String[]::new);
+        return Stream.concat(
+                        Stream.of("env", "-i", "PATH=/usr/bin:/bin", installation + "/gramme"),
+                        Stream.of(arguments.split(" ")))
+                .toArray(String[]::new);
     }
 }

@@ -17,7 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the scripts in release/ on a copy of the checkout. Shell functions replace the programs that would publish. */
+/**
+ * Runs the scripts in .ci/release/ on a copy of the checkout. Shell functions replace the programs that would publish.
+ */
 @Tag("slow")
 @EnabledOnOs(OS.LINUX)
 class ReleaseScriptsTest {
@@ -47,11 +49,11 @@ class ReleaseScriptsTest {
     @BeforeEach
     void copyAndSetVersion() throws Exception {
         Shell.run("sh", "-c", """
-            tar -c --exclude target --exclude node_modules $(cat release/contents.txt) release pom.xml clients \
+            tar -c --exclude target --exclude node_modules $(cat .ci/release/contents.txt) .ci pom.xml clients \
               src/main/docker src/main/packages src/main/java/dev/gramme/cli/Main.java src/test/applications |
               tar -x -C "$0"
             """, checkout.toString());
-        run("release/set-version.sh 98.7.6");
+        run(".ci/release/set-version.sh 98.7.6");
     }
 
     @Test
@@ -60,12 +62,13 @@ class ReleaseScriptsTest {
         Path pom = checkout.resolve("pom.xml");
         Files.writeString(pom, Files.readString(pom) + library);
 
-        run("release/set-version.sh 99.0.0-SNAPSHOT");
+        run(".ci/release/set-version.sh 99.0.0-SNAPSHOT");
 
         assertThat(pom).content().contains("\n  <version>99.0.0-SNAPSHOT<").endsWith(library);
         // The Spring Boot application gets the version from its test.
         assertThat(run("grep -rL 99.0.0 --exclude-dir spring-boot --include pom.xml --include Chart.yaml"
- + " && grep -rL 99.0.0 src/main/java docs/java-client.md docs/quarkus.md")).isEmpty();
+                        + " && grep -rL 99.0.0 src/main/java docs/java-client.md docs/quarkus.md"))
+                .isEmpty();
     }
 
     @ParameterizedTest
@@ -74,9 +77,9 @@ class ReleaseScriptsTest {
         "./gramme release docs, is not empty",
         "./gramme release out --url, --url needs a value",
         "./gramme release out --executable /bin/true, is not Gramme 98.7.6",
-        "release/set-version.sh 1.0, Usage",
-        "release/publish.sh v98.7.5 image out, publish version 98.7.6 as v98.7.5",
-        "release/images.sh out image v98.7.5, publish version 98.7.6 as v98.7.5"
+        ".ci/release/set-version.sh 1.0, Usage",
+        ".ci/release/publish.sh v98.7.5 image out, publish version 98.7.6 as v98.7.5",
+        ".ci/release/images.sh out image v98.7.5, publish version 98.7.6 as v98.7.5"
     })
     void bad_input_is_refused_with_its_cause(String command, String cause) {
         assertThatIOException().isThrownBy(() -> run(command)).withMessageContaining(cause);
@@ -86,16 +89,16 @@ class ReleaseScriptsTest {
     void packages_depend_neither_on_file_times_nor_on_the_umask() throws Exception {
         assertThat(run("""
             export SOURCE_DATE_EPOCH=1700000000
-            release/package.sh native /bin/true LICENSE first
+            .ci/release/package.sh native /bin/true LICENSE first
             touch -d 2001-01-01 README.md deploy/systemd/* && chmod -R go= . && umask 077
-            release/package.sh native /bin/true LICENSE second
+            .ci/release/package.sh native /bin/true LICENSE second
             diff -rs first second
             """, "dpkg-deb", "readelf")).contains(".deb are identical", ".tar.gz are identical");
     }
 
     @Test
     void the_chart_installs_the_image_of_its_release() throws Exception {
-        assertThat(run("release/chart.sh . Owner/gramme; helm template gramme-98.7.6-chart.tgz", "helm"))
+        assertThat(run(".ci/release/chart.sh . Owner/gramme; helm template gramme-98.7.6-chart.tgz", "helm"))
                 .contains("image: \"owner/gramme:98.7.6-native\"");
     }
 
@@ -105,11 +108,11 @@ class ReleaseScriptsTest {
             echo 'Copyright Ada' >NOTICE.txt && zip -q a.jar NOTICE.txt && cp a.jar b.jar
             jq -n '{components: [{group: "g", name: "a", version: "1",
               licenses: [{license: {id: "MIT", text: {content: ("The terms" | @base64)}}}]}]}' >bom.json
-            release/notices.sh bom.json .
+            .ci/release/notices.sh bom.json .
             """, "jq", "zip", "unzip"))
                 .contains("g:a:1\n    MIT", "Copyright Ada", "The same text as NOTICE.txt in a.jar", "The terms");
         assertThatIOException()
-                .isThrownBy(() -> run("jq -n '{components: [{}]}' >bom.json; release/notices.sh bom.json ."))
+                .isThrownBy(() -> run("jq -n '{components: [{}]}' >bom.json; .ci/release/notices.sh bom.json ."))
                 .withMessageContaining("declare no licence");
     }
 
@@ -119,23 +122,29 @@ class ReleaseScriptsTest {
             trap 'gpgconf --kill gpg-agent' EXIT
             gpg --batch --passphrase '' --quick-generate-key tester ed25519
             CENTRAL_TOKEN=token SIGNING_KEY=$(gpg --armor --export-secret-keys) \
-              release/publish.sh v98.7.6 Image amd64 arm64
+              .ci/release/publish.sh v98.7.6 Image amd64 arm64
             gpg --verify central/dev/client.jar.asc
             gpg --verify central/dev/client.pom.asc
             cd github && sha256sum --check SHA256SUMS
             """, "gpg", "gpg-agent", "zip", "unzip");
 
-        assertThat(output).contains(
-                "--tag image:98.7.6-native image:98.7.6-native-amd64 image:98.7.6-native-arm64",
-                "gh release create v98.7.6", "Bearer token", "jvm-linux-amd64.tar.gz: OK", "jvm-linux-arm64.tar.gz: OK");
+        assertThat(output)
+                .contains(
+                        "--tag image:98.7.6-native image:98.7.6-native-amd64 image:98.7.6-native-arm64",
+                        "gh release create v98.7.6",
+                        "Bearer token",
+                        "jvm-linux-amd64.tar.gz: OK",
+                        "jvm-linux-arm64.tar.gz: OK");
     }
 
     @Test
     void a_damaged_build_is_not_published() throws Exception {
         run(TWO_BUILDS + "echo >>arm64/gramme-98.7.6-clients.zip", "zip");
 
-        assertThatIOException().isThrownBy(() -> run("release/publish.sh v98.7.6 image amd64 arm64"))
-                .withMessageContaining("arm64 is damaged").withMessageNotContainingAny("docker", "gh release");
+        assertThatIOException()
+                .isThrownBy(() -> run(".ci/release/publish.sh v98.7.6 image amd64 arm64"))
+                .withMessageContaining("arm64 is damaged")
+                .withMessageNotContainingAny("docker", "gh release");
     }
 
     /** Returns the output of a script that runs without the user's environment, and so without any credentials. */

@@ -32,7 +32,8 @@ public final class PublishedNames {
 
     /**
      * The operations of an OpenAPI document, with their ids, tags, parameters, statuses, headers and media types, and
-     * its schemas with their fields, types, defaults and values. Generated clients name their methods and classes after these.
+     * its schemas with their fields, types, defaults and values. Generated clients name their methods and classes after
+     * these.
      */
     public static Set<String> ofDocument(JsonNode document) {
         PublishedNames found = new PublishedNames(document);
@@ -77,8 +78,10 @@ public final class PublishedNames {
             JsonNode resolved = resolved(response.getValue());
             resolved.path("headers")
                     .propertyStream()
-.filter(header -> isName(header.getKey()))
-.forEach(header -> addSchema(answer + " with " + header.getKey(), resolved(header.getValue()).path("schema")));
+                    .filter(header -> isName(header.getKey()))
+                    .forEach(header -> addSchema(
+                            answer + " with " + header.getKey(),
+                            resolved(header.getValue()).path("schema")));
             addFields(answer + " has ", resolved);
         });
     }
@@ -153,10 +156,10 @@ public final class PublishedNames {
     /** The first release showed most fields only in examples. */
     private void addFields(String where, JsonNode body) {
         body.path("content").properties().forEach(type -> {
-names.add(where + "the type " + type.getKey());
-JsonNode schema = type.getValue().path("schema");
-addSchema(where + type.getKey(), resolved(schema));
-});
+            names.add(where + "the type " + type.getKey());
+            JsonNode schema = type.getValue().path("schema");
+            addSchema(where + type.getKey(), resolved(schema));
+        });
         JsonNode json = body.path("content").path("application/json");
         if (json.path("schema").has("$ref")) {
             names.add(where + "JSON that is " + json.path("schema").path("$ref").asText());

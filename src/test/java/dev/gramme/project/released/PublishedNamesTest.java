@@ -26,13 +26,17 @@ class PublishedNamesTest {
         type: integer                | type: integer, default: 1                | false
         type: string, enum: [a]      | type: string, enum: [a, b]               | true
         """)
-    void another_type_or_default_is_a_difference(String released, String today, boolean isCompatible) throws IOException {
+    void another_type_or_default_is_a_difference(String released, String today, boolean isCompatible)
+            throws IOException {
         for (String place : PLACES) {
-            assertThat(names(place, today).containsAll(names(place, released))).as(place).isEqualTo(isCompatible);
+            assertThat(names(place, today).containsAll(names(place, released)))
+                    .as(place)
+                    .isEqualTo(isCompatible);
         }
     }
 
     private static Set<String> names(String place, String schema) throws IOException {
-        return PublishedNames.ofDocument(new YAMLMapper().readTree("paths: {/p: {put: {" + place.formatted(schema) + "}}}"));
+        return PublishedNames.ofDocument(
+                new YAMLMapper().readTree("paths: {/p: {put: {" + place.formatted(schema) + "}}}"));
     }
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Sets the version of the server, the clients, the chart, the examples and the manual.
 source "$(dirname "$0")/common.sh"
-[[ $# -eq 1 && $1 =~ ^[0-9]+\.[0-9]+\.[0-9]+(-SNAPSHOT)?$ ]] || fail "Usage: release/set-version.sh X.Y.Z[-SNAPSHOT]"
+[[ $# -eq 1 && $1 =~ ^[0-9]+\.[0-9]+\.[0-9]+(-SNAPSHOT)?$ ]] || fail "Usage: .ci/release/set-version.sh X.Y.Z[-SNAPSHOT]"
 cd "$root"
 
 # A library may have the same version, so only the line after one of our own artifacts changes.

@@ -7,14 +7,14 @@ source "$(dirname "$0")/common.sh"
 
 main() {
   [[ $# -eq 4 && ($1 == native || $1 == jvm) ]] ||
-    fail "Usage: release/package.sh {native EXECUTABLE | jvm QUARKUS_APP} NOTICES DIR"
+    fail "Usage: .ci/release/package.sh {native EXECUTABLE | jvm QUARKUS_APP} NOTICES DIR"
   require dpkg-deb readelf
   export SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(date +%s)}
   kind=$1 sources=$root/src/main/packages tree=$work/gramme-$version
 
   mkdir -p "$tree" "$4"
   # shellcheck disable=SC2046 # The lines are patterns.
-  (cd "$root" && cp -r --parents $(cat release/contents.txt) "$tree")
+  (cd "$root" && cp -r --parents $(cat .ci/release/contents.txt) "$tree")
   cp "$3" "$tree/THIRD-PARTY-NOTICES.txt"
   "add_$kind" "$2"
   normalise "$tree"

@@ -2,14 +2,14 @@
 # Builds the Java client and the Quarkus extension as a bundle for Maven Central: a zipped Maven repository with POMs,
 # jars, sources, Javadoc and checksums. publish.sh adds the signatures.
 source "$(dirname "$0")/common.sh"
-[ $# -ge 1 ] || fail "Usage: release/clients.sh DIR [URL]"
+[ $# -ge 1 ] || fail "Usage: .ci/release/clients.sh DIR [URL]"
 bundle=$(realpath "$1")/gramme-$version-clients.zip url=${2-}
 
 tar -c -C "$root" --exclude target clients LICENSE gramme mvnw .mvn | tar -x -C "$work"
 cd "$work"
 if [ -n "$url" ]; then
   [[ $url =~ ^https://[A-Za-z0-9._~:/-]+$ ]] || fail "'$url' is not the https:// address of a repository."
-  sed -i "s|<!-- release/clients.sh adds .* -->|<url>$url</url>\\
+  sed -i "s|<!-- .ci/release/clients.sh adds .* -->|<url>$url</url>\\
   <scm child.scm.url.inherit.append.path=\"false\" child.scm.connection.inherit.append.path=\"false\">\\
     <url>$url</url>\\
     <connection>scm:git:$url</connection>\\

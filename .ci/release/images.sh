@@ -2,7 +2,7 @@
 # Builds the images IMAGE:VERSION-KIND-ARCHITECTURE from the archives in DIR, and checks that they start. With the
 # release's Git tag, it also pushes them; publish.sh then joins the architectures.
 source "$(dirname "$0")/common.sh"
-[ $# -ge 2 ] || fail "Usage: release/images.sh DIR IMAGE [TAG]"
+[ $# -ge 2 ] || fail "Usage: .ci/release/images.sh DIR IMAGE [TAG]"
 [ $# -eq 2 ] || check_tag "$3"
 require docker dpkg
 architecture=$(dpkg --print-architecture)

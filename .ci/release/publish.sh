@@ -8,7 +8,7 @@
 source "$(dirname "$0")/common.sh"
 
 main() {
-  [ $# -ge 3 ] || fail "Usage: release/publish.sh TAG IMAGE DIR..."
+  [ $# -ge 3 ] || fail "Usage: .ci/release/publish.sh TAG IMAGE DIR..."
   check_tag "$1"
   require docker gh
   files=$work/files

@@ -2,7 +2,7 @@
 # Prints the third-party notices: the libraries of a CycloneDX SBOM, the licence and notice files in their jars, and the
 # texts of their licences. Fails if a library declares no licence.
 source "$(dirname "$0")/common.sh"
-[ $# -eq 2 ] || fail "Usage: release/notices.sh SBOM DIRECTORY_OF_JARS"
+[ $# -eq 2 ] || fail "Usage: .ci/release/notices.sh SBOM DIRECTORY_OF_JARS"
 sbom=$1
 
 unlicensed=$(jq -r '.components[] | select(.licenses | length == 0) | .purl' "$sbom")

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Packages the Helm chart. With an image's name, the chart installs this version of that image by default.
 source "$(dirname "$0")/common.sh"
-[ $# -ge 1 ] || fail "Usage: release/chart.sh DIR [IMAGE]"
+[ $# -ge 1 ] || fail "Usage: .ci/release/chart.sh DIR [IMAGE]"
 
 cp -r "$root/deploy/helm/gramme" "$work"
 if [ -n "${2-}" ]; then

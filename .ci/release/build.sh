@@ -21,8 +21,8 @@ main() {
   cd "$work/sources"
 
   say "building the chart and the clients ..."
-  release/chart.sh "$files" "$image"
-  release/clients.sh "$files" "$url"
+  .ci/release/chart.sh "$files" "$image"
+  .ci/release/clients.sh "$files" "$url"
   build_server
   write_checksums "$files"
   mv "$files"/* "$output"
@@ -70,12 +70,12 @@ build_server() {
   ./mvnw -q -B package -Dmaven.test.skip -Dquick -Psbom
   # The texts of the licences are for the notices. In the SBOM, each library would repeat them.
   jq 'del(.components[].licenses[]?.license.text)' target/bom.json >"$sbom"
-  release/notices.sh target/bom.json target/quarkus-app/lib >"$notices"
-  release/package.sh jvm target/quarkus-app "$notices" "$files"
+  .ci/release/notices.sh target/bom.json target/quarkus-app/lib >"$notices"
+  .ci/release/package.sh jvm target/quarkus-app "$notices" "$files"
 
   say "building the native packages ..."
   [ -n "$executable" ] || ./gramme native -Dmaven.test.skip
-  release/package.sh native "${executable:-target/gramme-runner}" "$notices" "$files"
+  .ci/release/package.sh native "${executable:-target/gramme-runner}" "$notices" "$files"
 }
 
 main "$@"

@@ -5,7 +5,7 @@ unset CDPATH
 export LC_ALL=C.UTF-8
 umask 022
 
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 version=$(sed -n 's|^  <version>\(.*\)</version>$|\1|p' "$root/pom.xml")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -33,7 +33,7 @@ architecture_of() {
 # Fails unless the Git tag $1 names the version of the sources, and that is no snapshot.
 check_tag() {
   [[ $1 == "v$version" && $version != *-SNAPSHOT ]] ||
-    fail "can't publish version $version as $1. Run release/set-version.sh X.Y.Z, commit, and tag that commit vX.Y.Z."
+    fail "can't publish version $version as $1. Run .ci/release/set-version.sh X.Y.Z, commit, and tag that commit vX.Y.Z."
 }
 
 write_checksums() { (cd "$1" && sha256sum gramme-* >SHA256SUMS); }
