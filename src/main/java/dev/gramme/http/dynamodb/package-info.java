@@ -4,7 +4,7 @@
  * and {@code expression} decide what items and expressions mean.
  *
  * <p>{@link Endpoint} takes a request and finds its operation. Each operation checks its parameters in AWS's order:
- * first their form ({@link Input}), then their combinations, then the expressions, then whether the table exists, and
+ * first their form ({@code Input}), then their combinations, then the expressions, then whether the table exists, and
  * last what depends on the table.
  *
  * <p>The package {@code item} decides the steps of a write, and {@link ItemStore} carries them out.
