@@ -76,6 +76,8 @@ class FreshClusterIT {
     /** The manual's first examples need a new cluster of three nodes too. */
     private static void runExamples(Path directory, TestCluster cluster) throws IOException, InterruptedException {
         DocumentedExamples examples = new DocumentedExamples(directory, cluster);
+        Files.createDirectory(directory.resolve("demo"));
+        assertThat(examples.run(Path.of("docs/quickstart.md"))).isEqualTo(11);
         assertThat(examples.run(Path.of("docs/http-api.md"))).isEqualTo(16);
         assertThat(examples.run(Path.of("docs/documents.md"))).isEqualTo(10);
         assertThat(examples.run(Path.of("docs/strong-buckets.md"))).isEqualTo(7);
