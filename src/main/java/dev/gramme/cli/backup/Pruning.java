@@ -64,15 +64,15 @@ final class Pruning {
         return expired;
     }
 
-    /** An empty backup replaces no other, because the cluster may have lost everything. */
     private static Retention.Backup describe(Manifest manifest) {
         return new Retention.Backup(
                 manifest.name(),
                 manifest.ended(),
                 manifest.content().scope(),
-                manifest.isComplete() && manifest.records() > 0,
+                manifest.isComplete(),
                 manifest.isOfAllMembers(),
-                manifest.content().consistent());
+                manifest.content().consistent(),
+                manifest.records() == 0);
     }
 
     /** Also deletes the marks that had expired when the newest manifest was written, by the clock of the storage. */

@@ -10,6 +10,7 @@ public final class Retention {
     /**
      * @param scope the cluster, or one of its nodes
      * @param isOfAllMembers whether every member contributed
+     * @param isEmpty whether it has no records, which may mean that the cluster has lost everything
      */
     public record Backup(
             String name,
@@ -17,12 +18,14 @@ public final class Retention {
             String scope,
             boolean isComplete,
             boolean isOfAllMembers,
-            boolean isConsistent) {
+            boolean isConsistent,
+            boolean isEmpty) {
         boolean isAsGoodAs(Backup other) {
             return (scope.equals(other.scope) || isOfAllMembers)
                     && isComplete
                     && (isOfAllMembers || !other.isOfAllMembers)
-                    && (isConsistent || !other.isConsistent);
+                    && (isConsistent || !other.isConsistent)
+                    && (!isEmpty || other.isEmpty);
         }
     }
 

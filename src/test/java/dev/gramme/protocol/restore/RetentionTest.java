@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class RetentionTest {
     private final List<Retention.Backup> all = new ArrayList<>();
 
-    /** The letters say that a backup is complete, of all members, a snapshot, or of one node. */
+    /** The letters say that a backup is complete, of all members, a snapshot, empty, or of one node. */
     private List<String> expired(Set<String> beingRead, long cutoff, String... kinds) {
         for (String kind : kinds) {
             all.add(new Retention.Backup(
@@ -20,7 +20,8 @@ class RetentionTest {
                     kind.contains("n") ? "node n1" : "cluster",
                     kind.contains("c"),
                     kind.contains("a"),
-                    kind.contains("s")));
+                    kind.contains("s"),
+                    kind.contains("e")));
         }
         return Retention.expired(all, Instant.ofEpochSecond(cutoff), beingRead);
     }
@@ -34,6 +35,11 @@ class RetentionTest {
     void the_last_good_backup_of_each_kind_stays_however_old_it_is() {
         assertThat(expired(Set.of(), 99, "cas", "cas", "ca", "ca", "c", "c", "cn", "a"))
                 .containsExactly("b0", "b2", "b4");
+    }
+
+    @Test
+    void an_empty_backup_replaces_only_empty_ones() {
+        assertThat(expired(Set.of(), 99, "cae", "ca", "cae", "cae")).containsExactly("b0", "b2");
     }
 
     @Test
