@@ -119,6 +119,10 @@ export async function useAll(baseUrl: string): Promise<string> {
   const stamp = page.response.headers.get("Gramme-Stamp") ?? "any";
   const restored = await client.POST("/v1/restore", { params: { query: { stamp } }, body: page.data, ...asItIs });
   check(restored.data?.records !== undefined, "restored");
+  const snapshot = await client.POST("/v1/backups/snapshots/{id}", { params: { path: { id: "5d1f0c2a9b3e4f60" }, query: { step: "end" } } });
+  check(snapshot.data?.obstacle !== undefined, "snapshot");
+  const reported = await client.POST("/v1/backups/reports", { params: { query: { overdueAfter: 93600 } } });
+  check(reported.data?.overdueAfterSeconds === 93600, "reported");
   const grant = { name: "shop", rights: ["read" as const], buckets: ["carts"] };
   const added = await client.POST("/v1/keys", { body: grant });
   const shop = { params: { path: { name: "shop" } } };
