@@ -255,7 +255,13 @@ public final class Simulation {
         int quorum = cluster.quorums().ofBuckets();
         SimNode first = cluster.nodes().getFirst();
         if (first.process() != null) {
-            first.process().post(new Event.SetBucket(1, new BucketProperties(bucket, policy, quorum, quorum, 0)));
+            first.process()
+                    .post(new Event.SetBucket(
+                            1,
+                            BucketProperties.builder(bucket)
+                                    .policy(policy)
+                                    .quorums(quorum, quorum)
+                                    .build()));
         }
     }
 

@@ -151,19 +151,19 @@ final class RestoreTarget implements RestorePlan.Target {
     static SortedMap<String, BucketProperties> properties(List<Bucket> all) {
         SortedMap<String, BucketProperties> byName = new TreeMap<>();
         for (Bucket each : all) {
-            BucketProperties bucket = new BucketProperties(
-                            each.bucket(),
-                            ConflictPolicy.named(each.conflictPolicy()).orElseThrow(),
+            BucketProperties bucket = BucketProperties.builder(each.bucket())
+                    .policy(ConflictPolicy.named(each.conflictPolicy()).orElseThrow())
+                    .quorums(
                             each.chosenNumbers().getOrDefault("r", BucketProperties.DEFAULT_QUORUM),
-                            each.chosenNumbers().getOrDefault("w", BucketProperties.DEFAULT_QUORUM),
-                            each.ttlSeconds(),
-                            each.resolve().equals("latest"),
-                            0)
-                    .withLocal("local".equals(each.quorum()))
-                    .with(Indexes.of(each.indexes().entrySet().stream()
+                            each.chosenNumbers().getOrDefault("w", BucketProperties.DEFAULT_QUORUM))
+                    .ttlSeconds(each.ttlSeconds())
+                    .resolvesToLatest(each.resolve().equals("latest"))
+                    .isLocal("local".equals(each.quorum()))
+                    .indexes(Indexes.of(each.indexes().entrySet().stream()
                             .map(index -> Index.of(index.getKey(), index.getValue()))
-                            .toList()));
-            bucket = each.records() ? bucket.withRecords() : bucket;
+                            .toList()))
+                    .hasRecords(each.records())
+                    .build();
             if (each.changes() != null && !each.changes().equals("none")) {
                 bucket = bucket.withStream(new ChangeStream(
                         each.changes().equals("history"), Objects.requireNonNullElse(each.shards(), 1), 0));

@@ -145,7 +145,8 @@ public record ListPosition(
         int r = in.count("r", Integer.MAX_VALUE);
         Quorum quorum = Quorum.values()[in.count("quorum", Quorum.LOCAL.ordinal())];
         int timeoutMillis = in.count("timeout", RequestOptions.MAX_TIMEOUT_MILLIS);
-        RequestOptions options = new RequestOptions(r, 0, false, timeoutMillis, null).withQuorum(quorum);
+        RequestOptions options =
+                RequestOptions.DEFAULT.withR(r).withTimeoutMillis(timeoutMillis).withQuorum(quorum);
         int partition = in.count("partition", partitions);
         int end = in.count("partition", partitions);
         KeyRange next = range.isOfOneKey()

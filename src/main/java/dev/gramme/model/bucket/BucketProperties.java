@@ -62,35 +62,32 @@ public record BucketProperties(
         times = times.stream().allMatch(each -> each == time) ? List.of() : List.copyOf(times);
     }
 
-    /** A bucket without records and indexes, whose properties were all set at the same time. */
-    public BucketProperties(
-            String bucket, ConflictPolicy policy, int r, int w, int ttlSeconds, boolean latest, long time) {
-        this(
-                bucket,
-                policy,
-                r,
-                w,
-                ttlSeconds,
-                latest,
-                false,
-                Indexes.NONE,
-                null,
-                false,
-                null,
-                List.of(),
-                time,
-                List.of());
+    /** Begins with a bucket that keeps siblings, follows the cluster's R and W, and has no other feature. */
+    public static BucketPropertiesBuilder builder(String bucket) {
+        return new BucketPropertiesBuilder(bucket);
     }
 
-    /** A bucket whose values never expire, and whose reads return all siblings. */
-    public BucketProperties(String bucket, ConflictPolicy policy, int r, int w, long time) {
-        this(bucket, policy, r, w, 0, false, time);
+    /** Begins with a copy of these properties, including the times at which they were set. */
+    public BucketPropertiesBuilder toBuilder() {
+        return builder(bucket)
+                .policy(policy)
+                .quorums(r, w)
+                .ttlSeconds(ttlSeconds)
+                .resolvesToLatest(resolvesToLatest)
+                .hasRecords(hasRecords)
+                .indexes(indexes)
+                .table(table)
+                .isLocal(isLocal)
+                .stream(stream)
+                .endedStreams(endedStreams)
+                .time(time)
+                .times(times);
     }
 
     /** Returns the defaults: R = W = 2, or 1 if N is 1, and siblings are kept. */
     public static BucketProperties defaults(String bucket, int replicas) {
         int quorum = defaultQuorum(replicas);
-        return new BucketProperties(bucket, ConflictPolicy.SIBLINGS, quorum, quorum, 0);
+        return builder(bucket).quorums(quorum, quorum).build();
     }
 
     /** It follows N and not the owners, so a ring that has shrunk to one member acknowledges no single copy. */
@@ -136,46 +133,23 @@ public record BucketProperties(
     }
 
     public BucketProperties withRecords() {
-        return copyWith(true, indexes, table, isLocal, stream);
+        return toBuilder().hasRecords(true).build();
     }
 
     public BucketProperties with(Indexes other) {
-        return copyWith(hasRecords, other, table, isLocal, stream);
+        return toBuilder().indexes(other).build();
     }
 
     public BucketProperties with(TableDefinition other) {
-        return copyWith(hasRecords, indexes, other, isLocal, stream);
+        return toBuilder().table(other).build();
     }
 
     public BucketProperties withLocal(boolean whether) {
-        return copyWith(hasRecords, indexes, table, whether, stream);
+        return toBuilder().isLocal(whether).build();
     }
 
     public BucketProperties withStream(@Nullable ChangeStream other) {
-        return copyWith(hasRecords, indexes, table, isLocal, other);
-    }
-
-    private BucketProperties copyWith(
-            boolean hasRecords,
-            Indexes indexes,
-            @Nullable TableDefinition table,
-            boolean isLocal,
-            @Nullable ChangeStream stream) {
-        return new BucketProperties(
-                bucket,
-                policy,
-                r,
-                w,
-                ttlSeconds,
-                resolvesToLatest,
-                hasRecords,
-                indexes,
-                table,
-                isLocal,
-                stream,
-                endedStreams,
-                time,
-                times);
+        return toBuilder().stream(other).build();
     }
 
     /** Whether this stream is known to have ended. It is not if these properties are from before the stream. */
@@ -223,21 +197,7 @@ public record BucketProperties(
 
     /** Returns these properties as if all of them were set at this time. */
     public BucketProperties at(long changed) {
-        return new BucketProperties(
-                bucket,
-                policy,
-                r,
-                w,
-                ttlSeconds,
-                resolvesToLatest,
-                hasRecords,
-                indexes,
-                table,
-                isLocal,
-                stream,
-                endedStreams,
-                changed,
-                List.of());
+        return toBuilder().time(changed).times(List.of()).build();
     }
 
     /**
@@ -354,22 +314,21 @@ public record BucketProperties(
             List<EndedStream> alsoEnded,
             long changed) {
         BucketProperties ofIndexes = source.apply(Property.INDEXES);
-        return new BucketProperties(
-                bucket,
-                source.apply(Property.POLICY).policy,
-                source.apply(Property.R).r,
-                source.apply(Property.W).w,
-                source.apply(Property.TTL).ttlSeconds,
-                source.apply(Property.RESOLVE).resolvesToLatest,
-                withRecords,
-                ofIndexes.indexes,
-                ofIndexes.table,
-                source.apply(Property.QUORUM).isLocal,
-                source.apply(Property.CHANGES).stream,
-                EndedStream.merge(endedStreams, alsoEnded, changed),
-                changed,
-                Stream.of(Property.values())
+        return builder(bucket)
+                .policy(source.apply(Property.POLICY).policy)
+                .quorums(source.apply(Property.R).r, source.apply(Property.W).w)
+                .ttlSeconds(source.apply(Property.TTL).ttlSeconds)
+                .resolvesToLatest(source.apply(Property.RESOLVE).resolvesToLatest)
+                .hasRecords(withRecords)
+                .indexes(ofIndexes.indexes)
+                .table(ofIndexes.table)
+                .isLocal(source.apply(Property.QUORUM).isLocal)
+                .stream(source.apply(Property.CHANGES).stream)
+                .endedStreams(EndedStream.merge(endedStreams, alsoEnded, changed))
+                .time(changed)
+                .times(Stream.of(Property.values())
                         .map(property -> source.apply(property).timeOf(property))
-                        .toList());
+                        .toList())
+                .build();
     }
 }

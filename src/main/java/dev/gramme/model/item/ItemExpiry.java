@@ -33,9 +33,6 @@ public final class ItemExpiry {
     /** In 2286. */
     private static final long LAST_SECOND = 10 * FIRST_SECOND;
 
-    private static final RequestOptions STRICT =
-            new RequestOptions(0, 0, true, RequestOptions.DEFAULT_TIMEOUT_MILLIS, null);
-
     /** Begins the idempotency keys of these deletes. No header can begin with a zero byte. */
     private static final String MARK = "\0expired";
 
@@ -95,12 +92,13 @@ public final class ItemExpiry {
         if (!write.table().isAlwaysWritable()) {
             return delete.begin(hasOlderOwners);
         }
-        return new ItemStep.Get(new GetCommand(delete.key(), STRICT), outcome -> {
+        return new ItemStep.Get(new GetCommand(delete.key(), RequestOptions.STRICT), outcome -> {
             GetOutcome.Read read = ItemCall.readOf(outcome);
             Item before = write.table().itemIn(read.latestValue());
             // This throws if the item has been renewed.
             ItemStep done = new ItemStep.Done(ItemResult.of(write, before, write.appliedTo(before)));
-            return new ItemStep.Put(Expiry.now(delete.key(), read, delete.idempotencyKey(), STRICT), ignored -> done);
+            return new ItemStep.Put(
+                    Expiry.now(delete.key(), read, delete.idempotencyKey(), RequestOptions.STRICT), ignored -> done);
         });
     }
 }

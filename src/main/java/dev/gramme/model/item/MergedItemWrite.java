@@ -38,7 +38,7 @@ public final class MergedItemWrite {
 
     public static final RequestOptions MAJORITY = RequestOptions.DEFAULT.withTimeoutMillis(MAJORITY_MILLIS);
     public static final RequestOptions ANY_NODE =
-            new RequestOptions(1, 1, false, RequestOptions.DEFAULT_TIMEOUT_MILLIS, null);
+            RequestOptions.DEFAULT.withR(1).withW(1);
 
     private final ItemCall call;
     private final ItemWrite write;

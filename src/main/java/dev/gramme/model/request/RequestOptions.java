@@ -32,20 +32,27 @@ public record RequestOptions(
     /** An R that stands for all owners. */
     public static final int ALL_OWNERS = 127;
 
-    public static final RequestOptions DEFAULT = new RequestOptions(0, 0, false, DEFAULT_TIMEOUT_MILLIS, null);
+    /** A sloppy quorum with the bucket's R and W. Other options are derived from this or the following constants. */
+    public static final RequestOptions DEFAULT =
+            new RequestOptions(0, 0, Quorum.SLOPPY, DEFAULT_TIMEOUT_MILLIS, TimeToLive.BUCKET_DEFAULT, null);
+
+    /** Counts only the key's owners, and no fallbacks. */
+    public static final RequestOptions STRICT = DEFAULT.withQuorum(Quorum.STRICT);
 
     /** Reads from a majority of the owners, whatever the bucket's R is. */
-    public static final RequestOptions FROM_MAJORITY =
-            new RequestOptions(MAJORITY, 0, true, DEFAULT_TIMEOUT_MILLIS, null);
-
-    /** Options without a time to live of their own. */
-    public RequestOptions(int r, int w, boolean strict, int timeoutMillis, @Nullable NodeId preferred) {
-        this(r, w, strict ? Quorum.STRICT : Quorum.SLOPPY, timeoutMillis, TimeToLive.BUCKET_DEFAULT, preferred);
-    }
+    public static final RequestOptions FROM_MAJORITY = STRICT.withR(MAJORITY);
 
     /** Whether only owners count, and no fallbacks. */
     public boolean strict() {
         return quorum.isStrict();
+    }
+
+    public RequestOptions withR(int replicas) {
+        return new RequestOptions(replicas, w, quorum, timeoutMillis, ttlSeconds, preferred);
+    }
+
+    public RequestOptions withW(int replicas) {
+        return new RequestOptions(r, replicas, quorum, timeoutMillis, ttlSeconds, preferred);
     }
 
     public RequestOptions withQuorum(Quorum other) {
@@ -65,7 +72,11 @@ public record RequestOptions(
         return new RequestOptions(r, w, quorum, timeoutMillis, seconds, preferred);
     }
 
+    public RequestOptions withPreferred(@Nullable NodeId owner) {
+        return new RequestOptions(r, w, quorum, timeoutMillis, ttlSeconds, owner);
+    }
+
     public RequestOptions withoutPreferred() {
-        return new RequestOptions(r, w, quorum, timeoutMillis, ttlSeconds, null);
+        return withPreferred(null);
     }
 }

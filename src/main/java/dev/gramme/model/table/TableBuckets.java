@@ -89,11 +89,14 @@ public final class TableBuckets {
         List<Index> indexes = table.indexes().stream()
                 .map(index -> isEmpty ? index.inBucket().built() : index.inBucket())
                 .toList();
-        return new BucketProperties(bucket, policy, majority, majority, 0)
-                .withRecords()
-                .with(Indexes.of(indexes))
-                .withStream(table.streamView().isEmpty() ? null : STREAM)
-                .with(new TableDefinition(StoredItems.bytes(table.definition()).text(), false));
+        return BucketProperties.builder(bucket)
+                .policy(policy)
+                .quorums(majority, majority)
+                .hasRecords(true)
+                .indexes(Indexes.of(indexes))
+                .stream(table.streamView().isEmpty() ? null : STREAM)
+                .table(new TableDefinition(StoredItems.bytes(table.definition()).text(), false))
+                .build();
     }
 
     /**

@@ -114,13 +114,18 @@ public final class TableAgreement {
             return;
         }
         // Even a read may leave a promise in the key, so all members must know strong keys first.
-        node.draft(new BucketProperties(prefix, ConflictPolicy.STRONG, 1, 1, 0), (drafted, objection) -> {
-            if (objection.isEmpty()) {
-                attempt();
-            } else {
-                done.accept(change.applyTo(null) == null ? new Agreed(null, null) : new Refused(objection));
-            }
-        });
+        node.draft(
+                BucketProperties.builder(prefix)
+                        .policy(ConflictPolicy.STRONG)
+                        .quorums(1, 1)
+                        .build(),
+                (drafted, objection) -> {
+                    if (objection.isEmpty()) {
+                        attempt();
+                    } else {
+                        done.accept(change.applyTo(null) == null ? new Agreed(null, null) : new Refused(objection));
+                    }
+                });
     }
 
     private void attempt() {

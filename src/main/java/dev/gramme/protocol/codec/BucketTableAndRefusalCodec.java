@@ -99,21 +99,20 @@ final class BucketTableAndRefusalCodec {
             if (!times.isEmpty() && times.stream().allMatch(each -> each == time)) {
                 throw in.malformed("the times of a bucket's properties only repeat the bucket's time");
             }
-            buckets.add(new BucketProperties(
-                    name,
-                    policy,
-                    r,
-                    w,
-                    ttlSeconds,
-                    (flags & RESOLVES) != 0,
-                    (flags & RECORDS) != 0,
-                    indexes,
-                    table,
-                    (flags & LOCAL) != 0,
-                    stream,
-                    ended,
-                    time,
-                    times));
+            buckets.add(BucketProperties.builder(name)
+                    .policy(policy)
+                    .quorums(r, w)
+                    .ttlSeconds(ttlSeconds)
+                    .resolvesToLatest((flags & RESOLVES) != 0)
+                    .hasRecords((flags & RECORDS) != 0)
+                    .indexes(indexes)
+                    .table(table)
+                    .isLocal((flags & LOCAL) != 0)
+                    .stream(stream)
+                    .endedStreams(ended)
+                    .time(time)
+                    .times(times)
+                    .build());
         }
         int segments = format >= Formats.CATALOGUES ? in.items("segments", Long.BYTES) : 0;
         return new Message.BucketTable(List.copyOf(buckets), readNumbers(in, segments));

@@ -93,7 +93,7 @@ final class DeleteRun {
         int keys = budget.sliceBytes(settings.keysAtOnce() * BackgroundBudget.KEY_COST_BYTES)
                 / BackgroundBudget.KEY_COST_BYTES;
         // N may change during a delete, so the coordinator computes the R of each page.
-        RequestOptions strict = new RequestOptions(0, 0, true, settings.requestMillis(), null);
+        RequestOptions strict = RequestOptions.STRICT.withTimeoutMillis(settings.requestMillis());
         client.list(
                 new ListCommand.Keys(delete.partition(), delete.left(), Math.max(1, keys), true, strict), this::listed);
     }
@@ -144,7 +144,9 @@ final class DeleteRun {
         CausalContext seen = isAll ? versions.context() : DeleteRecords.contextOf(earlier);
         // The same for each node that repeats it.
         Bytes idempotencyKey = DeleteRecords.idempotencyKey(delete.id(), Bytes.EMPTY, seen);
-        RequestOptions options = new RequestOptions(0, 0, false, settings.requestMillis(), found.fastest());
+        RequestOptions options = RequestOptions.DEFAULT
+                .withTimeoutMillis(settings.requestMillis())
+                .withPreferred(found.fastest());
         PutCommand command = new PutCommand(
                         Key.of(delete.range().bucket(), name, partitions),
                         seen,

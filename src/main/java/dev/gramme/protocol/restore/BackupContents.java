@@ -81,16 +81,16 @@ public final class BackupContents {
     BucketProperties needs(String name, int replicas) {
         BucketProperties bucket = declared.getOrDefault(name, BucketProperties.defaults(name, replicas));
         boolean isStrong = withStrongValues.contains(name) && !withPlainValues.contains(name);
-        BucketProperties needed = new BucketProperties(
-                        name,
-                        isStrong ? ConflictPolicy.STRONG : bucket.policy(),
+        return BucketProperties.builder(name)
+                .policy(isStrong ? ConflictPolicy.STRONG : bucket.policy())
+                .quorums(
                         BucketProperties.fitQuorum(bucket.r(), replicas),
-                        BucketProperties.fitQuorum(bucket.w(), replicas),
-                        bucket.ttlSeconds(),
-                        bucket.resolvesToLatest(),
-                        0)
-                .withLocal(bucket.isLocal())
-                .with(bucket.indexes());
-        return bucket.hasRecords() || withRecords.contains(name) ? needed.withRecords() : needed;
+                        BucketProperties.fitQuorum(bucket.w(), replicas))
+                .ttlSeconds(bucket.ttlSeconds())
+                .resolvesToLatest(bucket.resolvesToLatest())
+                .isLocal(bucket.isLocal())
+                .indexes(bucket.indexes())
+                .hasRecords(bucket.hasRecords() || withRecords.contains(name))
+                .build();
     }
 }

@@ -230,10 +230,13 @@ public final class RestorePlan {
         } else if (present == null) {
             noteStream(wanted.table, null);
             int majority = Ring.majorityOf(target.replicas());
-            changes.add(new BucketProperties(bucket, wanted.bucket.policy(), majority, majority, 0)
-                    .withRecords()
-                    .with(wanted.bucket.indexes())
-                    .with(Objects.requireNonNull(wanted.bucket.table())));
+            changes.add(BucketProperties.builder(bucket)
+                    .policy(wanted.bucket.policy())
+                    .quorums(majority, majority)
+                    .hasRecords(true)
+                    .indexes(wanted.bucket.indexes())
+                    .table(Objects.requireNonNull(wanted.bucket.table()))
+                    .build());
         } else if (!shape(wanted).equals(shape(present))) {
             differences.add("table " + name + " is " + shape(wanted) + " in the backup, and " + shape(present)
                     + " in the cluster. Delete it in the cluster, or add --skip " + name);
@@ -300,14 +303,12 @@ public final class RestorePlan {
 
     /** Returns the cluster's properties, with those of the backup in place of the defaults. */
     private static BucketProperties filled(BucketProperties present, BucketProperties wanted) {
-        return new BucketProperties(
-                present.bucket(),
-                present.policy() == ConflictPolicy.SIBLINGS ? wanted.policy() : present.policy(),
-                present.r(),
-                present.w(),
-                present.ttlSeconds() == 0 ? wanted.ttlSeconds() : present.ttlSeconds(),
-                present.resolvesToLatest() || wanted.resolvesToLatest(),
-                0);
+        return BucketProperties.builder(present.bucket())
+                .policy(present.policy() == ConflictPolicy.SIBLINGS ? wanted.policy() : present.policy())
+                .quorums(present.r(), present.w())
+                .ttlSeconds(present.ttlSeconds() == 0 ? wanted.ttlSeconds() : present.ttlSeconds())
+                .resolvesToLatest(present.resolvesToLatest() || wanted.resolvesToLatest())
+                .build();
     }
 
     /** Describes the properties that decide which values readers see. */

@@ -18,17 +18,15 @@ public record Selection(
         String name, boolean isTable, @Nullable String newName, long wallMillis) {
     /** Returns the properties of a bucket's copy. It has no change stream. */
     BucketProperties copyOf(BucketProperties original) {
-        BucketProperties copy = new BucketProperties(
-                        Objects.requireNonNull(newName),
-                        original.policy(),
-                        original.r(),
-                        original.w(),
-                        original.ttlSeconds(),
-                        original.resolvesToLatest(),
-                        0)
-                .withLocal(original.isLocal())
-                .with(original.indexes());
-        return original.hasRecords() ? copy.withRecords() : copy;
+        return BucketProperties.builder(Objects.requireNonNull(newName))
+                .policy(original.policy())
+                .quorums(original.r(), original.w())
+                .ttlSeconds(original.ttlSeconds())
+                .resolvesToLatest(original.resolvesToLatest())
+                .isLocal(original.isLocal())
+                .indexes(original.indexes())
+                .hasRecords(original.hasRecords())
+                .build();
     }
 
     /** Returns the properties of a table's copy, in a bucket that no deleted table of that name has had. */

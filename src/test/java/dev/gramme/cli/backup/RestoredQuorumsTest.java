@@ -31,12 +31,20 @@ class RestoredQuorumsTest {
 
     @Test
     void quorums_that_nobody_chose_stay_defaults() throws IOException {
-        BucketProperties alone = new BucketProperties("b", ConflictPolicy.MERGE, 1, 1, 7)
+        BucketProperties alone = BucketProperties.builder("b")
+                .policy(ConflictPolicy.MERGE)
+                .quorums(1, 1)
+                .time(7)
+                .build()
                 .only(Set.of(BucketProperties.Property.POLICY), 1);
         Bucket bucket =
                 Json.read(Json.write(BucketResource.forBackup(alone, new MiniCluster(1, 1).ring)), Bucket.class);
 
-        assertThat(plan(bucket).changes()).containsExactly(new BucketProperties("b", ConflictPolicy.MERGE, 0, 0, 0));
+        assertThat(plan(bucket).changes())
+                .containsExactly(BucketProperties.builder("b")
+                        .policy(ConflictPolicy.MERGE)
+                        .quorums(0, 0)
+                        .build());
         assertThat(QuorumWarnings.of(List.of(bucket), plan(bucket), target)).isEmpty();
     }
 
@@ -52,7 +60,10 @@ class RestoredQuorumsTest {
         Bucket bucket = Json.read(json.getBytes(StandardCharsets.UTF_8), Bucket.class);
 
         assertThat(plan(bucket).changes())
-                .containsExactly(new BucketProperties("b", ConflictPolicy.MERGE, 0, storedW, 0));
+                .containsExactly(BucketProperties.builder("b")
+                        .policy(ConflictPolicy.MERGE)
+                        .quorums(0, storedW)
+                        .build());
         assertThat(QuorumWarnings.of(List.of(bucket), plan(bucket), target))
                 .singleElement()
                 .asString()

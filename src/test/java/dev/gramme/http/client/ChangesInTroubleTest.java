@@ -20,7 +20,6 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.CausalContext;
-import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.runtime.InProcessNode;
 import dev.gramme.runtime.loops.ChangesLoop;
@@ -100,8 +99,8 @@ class ChangesInTroubleTest {
     }
 
     private static void beginStream(InProcessNode node) {
-        BucketProperties bucket =
-                new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 1, 0).withStream(new ChangeStream(false, 1, 0));
+        BucketProperties bucket = BucketProperties.builder("b").quorums(1, 1).stream(new ChangeStream(false, 1, 0))
+                .build();
         node.buckets()
                 .set(bucket, Set.of(BucketProperties.Property.values()))
                 .await()

@@ -32,7 +32,12 @@ class RequestOptionsParserTest {
 
     @Test
     void a_strong_bucket_has_no_local_quorum() {
-        assertThat(quorum("quorum=local", new BucketProperties("locks", ConflictPolicy.STRONG, 4, 4, 0)))
+        assertThat(quorum(
+                        "quorum=local",
+                        BucketProperties.builder("locks")
+                                .policy(ConflictPolicy.STRONG)
+                                .quorums(4, 4)
+                                .build()))
                 .isEqualTo(Quorum.STRICT);
     }
 }

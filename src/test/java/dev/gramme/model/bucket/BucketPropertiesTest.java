@@ -19,7 +19,13 @@ class BucketPropertiesTest {
     private static final BucketProperties INDEXED = indexes(10, CITY);
 
     private static BucketProperties set(ConflictPolicy policy, int r, int ttl, long time, Property... named) {
-        return new BucketProperties("b", policy, r, 2, ttl, false, time).only(EnumSet.copyOf(List.of(named)), 3);
+        return BucketProperties.builder("b")
+                .policy(policy)
+                .quorums(r, 2)
+                .ttlSeconds(ttl)
+                .time(time)
+                .build()
+                .only(EnumSet.copyOf(List.of(named)), 3);
     }
 
     private static BucketProperties indexes(long time, Index... all) {
@@ -40,7 +46,13 @@ class BucketPropertiesTest {
         BucketProperties earlier = merge(set(MERGE, 2, 0, 5, Property.POLICY), set(MERGE, 2, 60, 6, Property.TTL));
         BucketProperties merged = merge(earlier, set(LAST_WRITE_WINS, 1, 0, 20, Property.R));
 
-        assertThat(merged.at(20)).isEqualTo(new BucketProperties("b", MERGE, 1, 2, 60, false, 20));
+        assertThat(merged.at(20))
+                .isEqualTo(BucketProperties.builder("b")
+                        .policy(MERGE)
+                        .quorums(1, 2)
+                        .ttlSeconds(60)
+                        .time(20)
+                        .build());
         assertThat(merge(INDEXED, set(SIBLINGS, 1, 0, 20, Property.R)).indexes().all())
                 .containsExactly(CITY);
     }
@@ -56,9 +68,21 @@ class BucketPropertiesTest {
     void a_strong_bucket_keeps_its_policy_and_its_quorums() {
         BucketProperties strong = set(STRONG, 2, 0, 5, Property.POLICY, Property.R, Property.W);
 
-        assertThat(merge(strong, new BucketProperties("b", MERGE, 1, 1, 60, false, 9))
+        assertThat(merge(
+                                strong,
+                                BucketProperties.builder("b")
+                                        .policy(MERGE)
+                                        .quorums(1, 1)
+                                        .ttlSeconds(60)
+                                        .time(9)
+                                        .build())
                         .at(9))
-                .isEqualTo(new BucketProperties("b", STRONG, 2, 2, 60, false, 9));
+                .isEqualTo(BucketProperties.builder("b")
+                        .policy(STRONG)
+                        .quorums(2, 2)
+                        .ttlSeconds(60)
+                        .time(9)
+                        .build());
     }
 
     @Test

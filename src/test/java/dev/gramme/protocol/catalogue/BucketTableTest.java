@@ -32,14 +32,12 @@ class BucketTableTest {
             for (int left = 20; left > 0; left--) {
                 Set<Property> named = EnumSet.allOf(Property.class);
                 named.removeIf(property -> random.nextBoolean());
-                changes.add(new BucketProperties(
-                                "b" + random.nextInt(3),
-                                ConflictPolicy.values()[random.nextInt(ConflictPolicy.values().length)],
-                                1 + random.nextInt(3),
-                                1 + random.nextInt(3),
-                                random.nextInt(3),
-                                false,
-                                1 + random.nextInt(4))
+                changes.add(BucketProperties.builder("b" + random.nextInt(3))
+                        .policy(ConflictPolicy.values()[random.nextInt(ConflictPolicy.values().length)])
+                        .quorums(1 + random.nextInt(3), 1 + random.nextInt(3))
+                        .ttlSeconds(random.nextInt(3))
+                        .time(1 + random.nextInt(4))
+                        .build()
                         .only(named, 3));
             }
             BucketTable first = tableOf(changes);
@@ -54,7 +52,8 @@ class BucketTableTest {
 
     @Test
     void different_tables_have_different_hashes() {
-        BucketProperties one = new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 1, 2);
+        BucketProperties one =
+                BucketProperties.builder("b").quorums(1, 1).time(2).build();
 
         assertThat(List.of(
                         tableOf(List.of(one)).hash(),
@@ -92,13 +91,21 @@ class BucketTableTest {
 
     @Test
     void a_bucket_with_an_invalid_time_to_live_is_refused() {
-        BucketProperties never = new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 1, 0, false, 2);
-        BucketProperties longest =
-                new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 1, TimeToLive.MAX_SECONDS, false, 2);
+        BucketProperties never =
+                BucketProperties.builder("b").quorums(1, 1).time(2).build();
+        BucketProperties longest = BucketProperties.builder("b")
+                .quorums(1, 1)
+                .ttlSeconds(TimeToLive.MAX_SECONDS)
+                .time(2)
+                .build();
         assertThat(BucketTable.objection(never, Set.of(), 3)).isEmpty();
         assertThat(BucketTable.objection(longest, Set.of(), 3)).isEmpty();
         for (int seconds : new int[] {-1, TimeToLive.MAX_SECONDS + 1, TimeToLive.UNLIMITED}) {
-            BucketProperties wrong = new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 1, seconds, false, 2);
+            BucketProperties wrong = BucketProperties.builder("b")
+                    .quorums(1, 1)
+                    .ttlSeconds(seconds)
+                    .time(2)
+                    .build();
             assertThat(BucketTable.objection(wrong, Set.of(), 3))
                     .isEqualTo("ttlSeconds must be 0 (values never expire) or 1 to 315360000, not " + seconds);
             assertThat(tableOf(List.of(wrong)).catalogue()).isEmpty();

@@ -16,7 +16,11 @@ import org.junit.jupiter.api.Test;
 /** Fixes the bytes of format 5, as far as they differ from format 4. Any change needs a later format. */
 class FormatFiveTest {
     private static final PutCommand DELETE = new PutCommand(
-            Key.of("b", "k"), CausalContext.EMPTY, 9, Content.delete(), new RequestOptions(0, 2, true, 100, null));
+            Key.of("b", "k"),
+            CausalContext.EMPTY,
+            9,
+            Content.delete(),
+            RequestOptions.STRICT.withW(2).withTimeoutMillis(100));
 
     /** All fields but the fence and the run id. */
     private static final String PUT_BYTES = "05 01 07 0162 016b 00 0000000000000009 01 00 00 00 00 00 02 01 64 00 00";

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.message.Message;
 import java.util.HexFormat;
 import java.util.List;
@@ -14,8 +13,12 @@ import org.junit.jupiter.api.Test;
 /** Fixes the bytes of format 8, as far as they differ from format 7. Any change needs a later format. */
 class FormatOfResolvingTest {
     private static Message.BucketTable table(boolean latest) {
-        return new Message.BucketTable(
-                List.of(new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 2, 60, latest, 9)));
+        return new Message.BucketTable(List.of(BucketProperties.builder("b")
+                .quorums(1, 2)
+                .ttlSeconds(60)
+                .resolvesToLatest(latest)
+                .time(9)
+                .build()));
     }
 
     @Test

@@ -94,7 +94,7 @@ class FormatOneTest {
 
     @Test
     void coordinate_put() {
-        RequestOptions options = new RequestOptions(0, 2, true, 5_000, new NodeId("n1"));
+        RequestOptions options = RequestOptions.STRICT.withW(2).withPreferred(new NodeId("n1"));
         assertBytes(
                 "01 01 07 0162 016b" + SEEN_BYTES + "0000000000000009" + CONTENT_BYTES + "00 02 01 8827 026e31",
                 new Message.CoordinatePut(7, new PutCommand(KEY, SEEN, 9, CONTENT, options), 0, 0));
@@ -175,7 +175,11 @@ class FormatOneTest {
     void bucket_table_and_refusal() {
         assertBytes(
                 "01 08 01 0162 01 01 02 0000000000000009",
-                new Message.BucketTable(List.of(new BucketProperties("b", ConflictPolicy.LAST_WRITE_WINS, 1, 2, 9))));
+                new Message.BucketTable(List.of(BucketProperties.builder("b")
+                        .policy(ConflictPolicy.LAST_WRITE_WINS)
+                        .quorums(1, 2)
+                        .time(9)
+                        .build())));
         assertBytes("01 09 026e31 0000000000000006 01 0178", new Message.Refusal(new NodeId("n1"), 6, true, "x"));
     }
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Fixes the bytes of format 7, as far as they differ from format 6. Any change needs a later format. */
 class FormatSevenTest {
     private static final Key KEY = Key.of("b", "k");
-    private static final RequestOptions OPTIONS = new RequestOptions(0, 2, true, 100, null);
+    private static final RequestOptions OPTIONS = RequestOptions.STRICT.withW(2).withTimeoutMillis(100);
     private static final Dot DOT = new Dot(5, 2);
     private static final Dot BEYOND = new Dot(5, 9);
     private static final CausalContext SEEN = CausalContext.of(DOT).withDot(BEYOND);

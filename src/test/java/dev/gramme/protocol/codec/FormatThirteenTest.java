@@ -64,8 +64,12 @@ class FormatThirteenTest {
 
     @Test
     void a_bucket_of_documents_that_merge() {
-        Message.BucketTable table =
-                new Message.BucketTable(List.of(new BucketProperties("b", ConflictPolicy.MERGE, 1, 2, 60, false, 9)));
+        Message.BucketTable table = new Message.BucketTable(List.of(BucketProperties.builder("b")
+                .policy(ConflictPolicy.MERGE)
+                .quorums(1, 2)
+                .ttlSeconds(60)
+                .time(9)
+                .build()));
         byte[] bytes = HexFormat.of().parseHex("0d 08 01 0162 02 01 02 3c 00 0000000000000009".replace(" ", ""));
         assertArrayEquals(bytes, MessageCodec.encode(table).array());
         assertEquals(table, MessageCodec.decode(Bytes.of(bytes)));

@@ -84,8 +84,12 @@ class FormatTwoOfExpiryTest {
     void a_bucket_whose_values_expire() {
         assertBytes(
                 "02 08 01 0162 01 01 02 3c 0000000000000009",
-                new Message.BucketTable(
-                        List.of(new BucketProperties("b", ConflictPolicy.LAST_WRITE_WINS, 1, 2, 60, false, 9))));
+                new Message.BucketTable(List.of(BucketProperties.builder("b")
+                        .policy(ConflictPolicy.LAST_WRITE_WINS)
+                        .quorums(1, 2)
+                        .ttlSeconds(60)
+                        .time(9)
+                        .build())));
     }
 
     @Test

@@ -515,32 +515,35 @@ final class RandomMessages {
         List<BucketProperties> buckets = new ArrayList<>();
         for (int i = random.nextInt(4); i > 0; i--) {
             ConflictPolicy policy = ConflictPolicy.values()[random.nextInt(ConflictPolicy.values().length)];
-            buckets.add(new BucketProperties(
-                    text(),
-                    policy,
-                    count(),
-                    count(),
-                    random.nextBoolean() ? 0 : count(),
-                    random.nextInt(4) == 0,
-                    random.nextInt(8) == 0,
-                    random.nextInt(8) == 0
-                            ? Indexes.of(
-                                    List.of(new Index(text(), List.of(text(), text()), number(), random.nextBoolean())))
-                            : Indexes.NONE,
-                    random.nextInt(8) == 0 ? new TableDefinition(text(), random.nextBoolean()) : null,
-                    random.nextInt(8) == 0,
-                    random.nextInt(8) == 0
-                            ? new ChangeStream(random.nextBoolean(), random.nextInt(65), number())
-                            : null,
-                    random.nextInt(8) == 0
-                            ? List.of(new EndedStream(new ChangeStream(true, 4, number()), number(), text()))
-                            : List.of(),
-                    number(),
-                    random.nextInt(8) == 0
-                            ? Stream.of(BucketProperties.Property.values())
-                                    .map(property -> number())
-                                    .toList()
-                            : List.of()));
+            buckets.add(BucketProperties.builder(text())
+                    .policy(policy)
+                    .quorums(count(), count())
+                    .ttlSeconds(random.nextBoolean() ? 0 : count())
+                    .resolvesToLatest(random.nextInt(4) == 0)
+                    .hasRecords(random.nextInt(8) == 0)
+                    .indexes(
+                            random.nextInt(8) == 0
+                                    ? Indexes.of(List.of(
+                                            new Index(text(), List.of(text(), text()), number(), random.nextBoolean())))
+                                    : Indexes.NONE)
+                    .table(random.nextInt(8) == 0 ? new TableDefinition(text(), random.nextBoolean()) : null)
+                    .isLocal(random.nextInt(8) == 0)
+                    .stream(
+                            random.nextInt(8) == 0
+                                    ? new ChangeStream(random.nextBoolean(), random.nextInt(65), number())
+                                    : null)
+                    .endedStreams(
+                            random.nextInt(8) == 0
+                                    ? List.of(new EndedStream(new ChangeStream(true, 4, number()), number(), text()))
+                                    : List.of())
+                    .time(number())
+                    .times(
+                            random.nextInt(8) == 0
+                                    ? Stream.of(BucketProperties.Property.values())
+                                            .map(property -> number())
+                                            .toList()
+                                    : List.of())
+                    .build());
         }
         return new Message.BucketTable(buckets, random.nextInt(8) == 0 ? List.of(random.nextLong(), 0L) : List.of());
     }

@@ -13,7 +13,6 @@ import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
-import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.node.MiniCluster;
 import org.junit.jupiter.api.Test;
 
@@ -21,8 +20,11 @@ import org.junit.jupiter.api.Test;
 class FewerMembersThanNTest {
     private static final Key KEY = Key.of("b", "key");
     private static final RequestOptions STRICT = MiniCluster.options(0, 0, true, 1_000);
-    private static final BucketProperties TABLE =
-            new BucketProperties("b", ConflictPolicy.SIBLINGS, 4, 4, 1).with(new TableDefinition("{}", false));
+    private static final BucketProperties TABLE = BucketProperties.builder("b")
+            .quorums(4, 4)
+            .time(1)
+            .table(new TableDefinition("{}", false))
+            .build();
 
     private final MiniCluster cluster = new MiniCluster(3, 6);
     private final NodeId first = cluster.ids.getFirst();
@@ -72,7 +74,7 @@ class FewerMembersThanNTest {
 
     @Test
     void a_chosen_w_is_never_lowered() {
-        cluster.bucket(new BucketProperties("b", ConflictPolicy.SIBLINGS, 2, 4, 1));
+        cluster.bucket(BucketProperties.builder("b").quorums(2, 4).time(1).build());
 
         assertThat(put()).isInstanceOf(PutOutcome.Failed.class);
     }

@@ -10,7 +10,6 @@ import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.ring.RingMember;
 import dev.gramme.model.ring.Views;
 import dev.gramme.model.ring.claim.Claim;
-import dev.gramme.model.version.ConflictPolicy;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -46,12 +45,13 @@ class QuorumRulesTest {
 
     @Test
     void chosen_quorums_stay_as_far_as_n_allows_and_a_request_overrides_them() {
-        BucketProperties chosen = new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 3, 1);
+        BucketProperties chosen =
+                BucketProperties.builder("b").quorums(1, 3).time(1).build();
         ClusterView view = sixMembers(6);
 
         assertEquals(1, QuorumRules.ofGet(STRICT, chosen, view, 0));
         assertEquals(3, QuorumRules.ofPut(STRICT, chosen, view.ring()));
         assertEquals(2, QuorumRules.ofPut(STRICT, chosen, sixMembers(2).ring()));
-        assertEquals(5, QuorumRules.ofPut(new RequestOptions(0, 5, true, 1, null), chosen, view.ring()));
+        assertEquals(5, QuorumRules.ofPut(RequestOptions.STRICT.withW(5).withTimeoutMillis(1), chosen, view.ring()));
     }
 }

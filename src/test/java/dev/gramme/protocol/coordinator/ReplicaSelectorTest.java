@@ -5,6 +5,7 @@ import static dev.gramme.protocol.coordinator.FiveNodes.OWNERS;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
@@ -29,7 +30,10 @@ class ReplicaSelectorTest {
                 CausalContext.EMPTY,
                 0,
                 Content.value(Bytes.utf8("v"), "text/plain"),
-                new RequestOptions(0, 0, strict, 1_000, preferred));
+                RequestOptions.DEFAULT
+                        .withQuorum(strict ? Quorum.STRICT : Quorum.SLOPPY)
+                        .withTimeoutMillis(1_000)
+                        .withPreferred(preferred));
         PutRequest request = new PutRequest(new ReplyTarget.Client(1), command, FiveNodes.PARTITION, 2, 0);
         return ReplicaSelector.coordinators(request, FiveNodes.without(), self);
     }

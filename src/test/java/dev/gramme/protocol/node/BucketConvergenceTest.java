@@ -27,7 +27,10 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class BucketConvergenceTest {
-    private static final BucketProperties MERGING = new BucketProperties("carts", ConflictPolicy.MERGE, 2, 2, 0);
+    private static final BucketProperties MERGING = BucketProperties.builder("carts")
+            .policy(ConflictPolicy.MERGE)
+            .quorums(2, 2)
+            .build();
 
     private final ControlCluster cluster = new ControlCluster(5, 5);
 
@@ -88,8 +91,9 @@ class BucketConvergenceTest {
     void only_the_reset_of_a_quorum_excludes_members_of_format_14() {
         BucketRegistry registry = new BucketRegistry(() -> 3, new TreeMap<>());
         List<Effect> effects = new ArrayList<>();
-        BucketProperties reset =
-                new BucketProperties("b", ConflictPolicy.SIBLINGS, 2, BucketProperties.DEFAULT_QUORUM, 0);
+        BucketProperties reset = BucketProperties.builder("b")
+                .quorums(2, BucketProperties.DEFAULT_QUORUM)
+                .build();
         assertTrue(set(registry, BucketProperties.defaults("b", 3), List.of(member(14)), effects));
 
         assertFalse(set(registry, reset, List.of(member(14)), effects));
@@ -102,7 +106,11 @@ class BucketConvergenceTest {
 
     @Test
     void a_bucket_outlives_a_change_of_n_and_keeps_out_versions_that_would_use_its_old_quorums() {
-        BucketProperties atThree = new BucketProperties("accounts", ConflictPolicy.STRONG, 2, 2, 1);
+        BucketProperties atThree = BucketProperties.builder("accounts")
+                .policy(ConflictPolicy.STRONG)
+                .quorums(2, 2)
+                .time(1)
+                .build();
         for (int replicas : List.of(1, 3, 6)) {
             BucketRegistry registry = new BucketRegistry(() -> replicas, new TreeMap<>(Map.of("accounts", atThree)));
 
@@ -133,10 +141,11 @@ class BucketConvergenceTest {
     void a_set_takes_effect_even_after_a_clock_that_was_far_ahead() {
         BucketRegistry registry = new BucketRegistry(() -> 3, new TreeMap<>());
         long far = 1_000_000_000L << 16;
-        BucketProperties ahead = new BucketProperties("users", ConflictPolicy.SIBLINGS, 1, 1, far);
+        BucketProperties ahead =
+                BucketProperties.builder("users").quorums(1, 1).time(far).build();
         registry.merge(new Message.BucketTable(List.of(ahead)), new Now(0, 1_000), new ArrayList<>());
         assertEquals(ahead, registry.table().catalogue().get("users"));
-        BucketProperties asked = new BucketProperties("users", ConflictPolicy.SIBLINGS, 2, 2, 0);
+        BucketProperties asked = BucketProperties.builder("users").quorums(2, 2).build();
         set(registry, asked, List.of(), new ArrayList<>());
         assertEquals(2, registry.table().catalogue().get("users").r());
     }
@@ -144,7 +153,10 @@ class BucketConvergenceTest {
     @Test
     void resolving_to_the_latest_is_refused_while_a_member_runs_a_program_that_does_not_know_it() {
         BucketRegistry registry = new BucketRegistry(() -> 3, new TreeMap<>());
-        BucketProperties asked = new BucketProperties("users", ConflictPolicy.SIBLINGS, 2, 2, 0, true, 0);
+        BucketProperties asked = BucketProperties.builder("users")
+                .quorums(2, 2)
+                .resolvesToLatest(true)
+                .build();
         List<Effect> effects = new ArrayList<>();
         assertFalse(set(registry, asked, List.of(member(5)), effects));
         String error = ((Effect.BucketSet) effects.getFirst()).error();
@@ -267,7 +279,11 @@ class BucketConvergenceTest {
 
     @Test
     void the_stored_table_is_published_first_and_invalid_entries_are_ignored() {
-        BucketProperties kept = new BucketProperties("users", ConflictPolicy.LAST_WRITE_WINS, 1, 2, 77);
+        BucketProperties kept = BucketProperties.builder("users")
+                .policy(ConflictPolicy.LAST_WRITE_WINS)
+                .quorums(1, 2)
+                .time(77)
+                .build();
         TreeMap<String, BucketProperties> table = new TreeMap<>();
         table.put("users", kept);
         BucketRegistry registry = new BucketRegistry(() -> 3, table);
@@ -277,23 +293,36 @@ class BucketConvergenceTest {
         effects.clear();
         registry.merge(
                 new Message.BucketTable(List.of(
-                        new BucketProperties("users", ConflictPolicy.SIBLINGS, 17, 1, 99),
-                        new BucketProperties("eternal", ConflictPolicy.SIBLINGS, 1, 1, Long.MAX_VALUE),
-                        new BucketProperties("../etc", ConflictPolicy.SIBLINGS, 1, 1, 99))),
+                        BucketProperties.builder("users")
+                                .quorums(17, 1)
+                                .time(99)
+                                .build(),
+                        BucketProperties.builder("eternal")
+                                .quorums(1, 1)
+                                .time(Long.MAX_VALUE)
+                                .build(),
+                        BucketProperties.builder("../etc")
+                                .quorums(1, 1)
+                                .time(99)
+                                .build())),
                 new Now(0, 0),
                 effects);
         assertEquals(List.of(), effects);
     }
 
     private static BucketProperties set(Process process, String bucket, int r, int w) {
-        BucketProperties asked = new BucketProperties(bucket, ConflictPolicy.LAST_WRITE_WINS, r, w, 0);
+        BucketProperties asked = BucketProperties.builder(bucket)
+                .policy(ConflictPolicy.LAST_WRITE_WINS)
+                .quorums(r, w)
+                .build();
         Effect.BucketSet answer = answer(process, asked);
         assertEquals("", answer.error());
         return answer.properties();
     }
 
     private static void assertObjection(Process process, String bucket, int r, int w, String part) {
-        Effect.BucketSet answer = answer(process, new BucketProperties(bucket, ConflictPolicy.SIBLINGS, r, w, 0));
+        Effect.BucketSet answer =
+                answer(process, BucketProperties.builder(bucket).quorums(r, w).build());
         assertTrue(answer.error().contains(part), answer.error());
         assertFalse(answer.error().isEmpty());
     }

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.ring.Liveness;
-import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.node.ControlCluster.Process;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -70,8 +69,9 @@ class ControlPlaneChaosTest {
                     String bucket = "bucket" + random.nextInt(3);
                     process.handle(new Event.SetBucket(
                             1,
-                            new BucketProperties(
-                                    bucket, ConflictPolicy.SIBLINGS, 1 + random.nextInt(3), 1 + random.nextInt(3), 0)));
+                            BucketProperties.builder(bucket)
+                                    .quorums(1 + random.nextInt(3), 1 + random.nextInt(3))
+                                    .build()));
                 }
             }
         }

@@ -52,7 +52,11 @@ class DataPlaneTest {
         MiniCluster limited = new MiniCluster(5, 3, 1);
         List<NodeId> owners = limited.owners(KEY);
         limited.ids.stream().filter(id -> !id.equals(owners.get(0))).forEach(limited::silentlyDown);
-        RequestOptions options = new RequestOptions(1, 1, false, 2_000, owners.get(1));
+        RequestOptions options = RequestOptions.DEFAULT
+                .withR(1)
+                .withW(1)
+                .withTimeoutMillis(2_000)
+                .withPreferred(owners.get(1));
         PutCommand put = MiniCluster.with(limited.command(KEY, NOTHING, "v"), options);
         assertInstanceOf(PutOutcome.Written.class, limited.put(owners.get(0), put));
     }

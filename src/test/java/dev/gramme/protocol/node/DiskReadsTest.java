@@ -92,7 +92,7 @@ class DiskReadsTest {
 
     @Test
     void a_forwarded_put_that_has_waited_as_long_as_a_pause_is_refused() {
-        RequestOptions viaSelf = new RequestOptions(2, 2, false, 5_000, self);
+        RequestOptions viaSelf = RequestOptions.DEFAULT.withR(2).withW(2).withPreferred(self);
         nodes.send(peer, MiniCluster.with(nodes.command(COLD, CausalContext.EMPTY, "late"), viaSelf));
         nodes.pass(1_100);
         nodes.endReads();

@@ -32,7 +32,12 @@ class LargeCatalogueTest {
     /** All have the same name, as in a test suite that creates its table again and again. */
     private BucketProperties nextTable() {
         String bucket = TableBuckets.prefix("orders") + String.format("%06ds", ++tables);
-        return new BucketProperties(bucket, ConflictPolicy.STRONG, 2, 2, 0, false, tables).with(DEFINITION);
+        return BucketProperties.builder(bucket)
+                .policy(ConflictPolicy.STRONG)
+                .quorums(2, 2)
+                .time(tables)
+                .build()
+                .with(DEFINITION);
     }
 
     private void load(int used, int deleted) {

@@ -7,6 +7,7 @@ import dev.gramme.model.request.ListCommand;
 import dev.gramme.model.request.ListOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.Renewal;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.ClusterView;
@@ -240,7 +241,11 @@ public final class MiniCluster {
     }
 
     public void bucket(String name, ConflictPolicy policy) {
-        bucket(new BucketProperties(name, policy, 2, 2, 1));
+        bucket(BucketProperties.builder(name)
+                .policy(policy)
+                .quorums(2, 2)
+                .time(1)
+                .build());
     }
 
     public void bucket(BucketProperties properties) {
@@ -260,7 +265,11 @@ public final class MiniCluster {
     }
 
     public static RequestOptions options(int r, int w, boolean strict, int timeoutMillis) {
-        return new RequestOptions(r, w, strict, timeoutMillis, null);
+        return RequestOptions.DEFAULT
+                .withQuorum(strict ? Quorum.STRICT : Quorum.SLOPPY)
+                .withR(r)
+                .withW(w)
+                .withTimeoutMillis(timeoutMillis);
     }
 
     public long send(NodeId at, PutCommand command) {

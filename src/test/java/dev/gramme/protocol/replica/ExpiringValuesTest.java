@@ -16,7 +16,6 @@ import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.CausalContext;
-import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.node.MiniCluster;
@@ -121,7 +120,11 @@ class ExpiringValuesTest {
 
     @Test
     void a_put_without_an_expiry_gets_that_of_the_bucket() {
-        four.bucket(new BucketProperties("b", ConflictPolicy.SIBLINGS, 2, 2, 30, false, 1));
+        four.bucket(BucketProperties.builder("b")
+                .quorums(2, 2)
+                .ttlSeconds(30)
+                .time(1)
+                .build());
         PutOutcome.Written ofBucket = put(outsider, NOTHING, "v", TimeToLive.BUCKET_DEFAULT);
         assertNotEquals(0, ofBucket.expiresMillis());
         PutOutcome.Written longer = put(outsider, ofBucket.context(), "v", 300);
@@ -132,7 +135,11 @@ class ExpiringValuesTest {
 
     @Test
     void a_delete_does_not_expire() {
-        four.bucket(new BucketProperties("b", ConflictPolicy.SIBLINGS, 2, 2, 30, false, 1));
+        four.bucket(BucketProperties.builder("b")
+                .quorums(2, 2)
+                .ttlSeconds(30)
+                .time(1)
+                .build());
         PutOutcome.Written written = put(outsider, NOTHING, "v", TimeToLive.BUCKET_DEFAULT);
         PutCommand delete = four.command(KEY, written.context(), "");
         Content tombstone = Content.delete().withIdempotencyKey(delete.action().idempotencyKey());

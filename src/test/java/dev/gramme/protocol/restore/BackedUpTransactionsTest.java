@@ -22,7 +22,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A backup has caught a transaction that was decided, and writes the keys ann and bob. */
 class BackedUpTransactionsTest {
-    private static final BucketProperties BANK = new BucketProperties("bank", ConflictPolicy.STRONG, 2, 2, 0);
+    private static final BucketProperties BANK = BucketProperties.builder("bank")
+            .policy(ConflictPolicy.STRONG)
+            .quorums(2, 2)
+            .build();
     private static final Key ANN = Key.of("bank", "ann");
     private static final Key BOB = Key.of("bank", "bob");
     private static final Content PAID = Content.value(Bytes.utf8("paid"), "text/plain");

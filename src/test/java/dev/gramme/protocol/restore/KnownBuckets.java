@@ -23,10 +23,12 @@ public record KnownBuckets(Collection<BucketProperties> all, Predicate<String> w
         String definition = """
                 {"Table":{"TableName":"%s","KeySchema":[{"AttributeName":"%s","KeyType":"HASH"}],\
                 "AttributeDefinitions":[{"AttributeName":"%2$s","AttributeType":"S"}]}}""".formatted(name, key);
-        return new BucketProperties(
-                        TableBuckets.prefix(name) + "%06ds".formatted(generation), ConflictPolicy.STRONG, 2, 2, 0)
-                .withRecords()
-                .with(new TableDefinition(definition, false));
+        return BucketProperties.builder(TableBuckets.prefix(name) + "%06ds".formatted(generation))
+                .policy(ConflictPolicy.STRONG)
+                .quorums(2, 2)
+                .hasRecords(true)
+                .table(new TableDefinition(definition, false))
+                .build();
     }
 
     @Override

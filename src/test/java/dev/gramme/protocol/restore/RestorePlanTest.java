@@ -44,7 +44,7 @@ class RestorePlanTest {
     private boolean returnsDeleted;
 
     private static BucketProperties bucket(String name, ConflictPolicy policy) {
-        return new BucketProperties(name, policy, 2, 2, 0);
+        return BucketProperties.builder(name).policy(policy).quorums(2, 2).build();
     }
 
     private static Indexes index(String name, String field) {
@@ -108,18 +108,31 @@ class RestorePlanTest {
 
     @Test
     void an_empty_bucket_gets_the_properties_of_the_backup_in_place_of_its_defaults() {
-        backUp(new BucketProperties("b", MERGE, 2, 2, 60, false, 0).with(index("city", "/city")));
-        cluster.add(new BucketProperties("b", SIBLINGS, 2, 1, 0).withRecords());
+        backUp(BucketProperties.builder("b")
+                .policy(MERGE)
+                .quorums(2, 2)
+                .ttlSeconds(60)
+                .build()
+                .with(index("city", "/city")));
+        cluster.add(BucketProperties.builder("b").quorums(2, 1).hasRecords(true).build());
 
         assertThat(plan().changes())
-                .containsExactly(new BucketProperties("b", MERGE, 2, 1, 60, false, 0)
-                        .withRecords()
+                .containsExactly(BucketProperties.builder("b")
+                        .policy(MERGE)
+                        .quorums(2, 1)
+                        .ttlSeconds(60)
+                        .hasRecords(true)
+                        .build()
                         .with(index("city", "/city")));
     }
 
     @Test
     void a_bucket_with_values_keeps_its_time_to_live_and_gains_indexes() {
-        backUp(new BucketProperties("b", SIBLINGS, 2, 2, 60, false, 0).with(index("city", "/city")));
+        backUp(BucketProperties.builder("b")
+                .quorums(2, 2)
+                .ttlSeconds(60)
+                .build()
+                .with(index("city", "/city")));
         cluster.add(bucket("b", SIBLINGS).with(index("age", "/age")));
         withValues.add("b");
 

@@ -149,8 +149,10 @@ class RoundCostTest {
     }
 
     private void enableHistory() {
-        cluster.bucket(new BucketProperties(KEY.bucket(), ConflictPolicy.STRONG, 2, 2, 2)
-                .withStream(new ChangeStream(true, 1, 5)));
+        cluster.bucket(
+                BucketProperties.builder(KEY.bucket()).policy(ConflictPolicy.STRONG).quorums(2, 2).time(2).stream(
+                                new ChangeStream(true, 1, 5))
+                        .build());
         cluster.lost = flight -> flight.message() instanceof ShardMessage;
     }
 

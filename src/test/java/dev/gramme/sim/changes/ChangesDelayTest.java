@@ -75,7 +75,10 @@ class ChangesDelayTest {
         });
         cluster.nodes().forEach(SimNode::start);
         advance(3_000);
-        BucketProperties bucket = new BucketProperties(BUCKET, ConflictPolicy.LAST_WRITE_WINS, 2, 2, 0);
+        BucketProperties bucket = BucketProperties.builder(BUCKET)
+                .policy(ConflictPolicy.LAST_WRITE_WINS)
+                .quorums(2, 2)
+                .build();
         cluster.serving().getFirst().post(new Event.SetBucket(1, bucket.withStream(new ChangeStream(false, 1, 0))));
         advance(5_000);
         long id = cluster.nodes().getLast().buckets().get(BUCKET).stream().id();
@@ -136,7 +139,11 @@ class ChangesDelayTest {
             owner.process()
                     .put(
                             new PutCommand(
-                                    key, CausalContext.EMPTY, 0, value, new RequestOptions(0, 1, false, 1_000, null)),
+                                    key,
+                                    CausalContext.EMPTY,
+                                    0,
+                                    value,
+                                    RequestOptions.DEFAULT.withW(1).withTimeoutMillis(1_000)),
                             any -> {});
             advance(1_000);
         }

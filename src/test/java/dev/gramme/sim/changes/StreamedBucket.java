@@ -9,6 +9,7 @@ import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.request.Terms;
 import dev.gramme.model.request.TimeToLive;
@@ -80,9 +81,9 @@ public final class StreamedBucket {
         int quorum = policy == ConflictPolicy.STRONG
                 ? cluster.scenario().replicas() / 2 + 1
                 : cluster.quorums().ofBuckets();
-        BucketProperties properties = new BucketProperties(name, policy, quorum, quorum, 0)
-                .withRecords()
-                .withStream(stream);
+        BucketProperties properties =
+                BucketProperties.builder(name).policy(policy).quorums(quorum, quorum).hasRecords(true).stream(stream)
+                        .build();
         cluster.serving().getFirst().post(new Event.SetBucket(1, properties));
     }
 
@@ -166,7 +167,10 @@ public final class StreamedBucket {
     private void readAndWrite(NodeProcess process, Key key) {
         boolean isStrict = policy == ConflictPolicy.STRONG || random.chance(0.4);
         int w = isStrict ? cluster.scenario().replicas() / 2 + 1 : 1;
-        RequestOptions options = new RequestOptions(0, w, isStrict, 1_000, null)
+        RequestOptions options = RequestOptions.DEFAULT
+                .withQuorum(isStrict ? Quorum.STRICT : Quorum.SLOPPY)
+                .withW(w)
+                .withTimeoutMillis(1_000)
                 .withTtlSeconds(random.chance(0.1) ? 1 + random.below(6) : TimeToLive.BUCKET_DEFAULT);
         Bytes json = Bytes.utf8("{\"n\":" + ++writes + "}");
         Action action = random.chance(0.25)

@@ -185,7 +185,7 @@ public final class StreamsShowEveryChange {
         Map<Key, GetOutcome> bucket = new HashMap<>();
         int majority = cluster.rings().settled().owners(0).size() / 2 + 1;
         for (Key key : writes.keySet()) {
-            GetCommand get = new GetCommand(key, new RequestOptions(majority, 0, true, 5_000, null));
+            GetCommand get = new GetCommand(key, RequestOptions.STRICT.withR(majority));
             cluster.serving().getFirst().get(get, outcome -> bucket.put(key, outcome));
             advance(10 * Timeline.MILLI);
         }

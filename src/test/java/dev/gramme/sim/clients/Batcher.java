@@ -1,6 +1,7 @@
 package dev.gramme.sim.clients;
 
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.sim.NodeProcess;
@@ -41,8 +42,11 @@ public final class Batcher {
         this.random = cluster.random().fork("batcher");
         this.requests = new RecordedRequests(cluster, "batcher");
         int quorum = cluster.bucketQuorum();
-        this.options = new RequestOptions(
-                cluster.scenario().replicas() + 1 - quorum, quorum, random.chance(0.5), TIMEOUT_MILLIS, null);
+        this.options = RequestOptions.DEFAULT
+                .withQuorum(random.chance(0.5) ? Quorum.STRICT : Quorum.SLOPPY)
+                .withR(cluster.scenario().replicas() + 1 - quorum)
+                .withW(quorum)
+                .withTimeoutMillis(TIMEOUT_MILLIS);
     }
 
     public void begin() {

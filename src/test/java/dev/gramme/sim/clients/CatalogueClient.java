@@ -89,18 +89,18 @@ public final class CatalogueClient {
         BucketProperties known = catalogueOf(process).getOrDefault(bucket, defaults(bucket));
         Property named = random.pick(List.of(Property.POLICY, Property.R, Property.TTL, Property.INDEXES));
         List<Index> indexes = List.of(Index.of("by" + random.below(3), List.of("/city")));
-        BucketProperties asked = new BucketProperties(
-                        bucket,
+        BucketProperties asked = BucketProperties.builder(bucket)
+                .policy(
                         named == Property.POLICY
                                 ? random.pick(List.of(ConflictPolicy.SIBLINGS, ConflictPolicy.LAST_WRITE_WINS))
-                                : known.policy(),
+                                : known.policy())
+                .quorums(
                         named == Property.R
                                 ? 1 + random.below(cluster.scenario().replicas())
                                 : known.r(),
-                        known.w(),
-                        named == Property.TTL ? ++changes : known.ttlSeconds(),
-                        false,
-                        0)
+                        known.w())
+                .ttlSeconds(named == Property.TTL ? ++changes : known.ttlSeconds())
+                .build()
                 .with(named == Property.INDEXES ? Indexes.of(indexes) : known.indexes());
         process.changeBuckets(request -> new Event.SetBucket(request, asked, Set.of(named)), answer -> {
             if (answer.error().isEmpty()) {
@@ -120,8 +120,11 @@ public final class CatalogueClient {
                     if (present == null) {
                         long wallMillis = cluster.node(process.node()).now().wallMillis();
                         String bucket = TableBuckets.next(table, false, catalogueOf(process), wallMillis);
-                        return new BucketProperties(bucket, ConflictPolicy.STRONG, 1, 1, 0)
-                                .with(new TableDefinition(id, false));
+                        return BucketProperties.builder(bucket)
+                                .policy(ConflictPolicy.STRONG)
+                                .quorums(1, 1)
+                                .table(new TableDefinition(id, false))
+                                .build();
                     }
                     if (deletes) {
                         checker.mayDelete(present);

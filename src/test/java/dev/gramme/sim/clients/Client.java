@@ -2,6 +2,7 @@ package dev.gramme.sim.clients;
 
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.CausalContext;
@@ -212,10 +213,19 @@ public final class Client {
     private RequestOptions optionsInOneSite(CausalPast past) {
         int timeoutMillis = List.of(700, 1_500, 3_000).get(random.below(3));
         if (strict) {
-            return new RequestOptions(strictR, strictW, true, timeoutMillis, past.fastest());
+            return RequestOptions.STRICT
+                    .withR(strictR)
+                    .withW(strictW)
+                    .withTimeoutMillis(timeoutMillis)
+                    .withPreferred(past.fastest());
         }
         int r = quorum();
-        return new RequestOptions(r, r == 1 ? 1 : quorum(), random.chance(0.1), timeoutMillis, past.fastest());
+        return RequestOptions.DEFAULT
+                .withQuorum(random.chance(0.1) ? Quorum.STRICT : Quorum.SLOPPY)
+                .withR(r)
+                .withW(r == 1 ? 1 : quorum())
+                .withTimeoutMillis(timeoutMillis)
+                .withPreferred(past.fastest());
     }
 
     /** Returns 0 for the bucket's quorum. */

@@ -8,6 +8,7 @@ import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
@@ -78,12 +79,11 @@ public final class DocumentClient {
         boolean strict = random.chance(0.6);
         this.options = cluster.sites()
                 .adapted(
-                        new RequestOptions(
-                                cluster.scenario().replicas() + 1 - w,
-                                w,
-                                strict,
-                                random.chance(0.5) ? 700 : 2_000,
-                                null),
+                        RequestOptions.DEFAULT
+                                .withQuorum(strict ? Quorum.STRICT : Quorum.SLOPPY)
+                                .withR(cluster.scenario().replicas() + 1 - w)
+                                .withW(w)
+                                .withTimeoutMillis(random.chance(0.5) ? 700 : 2_000),
                         number % 2 == 0);
     }
 

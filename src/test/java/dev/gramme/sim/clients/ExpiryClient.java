@@ -30,7 +30,8 @@ import java.util.function.Consumer;
  */
 public final class ExpiryClient {
     private static final int DOCUMENTS = 80;
-    private static final RequestOptions ANY_NODE = new RequestOptions(1, 1, false, 700, null);
+    private static final RequestOptions ANY_NODE =
+            RequestOptions.DEFAULT.withR(1).withW(1).withTimeoutMillis(700);
 
     private final SimCluster cluster;
     private final Randomness random;

@@ -77,8 +77,9 @@ public final class FinalReads {
     /** Reads each document at all nodes. */
     private void readDocuments() {
         RecordedRequests requests = new RecordedRequests(cluster, Read.FINAL_READER);
-        RequestOptions options =
-                new RequestOptions(cluster.rings().settled().owners(0).size(), 0, true, TIMEOUT_MILLIS, null);
+        RequestOptions options = RequestOptions.STRICT
+                .withR(cluster.rings().settled().owners(0).size())
+                .withTimeoutMillis(TIMEOUT_MILLIS);
         for (Key key : cluster.history().documents().keys()) {
             cluster.serving().forEach(process -> requests.get(process, key, options, ignored -> {}));
             cluster.timeline().runUntil(cluster.timeline().nowNanos() + pauseNanos());
@@ -96,7 +97,7 @@ public final class FinalReads {
             return;
         }
         int r = cluster.rings().settled().owners(0).size();
-        RequestOptions options = new RequestOptions(r, 0, true, TIMEOUT_MILLIS, null);
+        RequestOptions options = RequestOptions.STRICT.withR(r).withTimeoutMillis(TIMEOUT_MILLIS);
         long invoked = cluster.timeline().nowNanos();
         long aheadAtStart = asked.clock().aheadMillis();
         new ReplyOrTimeout<GetOutcome>(

@@ -107,9 +107,12 @@ public final class IndexedBucket {
             int quorum = policy == ConflictPolicy.STRONG
                     ? cluster.scenario().replicas() / 2 + 1
                     : cluster.quorums().ofBuckets();
-            BucketProperties properties = new BucketProperties(name, policy, quorum, quorum, 0)
-                    .withRecords()
-                    .with(Indexes.of(wanted));
+            BucketProperties properties = BucketProperties.builder(name)
+                    .policy(policy)
+                    .quorums(quorum, quorum)
+                    .hasRecords(true)
+                    .indexes(Indexes.of(wanted))
+                    .build();
             random.pick(serving).post(new Event.SetBucket(1, properties));
         }
         cluster.timeline().after(Timeline.SECOND / 2, this::setProperties);
@@ -130,8 +133,9 @@ public final class IndexedBucket {
     }
 
     private void readAndWrite(NodeProcess process, Key key) {
-        RequestOptions options = new RequestOptions(
-                        0, policy == ConflictPolicy.STRONG || random.chance(0.7) ? 0 : 1, false, 1_000, null)
+        RequestOptions options = RequestOptions.DEFAULT
+                .withW(policy == ConflictPolicy.STRONG || random.chance(0.7) ? 0 : 1)
+                .withTimeoutMillis(1_000)
                 .withTtlSeconds(random.chance(0.15) ? 1 + random.below(20) : TimeToLive.BUCKET_DEFAULT);
         Action action = Actions.withIdempotencyKey(action(), Bytes.utf8(name + ++writes));
         PutCommand blind = new PutCommand(key, CausalContext.EMPTY, 0, action, options);

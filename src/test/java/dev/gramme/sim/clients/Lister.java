@@ -107,7 +107,10 @@ public final class Lister {
             ended(listing, "no node serves");
             return;
         }
-        RequestOptions asked = new RequestOptions(listing.r(), 0, listing.strict(), TIMEOUT_MILLIS, null);
+        RequestOptions asked = RequestOptions.DEFAULT
+                .withQuorum(listing.strict() ? Quorum.STRICT : Quorum.SLOPPY)
+                .withR(listing.r())
+                .withTimeoutMillis(TIMEOUT_MILLIS);
         boolean isLocal = cluster.sites().areApart() && listing.strict() && listing.number() % 2 == 0;
         RequestOptions options = isLocal ? asked.withQuorum(Quorum.LOCAL) : asked;
         int r = cluster.sites().quorumOf(options, listing.r());

@@ -2,6 +2,7 @@ package dev.gramme.sim.clients;
 
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
 import dev.gramme.sim.NodeProcess;
@@ -41,7 +42,10 @@ public final class RecordBatcher {
         this.cluster = cluster;
         this.random = cluster.random().fork("record batcher");
         this.requests = new RecordedRequests(cluster, "batcher");
-        this.options = new RequestOptions(0, cluster.bucketQuorum(), random.chance(0.5), TIMEOUT_MILLIS, null);
+        this.options = RequestOptions.DEFAULT
+                .withQuorum(random.chance(0.5) ? Quorum.STRICT : Quorum.SLOPPY)
+                .withW(cluster.bucketQuorum())
+                .withTimeoutMillis(TIMEOUT_MILLIS);
     }
 
     /** The next batch does not wait for this one, so that crashes often find one under way. */

@@ -3,6 +3,7 @@ package dev.gramme.sim.clients;
 import dev.gramme.http.rest.kv.RestWrites;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.Renewal;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.Key;
@@ -53,7 +54,11 @@ public final class RestClient {
         this.requests = new RecordedRequests(cluster, name);
         int w = cluster.bucketQuorum();
         int r = cluster.scenario().replicas() + 1 - w;
-        this.options = new RequestOptions(r, w, random.chance(0.6), TIMEOUT_MILLIS, null);
+        this.options = RequestOptions.DEFAULT
+                .withQuorum(random.chance(0.6) ? Quorum.STRICT : Quorum.SLOPPY)
+                .withR(r)
+                .withW(w)
+                .withTimeoutMillis(TIMEOUT_MILLIS);
     }
 
     /** Returns the clients of a simulation; none unless its workload is {@link Workload#WITHOUT_CONTEXTS}. */

@@ -155,7 +155,11 @@ final class RestCoordinator implements RequestCoordinator, Buckets, VectorClocks
     public BucketProperties properties(String bucket) {
         ConflictPolicy policy =
                 bucket.equals(Bucket.LAST_WRITE_WINS) ? ConflictPolicy.LAST_WRITE_WINS : ConflictPolicy.SIBLINGS;
-        return new BucketProperties(bucket, policy, cluster.bucketQuorum(), cluster.bucketQuorum(), 1);
+        return BucketProperties.builder(bucket)
+                .policy(policy)
+                .quorums(cluster.bucketQuorum(), cluster.bucketQuorum())
+                .time(1)
+                .build();
     }
 
     @Override

@@ -49,7 +49,7 @@ public final class SingleNodeWriter {
         Write write = cluster.history().write("single node writer", key, false, CausalPast.NOTHING, 0);
         Content content =
                 Content.value(Bytes.utf8(write.name()), "text/plain").withIdempotencyKey(Bytes.utf8(write.name()));
-        RequestOptions options = new RequestOptions(0, 1, false, TIMEOUT_MILLIS, null);
+        RequestOptions options = RequestOptions.DEFAULT.withW(1).withTimeoutMillis(TIMEOUT_MILLIS);
         long invoked = cluster.timeline().nowNanos();
         long ahead = node.clock().aheadMillis();
         new ReplyOrTimeout<PutOutcome>(cluster.timeline(), 2L * TIMEOUT_MILLIS * Timeline.MILLI, outcome -> {

@@ -63,7 +63,10 @@ final class CostSimulation {
     Verdict run() {
         cluster.nodes().forEach(SimNode::start);
         await("the start", cluster::isFullyReplicated);
-        set(new BucketProperties(Bucket.STRONG, ConflictPolicy.STRONG, 2, 2, 0));
+        set(BucketProperties.builder(Bucket.STRONG)
+                .policy(ConflictPolicy.STRONG)
+                .quorums(2, 2)
+                .build());
         int busySeconds = -1;
         try {
             costCase.play(this);

@@ -49,7 +49,10 @@ final class HeavyClient {
 
     /** Returns the properties of the bucket that the simulator knows to have this policy, and keeps no history of. */
     static BucketProperties bucket(ConflictPolicy policy) {
-        return new BucketProperties(Bucket.streamed(policy), policy, 2, 2, 0);
+        return BucketProperties.builder(Bucket.streamed(policy))
+                .policy(policy)
+                .quorums(2, 2)
+                .build();
     }
 
     Key key(int number) {

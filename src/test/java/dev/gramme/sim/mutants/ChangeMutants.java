@@ -219,7 +219,7 @@ final class ChangeMutants {
     static final class ReadsChangesFromOneOwner extends ChangesRequests {
         @Override
         GetCommand get(GetCommand command) {
-            return new GetCommand(command.key(), new RequestOptions(1, 0, true, 1_000, null));
+            return new GetCommand(command.key(), RequestOptions.STRICT.withR(1).withTimeoutMillis(1_000));
         }
     }
 

@@ -3,6 +3,7 @@ package dev.gramme.sim.mutants;
 import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.request.ListCommand;
+import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.FullName;
 import dev.gramme.model.ring.NodeId;
@@ -23,7 +24,12 @@ final class ListingMutants {
                 return event;
             }
             RequestOptions o = keys.options();
-            RequestOptions one = new RequestOptions(1, o.w(), o.strict(), o.timeoutMillis(), o.preferred());
+            RequestOptions one = RequestOptions.DEFAULT
+                    .withQuorum(o.strict() ? Quorum.STRICT : Quorum.SLOPPY)
+                    .withR(1)
+                    .withW(o.w())
+                    .withTimeoutMillis(o.timeoutMillis())
+                    .withPreferred(o.preferred());
             return new Event.ListPage(
                     request, new ListCommand.Keys(keys.partition(), keys.range(), keys.limit(), keys.values(), one));
         }

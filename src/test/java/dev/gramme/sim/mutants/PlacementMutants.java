@@ -36,8 +36,9 @@ final class PlacementMutants {
                 int w = ring.apply(view.topology()).majority();
                 return new Event.Put(
                         request,
-                        put.withOptions(
-                                new RequestOptions(0, w, true, put.options().timeoutMillis(), null)));
+                        put.withOptions(RequestOptions.STRICT
+                                .withW(w)
+                                .withTimeoutMillis(put.options().timeoutMillis())));
             }
             return super.event(self, event);
         }

@@ -6,6 +6,7 @@ import dev.gramme.model.request.GetCommand;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.RequestOptions;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Bytes;
@@ -74,7 +75,12 @@ final class RequestMutants {
                 return event;
             }
             RequestOptions o = get.options();
-            RequestOptions one = new RequestOptions(1, o.w(), o.strict(), o.timeoutMillis(), o.preferred());
+            RequestOptions one = RequestOptions.DEFAULT
+                    .withQuorum(o.strict() ? Quorum.STRICT : Quorum.SLOPPY)
+                    .withR(1)
+                    .withW(o.w())
+                    .withTimeoutMillis(o.timeoutMillis())
+                    .withPreferred(o.preferred());
             return new Event.Get(request, new GetCommand(get.key(), one));
         }
     }
@@ -85,7 +91,11 @@ final class RequestMutants {
         public Event event(NodeId self, Event event) {
             return changePut(event, put -> {
                 RequestOptions o = put.options();
-                RequestOptions strict = new RequestOptions(o.r(), o.w(), true, o.timeoutMillis(), o.preferred());
+                RequestOptions strict = RequestOptions.STRICT
+                        .withR(o.r())
+                        .withW(o.w())
+                        .withTimeoutMillis(o.timeoutMillis())
+                        .withPreferred(o.preferred());
                 return new PutCommand(put.key(), put.seen(), put.seenTime(), put.action(), strict);
             });
         }

@@ -48,7 +48,9 @@ final class SiteMutants {
                             request,
                             new GetCommand(
                                     get.key(),
-                                    new RequestOptions(1, 0, true, get.options().timeoutMillis(), null)))
+                                    RequestOptions.STRICT
+                                            .withR(1)
+                                            .withTimeoutMillis(get.options().timeoutMillis())))
                     : event;
         }
     }

@@ -67,7 +67,10 @@ public final class SimSites {
         }
         RequestOptions patient = options.withTimeoutMillis(Math.max(2_000, options.timeoutMillis()));
         return isLocal
-                ? new RequestOptions(0, 0, false, patient.timeoutMillis(), options.preferred()).withQuorum(Quorum.LOCAL)
+                ? RequestOptions.DEFAULT
+                        .withTimeoutMillis(patient.timeoutMillis())
+                        .withPreferred(options.preferred())
+                        .withQuorum(Quorum.LOCAL)
                 : patient;
     }
 

@@ -75,7 +75,10 @@ final class BankRestoreSimulation {
         WHOLE_CLUSTER
     }
 
-    private static final BucketProperties BANK = new BucketProperties(Bucket.STRONG, ConflictPolicy.STRONG, 2, 2, 0);
+    private static final BucketProperties BANK = BucketProperties.builder(Bucket.STRONG)
+            .policy(ConflictPolicy.STRONG)
+            .quorums(2, 2)
+            .build();
     private static final List<Key> ACCOUNTS = Stream.of("ann", "bob", "cat")
             .map(name -> Key.of(BANK.bucket(), name))
             .toList();

@@ -55,10 +55,15 @@ final class RestoreSimulation {
 
     private static final String TABLE = "orders";
     private static final BucketProperties ORDERS = KnownBuckets.table(TABLE, 1, "id");
-    private static final BucketProperties ACCOUNTS = new BucketProperties("accounts", ConflictPolicy.STRONG, 2, 2, 0);
-    private static final BucketProperties CACHES = new BucketProperties(
-                    "caches", ConflictPolicy.LAST_WRITE_WINS, 2, 2, 0)
-            .with(Indexes.of(List.of(Index.of("city", List.of("/city")))));
+    private static final BucketProperties ACCOUNTS = BucketProperties.builder("accounts")
+            .policy(ConflictPolicy.STRONG)
+            .quorums(2, 2)
+            .build();
+    private static final BucketProperties CACHES = BucketProperties.builder("caches")
+            .policy(ConflictPolicy.LAST_WRITE_WINS)
+            .quorums(2, 2)
+            .indexes(Indexes.of(List.of(Index.of("city", List.of("/city")))))
+            .build();
 
     private static final Terms NEVER_HOLDS = new Terms(false, new Terms.Tags(false, List.of(new Dot(5, 5))), null);
     private static final int OPERATIONS = 16;
@@ -134,8 +139,12 @@ final class RestoreSimulation {
         switch (dice.below(3)) {
             case 0 -> List.of(ACCOUNTS, CACHES).forEach(target::set);
             case 1 -> {
-                target.set(new BucketProperties(ACCOUNTS.bucket(), ConflictPolicy.SIBLINGS, 2, 2, 0).withRecords());
-                target.set(new BucketProperties(CACHES.bucket(), ConflictPolicy.SIBLINGS, 3, 1, 0));
+                target.set(BucketProperties.builder(ACCOUNTS.bucket())
+                        .quorums(2, 2)
+                        .hasRecords(true)
+                        .build());
+                target.set(
+                        BucketProperties.builder(CACHES.bucket()).quorums(3, 1).build());
             }
             default -> {}
         }

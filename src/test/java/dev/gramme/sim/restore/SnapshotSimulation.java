@@ -54,7 +54,10 @@ final class SnapshotSimulation implements SnapshotAttempt.Members {
     /** @param refused the attempts that gave no backup */
     record Result(List<String> findings, int accepted, int refused) {}
 
-    private static final BucketProperties BANK = new BucketProperties(Bucket.STRONG, ConflictPolicy.STRONG, 2, 2, 0);
+    private static final BucketProperties BANK = BucketProperties.builder(Bucket.STRONG)
+            .policy(ConflictPolicy.STRONG)
+            .quorums(2, 2)
+            .build();
     private static final List<Key> ACCOUNTS =
             IntStream.range(0, 12).mapToObj(i -> Key.of(BANK.bucket(), "a" + i)).toList();
     private static final int ATTEMPTS = 8;

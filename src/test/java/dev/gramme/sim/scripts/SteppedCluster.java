@@ -75,7 +75,13 @@ final class SteppedCluster implements Tampering {
         cluster.nodes().forEach(SimNode::start);
         advance(3 * Timeline.SECOND);
         int quorum = cluster.bucketQuorum();
-        process("A").post(new Event.SetBucket(1, new BucketProperties(key.bucket(), policy, quorum, quorum, 0)));
+        process("A")
+                .post(new Event.SetBucket(
+                        1,
+                        BucketProperties.builder(key.bucket())
+                                .policy(policy)
+                                .quorums(quorum, quorum)
+                                .build()));
         advance(2 * Timeline.SECOND);
         runUntil(cluster::isFullyReplicated, "the cluster did not become ready");
         isRecording = true;

@@ -92,7 +92,8 @@ public final class OnlyDueItemsVanish {
     }
 
     private @Nullable Item read(TableLife life, TableLife.Session session) {
-        RequestOptions allOwners = new RequestOptions(cluster.scenario().replicas(), 0, true, 1_000, null);
+        RequestOptions allOwners =
+                RequestOptions.STRICT.withR(cluster.scenario().replicas()).withTimeoutMillis(1_000);
         for (int attempt = 0; attempt < MAX_READS; attempt++) {
             List<GetOutcome> answers = new ArrayList<>();
             List<NodeProcess> serving = cluster.serving();

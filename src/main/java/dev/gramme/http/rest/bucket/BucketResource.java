@@ -229,21 +229,17 @@ public class BucketResource {
         int w = quorum("w", all);
         // Only older members use these in a strong bucket, for listings, which must meet every write.
         int majority = Ring.majorityOf(buckets.replicas());
-        return new BucketProperties(
-                current.bucket(),
-                policy,
-                policy == ConflictPolicy.STRONG ? majority : r,
-                policy == ConflictPolicy.STRONG ? majority : w,
-                ttl(wanted.ttlSeconds()),
-                latest(wanted.resolve()),
-                wanted.records(),
-                indexes(wanted.indexes()),
-                wanted.table() == null ? current.table() : new TableDefinition(wanted.table(), false),
-                isLocal(wanted.quorum()),
-                stream(wanted, change, current.stream()),
-                current.endedStreams(),
-                current.time(),
-                current.times());
+        return current.toBuilder()
+                .policy(policy)
+                .quorums(policy == ConflictPolicy.STRONG ? majority : r, policy == ConflictPolicy.STRONG ? majority : w)
+                .ttlSeconds(ttl(wanted.ttlSeconds()))
+                .resolvesToLatest(latest(wanted.resolve()))
+                .hasRecords(wanted.records())
+                .indexes(indexes(wanted.indexes()))
+                .table(wanted.table() == null ? current.table() : new TableDefinition(wanted.table(), false))
+                .isLocal(isLocal(wanted.quorum()))
+                .stream(stream(wanted, change, current.stream()))
+                .build();
     }
 
     private static @Nullable ChangeStream stream(Bucket wanted, ObjectNode change, @Nullable ChangeStream present) {

@@ -120,8 +120,7 @@ public final class StrongBuckets {
     }
 
     private ListPosition everyKeyOf(String bucket) {
-        RequestOptions allOwners =
-                new RequestOptions(RequestOptions.ALL_OWNERS, 0, true, RequestOptions.DEFAULT_TIMEOUT_MILLIS, null);
+        RequestOptions allOwners = RequestOptions.STRICT.withR(RequestOptions.ALL_OWNERS);
         return ListPosition.first(
                 KeyRange.all(bucket).in(buckets.properties(bucket)), 1, false, allOwners, buckets.partitions());
     }

@@ -63,7 +63,8 @@ final class DeleteOfMissingKey {
                 ? options.r()
                 : buckets.properties(command.key().bucket())
                         .readQuorum(buckets.view().ring());
-        RequestOptions strict = new RequestOptions(r, options.w(), true, readMillis, null);
+        RequestOptions strict =
+                RequestOptions.STRICT.withR(r).withW(options.w()).withTimeoutMillis(readMillis);
         long beganNanos = coordinator.nanoTime();
         // A node that starts while its site is cut off serves local requests, but no strict ones.
         Uni<GetOutcome> owners = coordinator
@@ -71,8 +72,9 @@ final class DeleteOfMissingKey {
                 .chain(outcome -> outcome instanceof GetOutcome.Failed && buckets.spanSites() && options.r() == 0
                         ? coordinator.get(new GetCommand(
                                 command.key(),
-                                new RequestOptions(0, 0, true, Math.max(1, readMillis / 2), null)
-                                        .withQuorum(Quorum.LOCAL)))
+                                RequestOptions.DEFAULT
+                                        .withQuorum(Quorum.LOCAL)
+                                        .withTimeoutMillis(Math.max(1, readMillis / 2))))
                         : Uni.createFrom().item(outcome));
         return owners.chain(outcome -> {
             PutCommand left = command.after(coordinator.nanoTime() - beganNanos);

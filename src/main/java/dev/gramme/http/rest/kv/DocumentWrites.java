@@ -219,8 +219,11 @@ public final class DocumentWrites {
             RequestOptions asked = command.options();
             // So many replicas that one of them has the change. With several sites, this site's have answered first.
             int r = Math.max(asked.r(), Math.max(1, buckets.view().ring().ownersPerPartition() + 1 - written.acks()));
-            RequestOptions options =
-                    new RequestOptions(r, 0, asked.strict(), asked.timeoutMillis(), written.coordinator());
+            RequestOptions options = RequestOptions.DEFAULT
+                    .withQuorum(asked.strict() ? Quorum.STRICT : Quorum.SLOPPY)
+                    .withR(r)
+                    .withTimeoutMillis(asked.timeoutMillis())
+                    .withPreferred(written.coordinator());
             if (asked.quorum() == Quorum.LOCAL || (buckets.spanSites() && !asked.strict())) {
                 options = options.withQuorum(Quorum.LOCAL);
             }

@@ -144,8 +144,9 @@ public final class ListOperation extends Operation {
             return keys;
         }
         RequestOptions asked = keys.options();
-        RequestOptions strict =
-                new RequestOptions(RequestOptions.MAJORITY, 0, true, asked.timeoutMillis(), asked.preferred());
+        RequestOptions strict = RequestOptions.FROM_MAJORITY
+                .withTimeoutMillis(asked.timeoutMillis())
+                .withPreferred(asked.preferred());
         return new ListCommand.Keys(keys.partition(), keys.range(), keys.limit(), keys.values(), strict, keys.memory());
     }
 
@@ -344,9 +345,7 @@ public final class ListOperation extends Operation {
             if (!answered) {
                 // Reads may have switched to a ring with another N since the pages were requested.
                 int r = needed(keys, at.cluster());
-                RequestOptions options = new RequestOptions(
-                                r, asked.w(), asked.strict(), (int) Math.max(1, leftMillis), asked.preferred())
-                        .withQuorum(asked.quorum());
+                RequestOptions options = asked.withR(r).withTimeoutMillis((int) Math.max(1, leftMillis));
                 GetOperation.start(then, new GetCommand(listed, options, memory), at, context);
             }
         });

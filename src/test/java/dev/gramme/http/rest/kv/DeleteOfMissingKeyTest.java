@@ -81,7 +81,11 @@ class DeleteOfMissingKeyTest {
 
     @Test
     void in_a_last_write_wins_bucket_it_writes_a_tombstone_anyway() {
-        node.set(new BucketProperties("b", ConflictPolicy.LAST_WRITE_WINS, 2, 2, 1));
+        node.set(BucketProperties.builder("b")
+                .policy(ConflictPolicy.LAST_WRITE_WINS)
+                .quorums(2, 2)
+                .time(1)
+                .build());
         node.nextGetEndsAs(SPLIT);
         assertEquals(204, delete(RequestOptions.DEFAULT).status());
         assertTrue(Actions.isDelete(node.lastPut()));
@@ -89,7 +93,7 @@ class DeleteOfMissingKeyTest {
 
     @Test
     void a_strict_read_that_found_nothing_is_enough() {
-        assertEquals(204, delete(new RequestOptions(0, 0, true, 100, null)).status());
+        assertEquals(204, delete(RequestOptions.STRICT.withTimeoutMillis(100)).status());
         assertThrows(AssertionError.class, node::lastGet);
         assertTrue(node.lastPut().options().strict());
     }

@@ -50,7 +50,11 @@ class DocumentWritesTest {
 
     @BeforeEach
     void merge() {
-        properties.set(new BucketProperties("carts", ConflictPolicy.MERGE, 2, 2, 1));
+        properties.set(BucketProperties.builder("carts")
+                .policy(ConflictPolicy.MERGE)
+                .quorums(2, 2)
+                .time(1)
+                .build());
         five.bucket("carts", ConflictPolicy.MERGE);
     }
 

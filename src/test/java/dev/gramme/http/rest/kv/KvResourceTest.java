@@ -219,7 +219,11 @@ class KvResourceTest {
 
     @Test
     void a_last_write_wins_bucket_has_no_siblings() {
-        node.set(new BucketProperties("lww", ConflictPolicy.LAST_WRITE_WINS, 2, 2, 1));
+        node.set(BucketProperties.builder("lww")
+                .policy(ConflictPolicy.LAST_WRITE_WINS)
+                .quorums(2, 2)
+                .time(1)
+                .build());
         given().body("a").put("/v1/kv/lww/k").then().statusCode(204);
         given().body("b").put("/v1/kv/lww/k").then().statusCode(204).header("Gramme-Siblings", nullValue());
         given().get("/v1/kv/lww/k").then().statusCode(200).body(equalTo("b"));
@@ -279,10 +283,11 @@ class KvResourceTest {
     @Test
     void parameters_reach_the_node() {
         given().get("/v1/kv/b/k?r=3&timeout=250&quorum=strict");
-        assertEquals(new RequestOptions(3, 0, true, 250, null), node.lastGet().options());
-        given().body("v").put("/v1/kv/b/k?w=1&quorum=sloppy");
         assertEquals(
-                new RequestOptions(0, 1, false, 5_000, null), node.lastPut().options());
+                RequestOptions.STRICT.withR(3).withTimeoutMillis(250),
+                node.lastGet().options());
+        given().body("v").put("/v1/kv/b/k?w=1&quorum=sloppy");
+        assertEquals(RequestOptions.DEFAULT.withW(1), node.lastPut().options());
         given().get("/v1/kv/b/k");
         assertEquals(RequestOptions.DEFAULT, node.lastGet().options());
     }

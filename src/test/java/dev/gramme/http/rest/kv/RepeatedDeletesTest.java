@@ -59,7 +59,11 @@ class RepeatedDeletesTest {
     void the_last_write_wins_if_it_is_a_delete_and_a_hint_with_an_earlier_value_is_late() {
         MiniCluster five = new MiniCluster(5, 3);
         List<NodeId> owners = five.owners(KEY);
-        properties.set(new BucketProperties("b", ConflictPolicy.LAST_WRITE_WINS, 2, 2, 1));
+        properties.set(BucketProperties.builder("b")
+                .policy(ConflictPolicy.LAST_WRITE_WINS)
+                .quorums(2, 2)
+                .time(1)
+                .build());
         five.bucket("b", ConflictPolicy.LAST_WRITE_WINS);
         owners.forEach(five::down);
         assertInstanceOf(PutOutcome.Written.class, five.put(five.nonOwner(KEY), put("earlier", "tea")));

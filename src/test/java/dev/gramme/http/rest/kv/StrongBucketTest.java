@@ -50,7 +50,11 @@ class StrongBucketTest {
 
     @BeforeEach
     void makeStrong() {
-        properties.set(new BucketProperties("seats", ConflictPolicy.STRONG, 2, 2, 1));
+        properties.set(BucketProperties.builder("seats")
+                .policy(ConflictPolicy.STRONG)
+                .quorums(2, 2)
+                .time(1)
+                .build());
         five.bucket("seats", ConflictPolicy.STRONG);
     }
 
@@ -207,7 +211,11 @@ class StrongBucketTest {
 
     @Test
     void a_bucket_that_merges_documents_refuses_conditions_on_fields() {
-        properties.set(new BucketProperties("seats", ConflictPolicy.MERGE, 2, 2, 2));
+        properties.set(BucketProperties.builder("seats")
+                .policy(ConflictPolicy.MERGE)
+                .quorums(2, 2)
+                .time(2)
+                .build());
 
         ProblemException refused = assertThrows(ProblemException.class, () -> patch(first, SELL));
 

@@ -99,7 +99,7 @@ class StalledConnectionTest {
         NodeId third = three.ids.get(2);
         Predicate<Flight> stalls = three.lost;
         three.lost = stalls.or(flight -> flight.to().equals(third));
-        RequestOptions options = new RequestOptions(2, 1, false, 5_000, stalled);
+        RequestOptions options = RequestOptions.DEFAULT.withR(2).withW(1).withPreferred(stalled);
         three.put(asked, with(three.command(KEY, CausalContext.EMPTY, "first"), options));
         Flight put = held.getFirst();
         three.lost = flight -> flight.to().equals(asked) || flight.from().equals(asked);
@@ -118,7 +118,8 @@ class StalledConnectionTest {
      * last read fastest.
      */
     private PutOutcome.Written passedOn(String value, int ttlSeconds, long millis) {
-        RequestOptions options = new RequestOptions(2, 2, false, 5_000, stalled).withTtlSeconds(ttlSeconds);
+        RequestOptions options =
+                RequestOptions.DEFAULT.withR(2).withW(2).withPreferred(stalled).withTtlSeconds(ttlSeconds);
         long put = three.send(asked, with(three.command(KEY, CausalContext.EMPTY, value), options));
         three.pass(millis);
         return written(three.puts.get(put));

@@ -72,7 +72,7 @@ class SuspectedReplicaTest {
         three.silentlyDown(frozen);
         long request = three.send(
                 three.ids.get(0),
-                with(three.command(KEY, CausalContext.EMPTY, "v"), new RequestOptions(0, 0, false, 5_000, frozen)));
+                with(three.command(KEY, CausalContext.EMPTY, "v"), RequestOptions.DEFAULT.withPreferred(frozen)));
         three.pass(50);
         assertNull(three.puts.get(request));
         three.publish(frozen, SUSPECT);

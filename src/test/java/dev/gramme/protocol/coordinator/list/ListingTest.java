@@ -280,7 +280,7 @@ class ListingTest {
 
     @Test
     void a_strict_listing_meets_each_acknowledged_write_even_if_gets_ask_one_replica() {
-        cluster.bucket(new BucketProperties("b", ConflictPolicy.SIBLINGS, 1, 2, 1));
+        cluster.bucket(BucketProperties.builder("b").quorums(1, 2).time(1).build());
         cluster.put(asked, KEY, CausalContext.EMPTY, "v");
         List<NodeId> owners = cluster.owners(KEY);
         VersionSet state = cluster.held(owners.getFirst(), KEY);

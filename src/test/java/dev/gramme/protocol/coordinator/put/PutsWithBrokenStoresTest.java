@@ -42,8 +42,9 @@ class PutsWithBrokenStoresTest {
         MiniCluster five = new MiniCluster(5, 3);
         NodeId broken = five.owners(KEY).get(0);
         five.disks.get(broken).broken = true;
-        PutCommand preferring =
-                with(five.command(KEY, CausalContext.EMPTY, "v"), new RequestOptions(0, 0, false, 1_000, broken));
+        PutCommand preferring = with(
+                five.command(KEY, CausalContext.EMPTY, "v"),
+                RequestOptions.DEFAULT.withTimeoutMillis(1_000).withPreferred(broken));
         assertNotEquals(broken, written(five, five.nonOwner(KEY), preferring).coordinator());
     }
 

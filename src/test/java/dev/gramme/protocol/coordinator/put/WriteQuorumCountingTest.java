@@ -87,7 +87,12 @@ class WriteQuorumCountingTest {
 
     private static PutCommand putAtAll() {
         Content content = Content.value(Bytes.utf8("v"), "text/plain").withIdempotencyKey(Bytes.utf8("once"));
-        return new PutCommand(KEY, CausalContext.EMPTY, 0, content, new RequestOptions(0, 3, false, 1_000, null));
+        return new PutCommand(
+                KEY,
+                CausalContext.EMPTY,
+                0,
+                content,
+                RequestOptions.DEFAULT.withW(3).withTimeoutMillis(1_000));
     }
 
     private List<Effect> ok(NodeId from, long id) {

@@ -545,11 +545,16 @@ class ClusterAdminTest {
     @Test
     void a_plan_lists_chosen_quorums_and_is_refused_while_one_exceeds_n() {
         upgradeAll();
-        buckets = Catalogue.EMPTY.with(new BucketProperties("accounts", ConflictPolicy.STRONG, 2, 2, 1));
+        buckets = Catalogue.EMPTY.with(BucketProperties.builder("accounts")
+                .policy(ConflictPolicy.STRONG)
+                .quorums(2, 2)
+                .time(1)
+                .build());
         ask(ClusterCommand.Stage.replicas(1));
         assertContains(plan().warnings().toString(), "N is only 1 although the ring has 4 members");
 
-        buckets = buckets.with(new BucketProperties("carts", ConflictPolicy.SIBLINGS, 1, 3, 1));
+        buckets = buckets.with(
+                BucketProperties.builder("carts").quorums(1, 3).time(1).build());
         assertContains(ask(new ClusterCommand.Plan()).refusal(), "bucket carts (w=3)", "--w 0");
 
         ask(ClusterCommand.Stage.replicas(6));

@@ -1,0 +1,106 @@
+package dev.gramme.model.bucket;
+
+import dev.gramme.model.version.ConflictPolicy;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Builds {@link BucketProperties}, whose documentation explains each property. Not thread-safe. */
+public final class BucketPropertiesBuilder {
+    private final String bucket;
+    private ConflictPolicy policy = ConflictPolicy.SIBLINGS;
+    private int r = BucketProperties.DEFAULT_QUORUM;
+    private int w = BucketProperties.DEFAULT_QUORUM;
+    private int ttlSeconds;
+    private boolean resolvesToLatest;
+    private boolean hasRecords;
+    private Indexes indexes = Indexes.NONE;
+    private @Nullable TableDefinition table;
+    private boolean isLocal;
+    private @Nullable ChangeStream stream;
+    private List<EndedStream> endedStreams = List.of();
+    private long time;
+    private List<Long> times = List.of();
+
+    BucketPropertiesBuilder(String bucket) {
+        this.bucket = bucket;
+    }
+
+    public BucketPropertiesBuilder policy(ConflictPolicy policy) {
+        this.policy = policy;
+        return this;
+    }
+
+    public BucketPropertiesBuilder quorums(int r, int w) {
+        this.r = r;
+        this.w = w;
+        return this;
+    }
+
+    public BucketPropertiesBuilder ttlSeconds(int ttlSeconds) {
+        this.ttlSeconds = ttlSeconds;
+        return this;
+    }
+
+    public BucketPropertiesBuilder resolvesToLatest(boolean resolvesToLatest) {
+        this.resolvesToLatest = resolvesToLatest;
+        return this;
+    }
+
+    public BucketPropertiesBuilder hasRecords(boolean hasRecords) {
+        this.hasRecords = hasRecords;
+        return this;
+    }
+
+    public BucketPropertiesBuilder indexes(Indexes indexes) {
+        this.indexes = indexes;
+        return this;
+    }
+
+    public BucketPropertiesBuilder table(@Nullable TableDefinition table) {
+        this.table = table;
+        return this;
+    }
+
+    public BucketPropertiesBuilder isLocal(boolean isLocal) {
+        this.isLocal = isLocal;
+        return this;
+    }
+
+    public BucketPropertiesBuilder stream(@Nullable ChangeStream stream) {
+        this.stream = stream;
+        return this;
+    }
+
+    public BucketPropertiesBuilder endedStreams(List<EndedStream> endedStreams) {
+        this.endedStreams = endedStreams;
+        return this;
+    }
+
+    public BucketPropertiesBuilder time(long time) {
+        this.time = time;
+        return this;
+    }
+
+    public BucketPropertiesBuilder times(List<Long> times) {
+        this.times = times;
+        return this;
+    }
+
+    public BucketProperties build() {
+        return new BucketProperties(
+                bucket,
+                policy,
+                r,
+                w,
+                ttlSeconds,
+                resolvesToLatest,
+                hasRecords,
+                indexes,
+                table,
+                isLocal,
+                stream,
+                endedStreams,
+                time,
+                times);
+    }
+}
