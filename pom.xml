@@ -16,7 +16,11 @@
     <test.jvm>-da:org.h2.mvstore.MVStore -XX:+UseSerialGC -Xms1g -XX:MetaspaceSize=256m -XX:FreqInlineSize=50</test.jvm>
     <!-- In short tests, the optimising compiler takes more CPU time than it saves. -->
     <short.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</short.jvm>
-    <simulator.jvm></simulator.jvm>
+    <!-- The short suite leaves out the tests that are tagged "slow", draws fewer seeds, and starts one real cluster. -->
+    <simulator.jvm>${short.jvm}</simulator.jvm>
+    <test.excluded-tags>slow</test.excluded-tags>
+    <test.seeds>-Dsimulation.seeds=16 -Ddocument.seeds=30 -Dmodel.seeds=50 -Dregister.seeds=500 -Dparser.seeds=400 -Dring.seeds=10 -Dstorage.crashes=3 -Dstorage.powerFailures=4</test.seeds>
+    <it.test>SmokeIT</it.test>
     <simulator.skip>${skipTests}</simulator.skip>
     <skipTests>false</skipTests>
     <it.jvm></it.jvm>
@@ -34,7 +38,8 @@
     <spotless-plugin.version>3.11.0</spotless-plugin.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <error-prone.version>2.50.0</error-prone.version>
-    <error-prone.warnings>-XepDisableWarningsInGeneratedCode</error-prone.warnings>
+    <!-- Warnings fail no build, and take most of the time of Error Prone. To see them, set this property to nothing. -->
+    <error-prone.warnings>-XepDisableAllWarnings</error-prone.warnings>
     <nullaway.version>0.14.3</nullaway.version>
     <forbiddenapis.version>3.11</forbiddenapis.version>
     <jacoco.version>0.8.15</jacoco.version>
@@ -322,9 +327,9 @@
       </build>
     </profile>
 
-    <!-- Without -Dtest, the tests run in three groups. -->
+    <!-- Without -Dtest, the tests run in three groups. A test that -Dtest names runs with all its seeds, even if it is slow. -->
     <profile>
-      <id>all-tests</id>
+      <id>test-groups</id>
       <activation><property><name>!test</name></property></activation>
       <properties>
         <rest.tests>dev/gramme/http/*Test.java, dev/gramme/http/access/*Test.java, dev/gramme/http/rest/**/*Test.java, **/LogSetupTest.java</rest.tests>
@@ -334,12 +339,13 @@
         <plugins>
           <plugin>
             <artifactId>maven-surefire-plugin</artifactId>
+            <configuration><excludedGroups>${test.excluded-tags}</excludedGroups></configuration>
             <executions>
               <!-- Unit tests, in two processes. -->
               <execution>
                 <id>default-test</id>
                 <configuration>
-                  <argLine>@{argLine} ${test.jvm} ${short.jvm}</argLine>
+                  <argLine>@{argLine} ${test.jvm} ${short.jvm} ${test.seeds}</argLine>
                   <forkCount>2</forkCount>
                   <runOrder>alphabetical</runOrder>
                   <excludes>
@@ -355,7 +361,7 @@
                 <phase>test</phase>
                 <goals><goal>test</goal></goals>
                 <configuration>
-                  <argLine>@{argLine} ${test.jvm} ${short.jvm}</argLine>
+                  <argLine>@{argLine} ${test.jvm} ${short.jvm} ${test.seeds}</argLine>
                   <includes><include>${rest.tests}</include></includes>
                 </configuration>
               </execution>
@@ -366,7 +372,7 @@
                 <goals><goal>test</goal></goals>
                 <configuration>
                   <skipTests>${simulator.skip}</skipTests>
-                  <argLine>@{argLine} ${test.jvm} ${simulator.jvm}</argLine>
+                  <argLine>@{argLine} ${test.jvm} ${simulator.jvm} ${test.seeds}</argLine>
                   <includes><include>${simulator.tests}</include></includes>
                   <systemPropertyVariables>
                     <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
@@ -382,43 +388,51 @@
 
     <!-- The process tests leave the cores to the nodes. Measurements are chosen by -Dit.test, and keep both compilers. -->
     <profile>
-      <id>all-process-tests</id>
+      <id>process-tests</id>
       <activation><property><name>!it.test</name></property></activation>
       <properties><it.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</it.jvm></properties>
     </profile>
 
-    <!-- ./gramme test: leaves out the tests that are tagged "slow", draws fewer seeds, and starts one real cluster. -->
+    <!-- Every test with all its seeds, instead of the short suite. -->
     <profile>
-      <id>short</id>
+      <id>all</id>
       <properties>
-        <excludedGroups>slow</excludedGroups>
-        <it.test>SmokeIT</it.test>
-        <simulator.jvm>${short.jvm}</simulator.jvm>
-        <!-- Warnings fail no build, and take most of the time of Error Prone. -->
-        <error-prone.warnings>-XepDisableAllWarnings</error-prone.warnings>
+        <simulator.jvm></simulator.jvm>
+        <test.excluded-tags></test.excluded-tags>
+        <test.seeds></test.seeds>
+        <it.test>*IT</it.test>
       </properties>
+    </profile>
+
+    <!-- Error Prone for the tests too. The launcher adds it to the full suite; the short one saves the half minute. -->
+    <profile>
+      <id>lint-tests</id>
       <build>
         <plugins>
           <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <simulation.seeds>16</simulation.seeds>
-                <document.seeds>30</document.seeds>
-                <model.seeds>50</model.seeds>
-                <register.seeds>500</register.seeds>
-                <parser.seeds>400</parser.seeds>
-                <ring.seeds>10</ring.seeds>
-                <storage.crashes>3</storage.crashes>
-                <storage.powerFailures>4</storage.powerFailures>
-              </systemPropertyVariables>
-            </configuration>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                    <arg>-Xplugin:ErrorProne ${error-prone.warnings}</arg>
+                  </compilerArgs>
+                  <annotationProcessorPaths>
+                    <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
+                  </annotationProcessorPaths>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
     </profile>
 
-    <!-- Which lines the tests reach, in target/site/jacoco: ./mvnw -Dcoverage verify. The simulator takes longer with it. -->
+    <!-- Which lines the tests reach, in target/site/jacoco: ./mvnw -Pall -Dcoverage verify. The simulator takes longer with it. -->
     <profile>
       <id>coverage</id>
       <activation><property><name>coverage</name></property></activation>

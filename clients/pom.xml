@@ -68,7 +68,7 @@
       <build><plugins><plugin><artifactId>maven-javadoc-plugin</artifactId></plugin></plugins></build>
     </profile>
 
-    <!-- Error Prone and NullAway on the main code, with JDK 21 or later. The server's build checks the format. -->
+    <!-- Error Prone on all code and NullAway on the main code, with JDK 21 or later. The server's build checks the format. -->
     <profile>
       <id>checks</id>
       <build>
@@ -89,6 +89,20 @@
                   <annotationProcessorPaths>
                     <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
                     <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+                  </annotationProcessorPaths>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs>
+                    <arg>-XDcompilePolicy=simple</arg>
+                    <arg>--should-stop=ifError=FLOW</arg>
+                    <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                    <arg>-Xplugin:ErrorProne -XepDisableAllWarnings</arg>
+                  </compilerArgs>
+                  <annotationProcessorPaths>
+                    <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${error-prone.version}</version></path>
                   </annotationProcessorPaths>
                 </configuration>
               </execution>

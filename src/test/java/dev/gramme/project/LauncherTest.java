@@ -389,9 +389,9 @@ class LauncherTest {
         assertThat(mavenArguments())
                 .containsExactlyInAnyOrder(
                         "-q spotless:check -Dtest=One",
-                        "verify -Pshort,!start-cache -Dspotless.check.skip -Dtest=One",
-                        "verify",
-                        "test-compile surefire:test@simulator-test -Dquick");
+                        "verify -P!start-cache -Dspotless.check.skip -Dtest=One",
+                        "verify -Pall,lint-tests",
+                        "test-compile surefire:test@simulator-test -Pall -Dquick");
     }
 
     @Test
@@ -441,8 +441,8 @@ class LauncherTest {
                 List.of(
                         ".* package -DskipTests -Dquick",
                         "package -DskipTests -Dquick -Pnative",
-                        ".* failsafe:verify -Dquick -Dgramme.it.native=true",
-                        ".* failsafe:verify -Dquick -Dgramme.it.native=true"),
+                        ".* failsafe:verify -Pall -Dquick -Dgramme.it.native=true",
+                        ".* failsafe:verify -Pall -Dquick -Dgramme.it.native=true"),
                 mavenArguments());
     }
 

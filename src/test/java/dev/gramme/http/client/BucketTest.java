@@ -210,7 +210,7 @@ class BucketTest {
         Lease second = locks.lease("lock", "two", minute).orElseThrow();
         locks.delete("lock");
         assertThat(second.renew()).isFalse();
-        locks.lease("lock", "three", minute).orElseThrow();
+        assertThat(locks.lease("lock", "three", minute)).isPresent();
         assertThat(second.renew()).isFalse();
         assertThat(second.remaining()).isZero();
         second.close();

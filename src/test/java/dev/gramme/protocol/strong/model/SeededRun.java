@@ -103,7 +103,11 @@ final class SeededRun {
                 deliverOneOfLast(1);
             }
             case FETCH -> owners.forEach(each -> atSomeNodes(each::fetch));
-            case ADVANCE -> advance(random.nextInt(Cluster.SETS) | random.nextInt(Cluster.SETS));
+            case ADVANCE -> {
+                // The union of two random sets favours large ones.
+                int some = random.nextInt(Cluster.SETS);
+                advance(some | random.nextInt(Cluster.SETS));
+            }
             case SETTLE -> cluster.settle(owner);
             case CRASH -> {
                 if (random.nextInt(4) == 0) {
