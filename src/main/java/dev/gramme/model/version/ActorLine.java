@@ -1,9 +1,11 @@
 package dev.gramme.model.version;
 
 /**
- * Numbers the actors that a node takes one after the other. A run that can't continue with the node's last actor begins
- * with a random one. If the node must take a new actor while it runs, it takes a slightly higher number. So anybody can
- * tell that the two belong to one node, and which came first: two random actors are hardly ever that close.
+ * Chooses a node's next actor id (see {@link Dot}) so that the ids show which actors belong to the same node, and which
+ * of them came first. Background deletes use that to tell old versions from new ones.
+ *
+ * <p>A node that can't continue with its last actor when it starts takes a random id. If it needs another actor while
+ * it runs, it takes a slightly higher one. Two random 64-bit ids are hardly ever that close.
  *
  * <p>The step is random too. A node that runs on an old snapshot of its disk thus takes other actors than it took after
  * the snapshot, and never gives the same dot again.

@@ -1,7 +1,8 @@
 package dev.gramme.model.version;
 
 /**
- * Names one proposal for a key of a strong bucket. Owners prefer the higher of two. See the package {@code strong}.
+ * A Paxos ballot: the number of one proposal for a key of a strong bucket. Owners prefer the higher of two. See
+ * {@link Register}, and the package {@code protocol.strong} for the protocol.
  *
  * @param time a reading of a {@link HybridLogicalClock}. A wrong clock only costs a round
  * @param actor of the proposer, so that no two proposers have the same ballot

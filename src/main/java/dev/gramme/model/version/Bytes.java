@@ -55,12 +55,12 @@ public final class Bytes implements Comparable<Bytes> {
         return size <= array.length && Arrays.equals(array, 0, size, prefix.array, 0, size);
     }
 
-    /** Returns these bytes with a zero behind them. No other bytes lie between the two. */
+    /** Returns the next byte string in sort order: these bytes with a zero appended. */
     public Bytes next() {
         return new Bytes(Arrays.copyOf(array, array.length + 1));
     }
 
-    /** Returns the first bytes behind all that begin with these; null if there are none. */
+    /** Returns the exclusive upper bound of all byte strings with this prefix; null if there is none. */
     public @Nullable Bytes afterPrefix() {
         for (int size = array.length; size > 0; size--) {
             if (array[size - 1] != (byte) 0xFF) {

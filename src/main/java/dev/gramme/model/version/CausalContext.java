@@ -8,8 +8,12 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * A causal context: the versions of one key that a client or a state has seen. It consists of a version vector and of
- * dots beyond it. Immutable; the actors are in unsigned order.
+ * Gramme's vector clock: the set of versions of one key that a client or a replica has seen. It consists of a version
+ * vector and of single {@linkplain Dot dots} beyond it. The package description compares it with the vector clocks of
+ * the Dynamo paper. Immutable; the actors are in unsigned order.
+ *
+ * <p>For example, <code>{a:3, b:1}+a:7</code> covers the writes 1 to 3 and 7 of actor a, and write 1 of actor b. A
+ * context <em>covers</em> a dot if the dot is in this set.
  *
  * <p>An entry {@code actor -> n} of the vector covers every dot of that actor up to {@code n} <em>for this key</em>. It
  * says nothing of other keys, although the counters of a node run over all its keys.

@@ -4,8 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Applies a bucket's conflict policy to concurrent versions. The context still covers a dropped version, and the state
- * still contains the one that overrode it.
+ * Drops the siblings that a bucket's {@link ConflictPolicy} does not keep, for {@link VersionSet#applyPolicy} and
+ * {@link VersionSet#resolve}. The context still covers a dropped version, so a merge does not bring it back. A
+ * <em>write</em> here is all versions with one idempotency key: a retry may have created several.
  *
  * <p><b>Siblings are kept.</b> A version is dropped if its write is known to be replaced, unless it is the last one.
  * Two versions of one write both stay until the write is replaced. So a version that a state has seen and no longer

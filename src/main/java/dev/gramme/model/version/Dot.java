@@ -1,8 +1,9 @@
 package dev.gramme.model.version;
 
 /**
- * The name of one write: the {@code counter}-th write of {@code actor} (Preguiça et al. 2010). A dot is never minted
- * twice.
+ * Identifies one write: the {@code counter}-th write of {@code actor} (Preguiça et al. 2010). It corresponds to the
+ * (node, counter) pair that a coordinator puts into a vector clock in Dynamo, but is kept apart from the
+ * {@link CausalContext} of earlier writes. No dot is ever given to two writes.
  *
  * @param actor a random 64-bit id; a node takes a new one when it may have forgotten writes (see the package
  *     description)

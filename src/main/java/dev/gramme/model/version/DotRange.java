@@ -1,8 +1,9 @@
 package dev.gramme.model.version;
 
 /**
- * All dots of one actor for one key from {@code first} to {@code last}. The counters between them may also belong to
- * other keys.
+ * Consecutive dots of one actor, from {@code first} to {@code last} inclusive. A {@link CausalContext} uses ranges for
+ * the dots that it covers beyond its version vector. An actor counts over all keys, so some counters in a range may
+ * belong to other keys; that does no harm.
  */
 public record DotRange(long actor, long first, long last) implements Comparable<DotRange> {
     /** Longer ranges are not stored dot by dot. */

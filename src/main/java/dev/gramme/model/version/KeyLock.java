@@ -1,7 +1,8 @@
 package dev.gramme.model.version;
 
 /**
- * The lock of a transaction on a strong key. It holds no new value. See the package {@code transaction}.
+ * The lock that a transaction holds on a key of a strong bucket, stored in the key's {@link Register}. It does not
+ * contain the new value, which arrives when the lock is released. See the package {@code protocol.transaction}.
  *
  * @param transaction the name of the transaction's record
  * @param attempt the version of that record under which the lock was taken

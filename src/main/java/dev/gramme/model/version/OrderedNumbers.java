@@ -5,7 +5,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Writes numbers as bytes that compare as the numbers do. Equal numbers have equal bytes. */
+/**
+ * Encodes decimal numbers as bytes that sort as the numbers do, for index entries and the sort keys of tables. Equal
+ * numbers, such as 1 and 1.0, have equal bytes.
+ */
 public final class OrderedNumbers {
     /** The first byte is the sign. */
     public static final byte NEGATIVE = 1;

@@ -6,7 +6,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a state that only keys of strong buckets have. See the package {@code strong}.
+ * The Paxos acceptor state of a key in a strong bucket. It is stored in the key's {@link VersionSet}, next to the
+ * accepted version, so that replication and repair carry it like any other state ({@link #merge}). The package
+ * {@code protocol.strong} has the protocol.
  *
  * @param accepted the ballot at which the state was proposed; {@link Ballot#NONE} if there is only a promise
  * @param promised the owner accepts no lower ballot; at least {@code accepted}

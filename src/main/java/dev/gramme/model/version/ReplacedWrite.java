@@ -1,7 +1,8 @@
 package dev.gramme.model.version;
 
 /**
- * A replaced write. It is remembered so that a duplicate that a retry created is recognised.
+ * The trace of a write whose version has been replaced: one entry of {@link ReplacedWrites}. If a retry of that write
+ * arrives late, the entry identifies it, so that it does not bring the old value back as a sibling.
  *
  * @param keyHash the {@linkplain #hash hash} of its idempotency key
  * @param time of the version that replaced it, or a later one. If a later write won, it is before that write's:

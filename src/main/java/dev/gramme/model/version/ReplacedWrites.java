@@ -6,9 +6,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recently replaced writes of one key. There is at most one entry for each write, and only the newest {@value
- * #MAX_REPLACED} are kept, and of these only those that are at most {@link #REPLACED_WINDOW_MILLIS} older than the
- * newest. Immutable.
+ * The idempotency keys of the recently replaced writes of one key, as part of its {@link VersionSet}. They let a
+ * replica recognise a late retry of a write whose version is already gone. Immutable.
+ *
+ * <p>There is at most one {@linkplain ReplacedWrite entry} for each write. Only the newest {@value #MAX_REPLACED} are
+ * kept, and of these only those that are at most {@link #REPLACED_WINDOW_MILLIS} older than the newest.
  *
  * <p>A join-semilattice under {@link #union}. The result depends only on the entries that were ever added: an entry
  * that a limit removes from a part of them would also be removed from the whole.

@@ -3,7 +3,8 @@ package dev.gramme.model.version;
 import java.util.Comparator;
 
 /**
- * One version of a key.
+ * One version of a key: the result of one put or delete. A {@link VersionSet} holds the concurrent ones as siblings. A
+ * version has no vector clock of its own, only a dot; the set has one context for all of them.
  *
  * @param dot names the write that made it
  * @param time the reading of the coordinator's {@link HybridLogicalClock}

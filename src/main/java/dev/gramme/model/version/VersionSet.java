@@ -7,9 +7,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one key at one replica: its siblings, the causal context that they belong to, and the writes that were
- * recently replaced. It is a join-semilattice under {@link #merge}. A dot in the context whose version is not a sibling
- * belongs to a replaced version.
+ * Everything that one replica holds of one key, usually called its <em>state</em>: the siblings, their causal context,
+ * and the writes that were recently replaced. This is the dotted version vector set that takes the place of Dynamo's
+ * list of versions with vector clocks. Replicas store it and send it to each other. Immutable.
+ *
+ * <p>A dot that the context covers, but that no sibling has, belongs to a replaced version. The main operations follow
+ * from that:
+ *
+ * <ul>
+ *   <li>{@link #put} adds a client's write at its coordinator, and drops the siblings that the client had seen.
+ *   <li>{@link #merge} combines the states of two replicas. It is a join, so order and repetition do not matter.
+ *   <li>{@link #resolve} and {@link #unexpired} return what a reader sees.
+ * </ul>
  *
  * @param context covers the dot of every sibling
  * @param siblings in order of their dots, tombstones included; unmodifiable
@@ -45,6 +54,7 @@ public record VersionSet(
         this(context, siblings, replaced, null);
     }
 
+    /** Returns the same versions with another register, or with none. */
     VersionSet with(@Nullable Register other) {
         return new VersionSet(context, siblings, replaced, other);
     }

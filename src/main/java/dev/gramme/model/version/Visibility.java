@@ -1,6 +1,9 @@
 package dev.gramme.model.version;
 
-/** Whether readers see a key, as far as the state of one replica tells. */
+/**
+ * Whether a read would find a key, as far as the state of one replica tells. Listings use it to leave out deleted keys,
+ * and to find those keys for which only a quorum read can decide.
+ */
 public enum Visibility {
     /**
      * All siblings are values. If that is so at several replicas, it is so for their merged state too, because a merge

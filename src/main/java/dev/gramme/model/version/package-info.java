@@ -1,5 +1,22 @@
 /**
- * Versions and their causality: dotted version vectors, siblings, and a hybrid logical clock.
+ * Versions and their causality: vector clocks in the form of dotted version vectors, siblings, and a hybrid logical
+ * clock.
+ *
+ * <h2>From vector clocks to dotted version vectors</h2>
+ *
+ * <p>Dynamo gives each version a vector clock, a list of (node, counter) pairs, and compares two clocks to tell whether
+ * one version descends from the other (DeCandia et al. 2007, 4.4). Gramme keeps the same information in two parts: the
+ * {@link Dot} identifies a write, and the {@link CausalContext} is the vector of the writes that came before. The
+ * context is what a get returns and a put passes back, as in the paper.
+ *
+ * <p>The separation matters when one node coordinates concurrent writes. Suppose that two clients read a key at
+ * {@code {A:1}}, and both write through node A. Plain vector clocks would label the results {@code {A:2}} and
+ * {@code {A:3}}, so the second would seem to replace the first. Here they get the dots {@code A:2} and {@code A:3}. The
+ * second writer's context {@code {A:1}} does not cover {@code A:2}, so both versions stay as siblings.
+ *
+ * <p>There are two more differences. The entries of a vector belong to <em>actors</em>, the identities under which
+ * nodes number their writes, and a node may have several in its life. And Dynamo drops the oldest entry of a clock that
+ * grows too long, whereas Gramme never does.
  *
  * <h2>Dots, contexts and siblings</h2>
  *
