@@ -14,7 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's response to a request, or to one operation. Either way, {@code fields} are named as in a batch.
+ * The result of one attempt: a node's HTTP response, one operation's part of a batch response, or the lack of a
+ * response (status {@link Attempts#LOST}). Headers and body are converted to the JSON {@code fields} that a batch uses,
+ * so callers need not know how their operation was sent.
  *
  * @param cause the exception that came instead of a response
  */

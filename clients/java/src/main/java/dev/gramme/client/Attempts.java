@@ -5,8 +5,12 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Decides where and when a request is tried again, and what its attempts amount to. Pure: the caller brings the time,
- * the randomness and the responses. Applications do not need this class.
+ * The retry policy for one request: which node to ask next, how long to wait, and what the attempts amount to. It asks
+ * each node once, and then backs off before the next round. It also remembers whether any attempt of a write may have
+ * been applied, because the result is then unknown rather than failed.
+ *
+ * <p>The caller supplies the time, the randomness and the responses, so that the simulator can run this class.
+ * Applications do not need it.
  */
 public final class Attempts {
     /** Stands for the status of a request that was sent and got no response. */
@@ -45,12 +49,20 @@ public final class Attempts {
         this.deadlineNanos = nowNanos + this.timeoutNanos;
     }
 
-    /** Whether an error leaves open if a write was applied. One without an outcome, as from a proxy, proves nothing. */
+    /**
+     * Whether a write may have been applied in spite of this error. That is so for every server error that does not say
+     * {@code failed}, such as one from a proxy.
+     *
+     * @param outcome the member {@code outcome} of the problem in the response; empty if there is none
+     */
     public static boolean isIndeterminate(int status, String outcome) {
         return status >= 500 && !outcome.equals("failed");
     }
 
-    /** Returns how long to wait for an attempt that begins now; 0 if it is too late. Two silent nodes leave time. */
+    /**
+     * Returns how long to wait for an attempt that begins now; 0 if less than a tenth of the timeout is left. An
+     * attempt gets at most 30% of the timeout, so that there is time for a third node if two do not answer.
+     */
     public long patienceNanos(long nowNanos) {
         long leftNanos = deadlineNanos - nowNanos;
         return leftNanos < timeoutNanos / 10 ? 0 : Math.min(leftNanos, timeoutNanos / 10 * 3);

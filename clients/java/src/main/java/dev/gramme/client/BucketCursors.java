@@ -6,7 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The listings, queries and followers behind {@link Bucket} and {@link AsyncBucket}. */
+/**
+ * Creates the {@link Cursor}s for the methods of {@link Bucket} and {@link AsyncBucket} that return many results:
+ * listings, index queries and change feeds. {@link BucketTasks} has the other methods.
+ */
 final class BucketCursors<T> {
     private final Requests requests;
     private final BucketProperties properties;

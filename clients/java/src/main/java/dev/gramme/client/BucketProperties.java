@@ -14,7 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and sets the properties of buckets. Thread-safe. */
+/**
+ * Reads and sets the properties of buckets, for {@link Gramme#ensure} and {@link Gramme#configure}. It also caches the
+ * two facts that other calls need: whether a bucket is strong, and the fields of its indexes. Thread-safe.
+ */
 final class BucketProperties {
     private static final long PROBE_NANOS = 1_000_000_000;
     private static final int MAX_PROBES = 40;

@@ -18,7 +18,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** The reads and writes behind {@link Bucket} and {@link AsyncBucket}. */
+/**
+ * Implements the reads and writes of {@link Bucket} and {@link AsyncBucket}, which document them. Each method returns a
+ * {@link Task} that has not started, so both APIs share one implementation, and differ only in how {@link Calls} runs
+ * it.
+ */
 final class BucketTasks<T> {
     private final Calls calls;
     private final Requests requests;
@@ -145,7 +149,10 @@ final class BucketTasks<T> {
         });
     }
 
-    /** Only a batch can name the exact expiry. If a proxy finds that batch too large, the nearest second has to do. */
+    /**
+     * Sends the put of an update. Only a batch can carry the exact expiry. If a proxy refuses the batch as too large,
+     * the put is sent again with a time to live instead, rounded to seconds.
+     */
     private CompletableFuture<Answer> writeBack(Call call, Operation put) {
         return Call.recover(run(call, put), e -> {
             if (e instanceof RequestFailedException failed

@@ -10,7 +10,8 @@ import java.util.function.BinaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bucket with the options of one {@link Bucket} object. It turns keys and values into operations.
+ * The settings of one {@link Bucket} object, such as its time to live and its metadata. It builds the
+ * {@link Operation}s and the REST paths for that object's keys. Immutable.
  *
  * @param ttlSeconds 0 if the view sets none
  * @param parent the key whose records these are; null for the bucket itself
@@ -71,7 +72,10 @@ record BucketView<T>(
         return codec.write(withOptions(operation("put", key)), value);
     }
 
-    /** The condition always holds. To check it, the node reads the key, and then replaces what it has found. */
+    /**
+     * Returns a put that replaces all siblings although the client has no context. Its condition always holds, but
+     * makes the node read the key first and replace what it finds.
+     */
     Operation replacement(String key, T value) {
         return put(key, value).with("ifNoneMatch", "\"none\"");
     }

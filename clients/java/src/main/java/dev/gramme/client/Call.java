@@ -12,8 +12,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A {@link Task} in flight. It waits only through {@link #await}, so all its steps run on its executor, and an abort
- * reaches it wherever it waits. An aborted call still ends by itself, because only it knows what became of its write.
+ * One invocation of an API method, with all its requests and retries: a running {@link Task}. It carries the
+ * credentials, and can be aborted by an interrupt, a cancellation or the closing of the client.
+ *
+ * <p>A call waits only through {@link #await}, so all its steps run on its executor, and an abort wakes it wherever it
+ * waits. An aborted call still produces its own result, because only it knows whether its write may have been sent.
  */
 final class Call {
     private final Executor executor;

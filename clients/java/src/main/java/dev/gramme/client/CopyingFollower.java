@@ -6,12 +6,16 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the position {@code now}, lists the bucket, and then follows its changes from that position. */
+/**
+ * The cursor behind {@link Feed#copyAndFollow}. It notes the current position of the change stream, lists all values of
+ * the bucket as events, and then follows the stream from that position. So it misses no write that happens during the
+ * listing.
+ */
 final class CopyingFollower<T> implements Cursor<Feed.Event<T>> {
     private final Follower<T> follower;
     private final Listing<JsonNode> listing;
     private final Codec<T> codec;
-    /** The last entry so far. It gets the position if no other one follows. */
+    /** The latest entry of the listing. It is held back because only the very last one carries the position. */
     private @Nullable JsonNode heldBack;
 
     CopyingFollower(Follower<T> follower, Listing<JsonNode> listing, Codec<T> codec) {

@@ -8,7 +8,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/** A value that is read in order to be changed. Writing it back keeps everything that the application left alone. */
+/**
+ * One read-modify-write of a key, for {@link Bucket#update} and {@link Transaction#replace}. It decodes the siblings
+ * that were read, and later builds the put for the application's result. That put preserves what the application did
+ * not change: the content type, the expiry, the metadata, and by a {@link Rewrite} any JSON that its class does not
+ * know.
+ */
 final class Edit<T> {
     private final BucketView<T> view;
     private final Codec<T> codec;

@@ -20,8 +20,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds for each element of an array its counterpart in another version of that array, for a {@link Rewrite}. Rules are
- * applied from the most to the least certain, each to the elements that are still unpaired.
+ * Matches the elements of two versions of a JSON array, so that a {@link Rewrite} can keep each element's unknown
+ * fields when the application reorders, filters or edits the array. JSON elements have no identity, so this is
+ * heuristic. Rules are applied from the most to the least certain, each to the elements that are still unpaired.
+ *
+ * <p>{@code before} is always the array as the application's class wrote it before the update. {@code sought} is the
+ * stored array in {@link #ofReading}, and the updated one in {@link #ofChange}.
  */
 final class ElementPairs {
     static final int NONE = -1;
@@ -30,7 +34,9 @@ final class ElementPairs {
 
     private final List<JsonText> sought;
     private final List<JsonText> before;
+    /** For each element of {@link #sought} the index of its counterpart in {@link #before}, or {@link #NONE}. */
     private final int[] pairs;
+
     private final BitSet taken = new BitSet();
 
     private ElementPairs(JsonText sought, JsonText before) {

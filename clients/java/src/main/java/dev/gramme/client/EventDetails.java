@@ -14,8 +14,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a {@link Feed.Event} beyond its five components. Applications match that released record with patterns,
- * so it can get neither a component nor a field. Its details are therefore kept here, for as long as it is reachable.
+ * The expiry, the metadata and the decoding errors of a {@link Feed.Event}. They are not components of that record,
+ * because adding one would break applications that match it with record patterns, and a record can have no other
+ * fields. So they are kept in a weak identity map, for as long as the event is reachable.
  *
  * @param failures by the names of the components that could not be read
  */

@@ -24,8 +24,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A JSON value that remembers its exact text. Numbers are never converted, so they are equal only if they have the same
- * digits. The order of an object's fields does not matter for equality.
+ * A JSON tree in which each value remembers its exact text, so that a {@link Rewrite} can copy unchanged parts
+ * verbatim. If the tree was {@linkplain #of written from} a Java object, its objects and arrays also know their
+ * {@link #source}.
+ *
+ * <p>Numbers are never converted, so they are equal only if they have the same digits. The order of an object's fields
+ * does not matter for equality.
  */
 final class JsonText {
     private static final Pattern LONE_SURROGATE = Pattern.compile("\\p{Cs}");

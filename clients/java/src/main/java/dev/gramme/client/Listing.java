@@ -11,7 +11,10 @@ import java.util.function.Function;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Follows the links from page to page of a listing. */
+/**
+ * The {@link Cursor} for a listing or an index query. It requests the first page, and then follows the {@code next}
+ * link of each response.
+ */
 final class Listing<E> implements Cursor<E> {
     private final Requests requests;
     private final Task<String> firstPath;

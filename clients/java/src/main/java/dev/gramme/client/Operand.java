@@ -22,8 +22,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A value for one field of a document. The mapper writes it as it would inside the whole document, that is with the
- * field's declared type and annotations. If the document's class has no such field, the value's own class decides.
+ * Serializes a value in a {@link Change} or a query exactly as the mapper would write it inside the whole document. For
+ * example, a date for a field with {@code @JsonFormat} must have that format, or it would not match the stored ones.
+ *
+ * <p>It follows the JSON Pointer through the document's class to find the field's declared type and annotations. If
+ * there is no such field, the value's own class decides.
  */
 final class Operand extends JsonSerializable.Base {
     /** The step of a pointer that stands for any element of an array. */

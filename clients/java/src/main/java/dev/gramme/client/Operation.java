@@ -8,7 +8,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A get, put, patch or delete of one value.
+ * A get, put, patch or delete of one value. It is built as the JSON that a batch or a transaction takes, and
+ * {@link #asRequest} converts it if it is sent alone. The {@code with} methods modify it in place.
  *
  * @param path the value's path in the REST API
  * @param fields the operation as a batch takes it; a write has its idempotency key there

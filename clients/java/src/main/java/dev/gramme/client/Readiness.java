@@ -5,7 +5,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Asks whether any node is ready. That takes one request if the first node says so promptly. */
+/**
+ * Implements {@link Gramme#isReady}. It asks one node, and asks the next as well if there is no positive answer within
+ * 100 ms. So a healthy cluster gets a single request.
+ */
 final class Readiness {
     private static final long PROBE_NANOS = 1_000_000_000;
     private static final long HEDGE_NANOS = 100_000_000;

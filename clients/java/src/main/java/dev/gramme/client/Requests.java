@@ -13,8 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Sends requests and operations with failover. Unless it says otherwise, each method gives a success, siblings or a
- * missing key, or fails with a {@link GrammeException}. Thread-safe.
+ * Sends the requests of a {@link Call}, with failover by {@link Retries}. It decides whether an {@link Operation}
+ * travels alone or in a batch, and limits how many asynchronous calls are in flight. Thread-safe.
+ *
+ * <p>Unless a method says otherwise, its {@link Answer} is a success, siblings or a missing key. Anything else fails
+ * with a {@link GrammeException}.
  */
 final class Requests {
     private static final int MAX_LANES = 1_024;

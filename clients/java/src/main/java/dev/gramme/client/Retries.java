@@ -12,7 +12,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Repeats a request, or the open operations of a batch, as {@link Attempts} decides. One step runs at a time. */
+/**
+ * The retry loop of one HTTP request: it sends, records the answers, pauses and sends again, as {@link Attempts}
+ * decides. Each operation of a batch is a {@link Part} with its own attempts, and only the parts that are still
+ * <em>open</em>, without a final answer, are sent again. One step runs at a time, so it needs no locks.
+ */
 final class Retries {
     interface Sender {
         /**

@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Carries a function's changes over to the stored JSON, by a three-way merge. Its inputs are the <i>stored</i> text,
  * and what the application's class writes <i>before</i> and <i>after</i> the function. Where the last two agree, the
  * stored text stays, with all that the class drops, rounds or reformats.
+ *
+ * <p>For example, a class that knows only {@code left} reads <code>{"left":4,"note":"x"}</code>. It writes
+ * <code>{"left":4}</code> before the function and <code>{"left":5}</code> after it, so the result is
+ * <code>{"left":5,"note":"x"}</code>.
  */
 final class Rewrite {
     private final Mapping mapping;

@@ -16,7 +16,9 @@ final class SharedBatches {
     static final int MAX_OPERATIONS = 100;
     static final int MAX_BYTES = 256 << 10;
     static final int MAX_IN_FLIGHT = 4;
-    /** Then a batch is sent anyway, so that a silent node holds up only those that it was sent. */
+    /**
+     * After this wait a batch is sent without a slot, so that a node that does not answer delays only its own batches.
+     */
     private static final long MAX_WAIT_NANOS = 5_000_000;
 
     private static final class Batch {

@@ -10,9 +10,22 @@
  * <p>Siblings are merged by the application (section 4.4), and {@link Bucket#update} carries the causal context from
  * the read to the write. Concurrent calls share batches, much as writes share an fsync in a group commit.
  *
- * <p>Each method is written once, as a {@code Task} of non-blocking steps, or as a {@code Cursor} over pages. The
- * asynchronous API runs these steps on an executor, and the blocking API on the caller's thread. {@code Codec} writes
- * values and operands, and {@code Rewrite} keeps what an update has not touched.
+ * <h2>Inside the client</h2>
+ *
+ * <p>Each method is written once, without blocking. The asynchronous API runs its steps on an executor, and the
+ * blocking API on the caller's thread. A call passes through these layers:
+ *
+ * <ol>
+ *   <li>{@code BucketTasks} describes the method as a {@code Task}, or {@code BucketCursors} as a {@code Cursor} over
+ *       pages.
+ *   <li>{@code Calls} runs the task; a running task is a {@code Call}.
+ *   <li>{@code Requests} turns its {@code Operation}s into HTTP requests, often by way of {@code SharedBatches}.
+ *   <li>{@code Retries} repeats a request for as long as {@link Attempts} says.
+ *   <li>{@link Nodes} sends each attempt, and returns an {@code Answer}.
+ * </ol>
+ *
+ * <p>{@code Codec} converts values to and from JSON. For an update, {@code Edit} and {@code Rewrite} preserve what the
+ * application has not touched.
  */
 @NullMarked
 package dev.gramme.client;
