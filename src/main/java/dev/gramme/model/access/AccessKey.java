@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An access key.
+ * A client's credential: the permissions in its {@link Grant}, and the hashes of the secrets that prove it. The
+ * {@link AccessKeyTable} holds all keys of the cluster. Immutable.
  *
  * @param id the dot under which it was added
  * @param createdMillis the wall-clock time at which it was added; 0 if that is not known

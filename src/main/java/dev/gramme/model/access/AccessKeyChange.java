@@ -3,7 +3,10 @@ package dev.gramme.model.access;
 import dev.gramme.model.version.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** A change of the keys that an operator asks for. */
+/**
+ * An operator's request to change the {@link AccessKeyTable}. Any node can apply it, and the other members learn of it
+ * when they merge their tables.
+ */
 public sealed interface AccessKeyChange {
     /** @param hash the SHA-256 of its secret; null if the key is for a certificate */
     record Add(Grant grant, @Nullable Bytes hash, String forSigning) implements AccessKeyChange {}

@@ -11,7 +11,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings of a bucket, which are the same on every node. Each {@link Property} merges on its own.
+ * The settings of a bucket: its conflict policy, R and W, time to live, indexes and change stream. Every node has those
+ * of all buckets in its {@link Catalogue}. Immutable.
+ *
+ * <p>Different nodes may change them concurrently, so they are a CRDT. Each {@link Property} has the time at which it
+ * was set, and {@link #merge} keeps the later value of each, with the exceptions that it names.
  *
  * @param r as stored: a number, or {@link #DEFAULT_QUORUM}. Requests use {@link #readQuorum}, because the number
  *     counts only if it {@linkplain #isChosen was chosen}. Otherwise it is there for members from before format 15
@@ -90,12 +94,18 @@ public record BucketProperties(
         return builder(bucket).quorums(quorum, quorum).build();
     }
 
-    /** It follows N and not the owners, so a ring that has shrunk to one member acknowledges no single copy. */
+    /**
+     * Returns the default R and W. It depends on N and not on the number of members, so a ring that has shrunk to one
+     * member does not acknowledge a single copy.
+     */
     public static int defaultQuorum(int replicas) {
         return Math.min(2, replicas);
     }
 
-    /** Returns what becomes of a chosen R or W in another cluster. If that has no choice, it gets the default. */
+    /**
+     * Adapts a chosen R or W to a cluster with another N. If it is too high there, it becomes N, or the default if N is
+     * 1.
+     */
     public static int fitQuorum(int chosen, int replicas) {
         return chosen > replicas && replicas == 1 ? DEFAULT_QUORUM : Math.min(chosen, replicas);
     }

@@ -16,7 +16,8 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The properties of all buckets that have their own, by name. It is immutable, so all threads share it.
+ * The properties of all buckets that differ from the defaults, as a sorted map by name. Every node has the whole
+ * catalogue. It is immutable, so all threads share it.
  *
  * <p>It is a treap (Seidel and Aragon 1996), and a changed copy shares all nodes but those on one path. Each node knows
  * which {@linkplain Kind kinds} of bucket lie beneath it, so a search skips the buckets of deleted tables.

@@ -4,7 +4,8 @@ import dev.gramme.model.version.HybridLogicalClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of a bucket's stream of changes.
+ * The definition of a bucket's change feed, as one of its {@link BucketProperties}. The feed is divided into ordered
+ * shards, and a key always stays in the same one. The package {@code protocol.changes} publishes and reads the events.
  *
  * @param isHistory whether it has every change with its old value. Otherwise it has the names of the changed keys
  * @param id the hybrid logical time at which it began; 0 until a node has accepted the definition

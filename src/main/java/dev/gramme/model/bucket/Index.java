@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A secondary index of a bucket. See the package {@code index}.
+ * The definition of a secondary index, which finds the values of a bucket by a field of their JSON. For example, the
+ * fields {@code /customer} and {@code /due} find the orders of a customer, sorted by date. The package
+ * {@code protocol.index} maintains the entries.
  *
  * @param fields JSON Pointers: that of the field by which values are found, and maybe that of one which orders them.
  *     The first may have steps {@link #EACH}

@@ -1,7 +1,8 @@
 package dev.gramme.model.bucket;
 
 /**
- * Says that a bucket is a table of DynamoDB's API, or was one. See the package {@code table}.
+ * Marks a bucket as the storage of a table in DynamoDB's API, or of a deleted one. The definition is opaque text here;
+ * {@code model.table.Table} parses it.
  *
  * @param text the definition. Of a deleted table, empty once its items are deleted too
  */

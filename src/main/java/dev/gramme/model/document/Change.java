@@ -12,7 +12,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 
-/** The operations that a client asks for on one document. All of them take effect together. */
+/**
+ * A client's request to update one document: a list of {@linkplain Operation operations} that take effect together, and
+ * perhaps conditions. For example, <code>{"set":{"/name":"Ann"},"increment":{"/visits":1}}</code> has two operations. A
+ * PUT or DELETE of a whole document is a change too.
+ *
+ * <p>The front end parses a change with one of the factory methods, and sends it to the key's coordinator
+ * {@linkplain #asPatch as an action}. There {@link DocumentState} applies it, or {@link PlainDocument} in a strong
+ * bucket.
+ */
 public final class Change {
     /** Extends the document's expiry and changes nothing else. */
     public static final Change RENEWAL = new Change(List.of());

@@ -8,7 +8,11 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes changes for messages. Each operation begins with its kind and its path. Appends come first. */
+/**
+ * Encodes a {@link Change} for its way to the node that applies it. The bytes are the number of operations, each
+ * operation with its kind and path first, and then the conditions. Appends come before all other operations, so that
+ * {@link #appends} need not decode the rest.
+ */
 final class ChangeCodec {
     private static final int WRITE = 0;
     private static final int WRITE_BACK = 1;

@@ -12,7 +12,12 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * A JSON document that can be merged with other versions of itself. Immutable.
+ * A JSON document as a CRDT: its content, and enough history to merge it with concurrent versions of itself. The
+ * package description has the rules; {@link DocumentState} is the entry point for other packages. Immutable.
+ *
+ * <p>The JSON is flattened into {@linkplain Part parts}, one for each value or element, and each part names the change
+ * that wrote it. Increments are kept apart, in {@linkplain Tally tallies}. The two main operations are {@link #merge},
+ * for siblings, and {@link #with}, which applies a client's changes. {@link #view} turns the parts back into JSON.
  *
  * @param context the changes that the document contains, and those whose results were replaced or removed since
  * @param parts in the order of their paths; the elements of a set or list in the order in which they are shown
@@ -51,7 +56,9 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
      * Returns the document with all changes of both. A part stays unless one of the two has seen it and no longer has
      * it (Bieniusa et al. 2012, "An optimized conflict-free replicated set").
      *
-     * <p>Two nodes may have carried out a change that was retried. Its results are there once then.
+     * <p>Two corrections follow. If two nodes have applied the same retried change, only one copy of its results stays
+     * ({@link RepeatedParts}). And an {@link UninformedWrite} is applied again, unless both documents already knew
+     * everything that its client had read.
      */
     Document merge(Document other) {
         if (other.context.isEmpty() || equals(other)) {
@@ -109,7 +116,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         return merged;
     }
 
-    /** Returns the arrays that are one value here. */
+    /** Returns the arrays that are stored as a single value, and not as a set of elements. */
     private List<Part> arrays() {
         return parts.stream()
                 .filter(part -> part.isLive()
@@ -164,8 +171,9 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
     }
 
     /**
-     * Returns the tallies with each repeated increment once, as a client with this context reads them. If a change has
-     * replaced a sum with one of them, that one counts and the others do not; else the first one counts.
+     * Returns the tallies with each retried increment counted once, as a client with this context reads them. If a
+     * change has reset a sum that includes one of the attempts, that attempt is the one that counts; otherwise the
+     * first.
      */
     private List<Tally> countedOnce(List<List<Dot>> repeated, CausalContext seen) {
         List<Tally> corrected = new ArrayList<>(tallies);
@@ -249,6 +257,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         return new DocumentEditor(this, asItIs()).done(context.join(recent.forgotten()), recent);
     }
 
+    /** Returns the document as a client reads it that has seen all its changes. */
     ReadDocument asItIs() {
         return new ReadDocument(parts, context, context, Map.of(), tallies, Set.of());
     }

@@ -9,7 +9,10 @@ import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Decodes what {@link DocumentEncoder} has encoded, and trusts nothing. */
+/**
+ * Decodes a {@link Document} from the format that {@link DocumentEncoder} describes. It checks every length and index,
+ * because the bytes may be damaged.
+ */
 final class DocumentDecoder {
     private final ByteReader in;
     private final List<Stamp> stamps = new ArrayList<>();

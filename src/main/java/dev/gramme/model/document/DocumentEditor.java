@@ -17,11 +17,19 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Applies changes to a document. All of them see the document as it was before. */
+/**
+ * Applies the {@linkplain Operation operations} of changes to a {@link Document}. An editor is used once:
+ * {@link #apply} for each change, then {@link #done} for the result. Not thread-safe.
+ *
+ * <p>It works on copies of the document's parts and tallies. A write marks the parts that it replaces as removed and
+ * adds new ones; nothing is overwritten, so that the result can be merged. Type checks, such as whether a field can be
+ * incremented, use the document as it was before the first change.
+ */
 final class DocumentEditor {
     /**
-     * How many changes can have added the same element. If only the latest were kept, the others could be lost with it:
-     * a client that has read a retried change at another node may remove it, and has not seen the others.
+     * The most parts that are kept for one element of a set, each from a different add. Keeping only the latest could
+     * lose the element: a client that has read that add at another node, as a retried change, may remove it without
+     * having seen the earlier ones.
      */
     private static final int MAX_SAME = 8;
 
@@ -32,21 +40,21 @@ final class DocumentEditor {
     private final List<Part> parts;
     private final List<Tally> tallies;
     private final CausalContext forgotten;
-    /** Paths that these changes have made objects. */
+    /** Paths that these changes have turned into objects. */
     private final Set<String> objects = new HashSet<>();
     /** Paths that have passed {@link #checkParents}, with all that lie on the way to them. */
     private final Set<String> checkedParents = new HashSet<>();
 
-    /** Paths that these changes have made sets. */
+    /** Paths whose arrays these changes have converted to sets. */
     private final Set<String> sets = new HashSet<>();
 
     /** The identities of elements that these sets had more than once as arrays, and that were not discarded. */
     private final Map<String, Set<String>> repeats = new TreeMap<>();
 
-    /** By their paths. */
+    /** The increments of these changes by path. {@link #done} adds them to the tallies. */
     private final Map<String, List<Tally.Point>> increments = new TreeMap<>();
 
-    /** Of the change that is carried out now. */
+    /** The dot and time of the change that is being applied. */
     private Stamp stamp = NONE;
 
     /** @param read the document as the client knows it: a change replaces and removes only what is in there */

@@ -20,8 +20,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The document that the siblings of a key make together. Plain JSON, written before the bucket merged documents, counts
- * as a document. Any other value stays a sibling of the document, until a client that has read it replaces it.
+ * The entry point to documents for the rest of the store: it merges the siblings of a key into one {@link Document}.
+ * Readers get its JSON from {@link #resolve}. The coordinator of a write calls {@link #of}, applies the changes with
+ * {@link #with}, and stores the {@link #content} as a version that replaces the merged siblings.
+ *
+ * <p>Plain JSON that was written before the bucket had the policy {@code merge} counts as a document. Any other value
+ * is called <em>plain</em> here. It stays a sibling of the document until a client that has read it replaces it.
  */
 public final class DocumentState {
     private static final String JSON = "application/json";
@@ -126,12 +130,19 @@ public final class DocumentState {
         return new DocumentState(stored, document.knowing(stored.context()), metadata, expiresMillis, plain, null);
     }
 
-    /** @param one -1 for none, 0 for never */
+    /**
+     * Returns the later of two expiry times, where 0 means never.
+     *
+     * @param one -1 if there is none yet
+     */
     private static long later(long one, long other) {
         return one == 0 || other == 0 ? 0 : Math.max(one, other);
     }
 
-    /** Returns an empty document that has seen the version, if that is not JSON. */
+    /**
+     * Decodes a sibling, or parses it if it is ordinary JSON. Any other version gives an empty document whose context
+     * covers that version.
+     */
     static Document documentOf(Version version) {
         Content content = version.content();
         if (content.isOfDocument()) {

@@ -8,7 +8,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A document as readers see it. */
+/**
+ * Turns the parts and tallies of a {@link Document} back into the JSON that readers see. It groups those that are not
+ * removed by path, and a {@link FieldView} decides what each path shows. An object needs no entry of its own: it
+ * follows from the paths of its fields.
+ */
 final class DocumentView {
     /** By path. A path without an entry may still have fields within it. */
     private final NavigableMap<String, FieldView> fields = new TreeMap<>();

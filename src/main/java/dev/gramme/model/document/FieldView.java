@@ -11,9 +11,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of a document at one path, without the fields within it. After concurrent changes that can be several
- * things. Elements are shown before a number, a number before other values, and of these the latest. Appended elements
- * follow the set, or the latest array.
+ * Decides what a {@link DocumentView} shows at one path, apart from nested fields. Concurrent changes may have left
+ * several things there, of which the first in this list wins:
+ *
+ * <ol>
+ *   <li>a list: the set, or else the latest array, followed by the appended elements;
+ *   <li>a set;
+ *   <li>a counter: the latest number that was set, plus the increments;
+ *   <li>the latest value.
+ * </ol>
  */
 final class FieldView {
     /** The same element may be there several times, added by different changes, also with other digits. */

@@ -5,7 +5,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Increments of one actor, by the counters of their dots, in order. Immutable. */
+/**
+ * The recent increments of a {@link Tally}, each with the counter of its dot, in ascending order. They tell what the
+ * sum was when a client read it, and what a retried change has added. A busy counter has thousands, so they are two
+ * parallel arrays. Immutable.
+ */
 final class Increments {
     static final Increments NONE = new Increments(new long[0], new BigDecimal[0]);
 

@@ -21,8 +21,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads JSON as leaves. An array of distinct strings is a set, because such arrays mostly hold names and ids. Any other
- * array is one value, until a client adds an element to it.
+ * A cursor over a client's JSON, on top of Jackson's streaming parser. It flattens documents into {@linkplain Leaf
+ * leaves}, and has the methods with which {@link ChangeParser} reads changes. Invalid input ends in a
+ * {@link RefusedChangeException}.
+ *
+ * <p>An array of distinct strings becomes a set, because such arrays mostly hold names and ids. Any other array is a
+ * single value until a client adds an element to it.
  */
 final class JsonReader {
     private static final JsonFactory JSON = new ClientJsonFactory(new JsonFactoryBuilder()

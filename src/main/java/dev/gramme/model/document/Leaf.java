@@ -7,7 +7,9 @@ import dev.gramme.model.version.ReplacedWrite;
 import java.util.Comparator;
 
 /**
- * A piece of JSON at its place in a document, without its history.
+ * One piece of a flattened JSON document: a value or an element, with its path. For example,
+ * <code>{"name":"Ann","tags":["a","b"]}</code> has the value {@code "Ann"} at {@code /name}, two set elements at
+ * {@code /tags}, and {@link #ROOT}. A {@link Part} adds the history that merging needs.
  *
  * @param path the names of the fields that lead to it, each after a {@link #SEPARATOR}; empty for the whole document
  * @param text the piece as compact JSON
@@ -59,7 +61,10 @@ record Leaf(String path, Kind kind, String text, int index) implements Comparabl
                 : new Leaf(path, kind, "#" + Long.toHexString(ReplacedWrite.hash(Bytes.utf8(text))), index);
     }
 
-    /** Returns the same for leaves with equal JSON, as far as their traces can tell: a hash needs the same spelling. */
+    /**
+     * Returns a leaf for comparisons, in which numbers such as 1 and 1.0 are equal. A text so long that its
+     * {@link #trace} is a hash is equal only to the same spelling.
+     */
     Leaf identity() {
         String traced = trace().text;
         return new Leaf(path, kind, traced.startsWith("#") ? traced : JsonValues.identity(traced), index);

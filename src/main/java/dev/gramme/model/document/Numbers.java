@@ -2,7 +2,10 @@ package dev.gramme.model.document;
 
 import java.math.BigDecimal;
 
-/** The numbers that can be incremented. They are exact, and their size is limited, so that sums stay short. */
+/**
+ * Parses and prints the numbers of a document that can be incremented. They are exact decimals with a limited number of
+ * digits, so that sums stay short.
+ */
 final class Numbers {
     /** The most digits before the decimal point, and after it. */
     static final int MAX_DIGITS = 20;

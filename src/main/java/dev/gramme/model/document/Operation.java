@@ -3,7 +3,9 @@ package dev.gramme.model.document;
 import java.math.BigDecimal;
 import java.util.List;
 
-/** One step of a change. The path is that of a {@link Leaf}. */
+/**
+ * One step of a {@link Change}, which {@link DocumentEditor} applies. Paths have the form that {@link Leaf} describes.
+ */
 sealed interface Operation {
     String path();
 
@@ -21,12 +23,24 @@ sealed interface Operation {
 
     record Increment(String path, BigDecimal amount) implements Operation {}
 
-    /** @param elements each as compact JSON */
+    /**
+     * Adds elements to a set.
+     *
+     * @param elements each as compact JSON
+     */
     record Add(String path, List<String> elements) implements Operation {}
 
-    /** @param elements each as compact JSON */
+    /**
+     * Removes elements from a set or a list.
+     *
+     * @param elements each as compact JSON
+     */
     record Discard(String path, List<String> elements) implements Operation {}
 
-    /** @param elements each as compact JSON */
+    /**
+     * Appends elements to a list.
+     *
+     * @param elements each as compact JSON
+     */
     record Append(String path, List<String> elements) implements Operation {}
 }

@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * A leaf with its history.
+ * The unit in which a {@link Document} is merged: a {@link Leaf}, with the change that wrote it and those that removed
+ * it. It corresponds to an element with its unique tag in an observed-remove set.
  *
  * @param removals in order; empty while it is part of the document. A removed part is
  *     remembered for a while, by the {@linkplain Leaf#trace trace} of its leaf: a client that has read it and writes

@@ -9,13 +9,19 @@ import dev.gramme.model.version.Dot;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Changes plain JSON with the operations of documents. Strong buckets need no history, because nothing is merged. */
+/**
+ * Applies a {@link Change} to ordinary JSON, for a PATCH in a strong bucket. Such a key has no concurrent versions, so
+ * it stores no history. Its JSON becomes a temporary {@link Document}, the usual editor changes that, and only the
+ * resulting JSON is kept.
+ */
 public final class PlainDocument {
     /** The longest piece of a value that an error quotes. */
     private static final int MAX_QUOTED = 100;
 
     private static final String JSON = "application/json";
+    /** Arbitrary stamps for the stored JSON and for the change. Only their order matters. */
     private static final Stamp BEFORE = new Stamp(new Dot(1, 1), 1);
+
     private static final Stamp NOW = new Stamp(new Dot(1, 2), 2);
 
     private PlainDocument() {}

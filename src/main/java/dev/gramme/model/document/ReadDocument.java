@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * A document as a client has read it, which may be some changes ago.
+ * Reconstructs a document as a client saw it, from the client's causal context. A change may replace only what its
+ * client has seen, and a PUT of a whole document is compared with this to find the fields that the client has edited.
+ *
+ * <p>The client saw a part if its context covers the change that wrote the part, but none that removed it.
  *
  * @param allParts of the document as it is now
  * @param direct the client's context

@@ -15,8 +15,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest changes of a document, each with the hash of its idempotency key. So a retried change is recognised, and a
- * client that writes back what it has read removes nothing that it has not seen. Immutable.
+ * The log of a {@link Document}'s latest changes, each with the hash of its idempotency key. It serves to recognise
+ * retries. It also bounds the rest of the history: once a change drops out of the log, the document forgets the parts
+ * that it removed, and a client that read the document before that change can no longer write it back. Immutable.
  *
  * <p>A document keeps the changes of the last hour, but at most {@value #MAX_CHANGES}, and the {@value #MIN_CHANGES}
  * latest ones for a day. So the list is short, unless a document changes all the time. Then changes share versions, and

@@ -5,7 +5,8 @@ import dev.gramme.model.version.Dot;
 import java.util.Comparator;
 
 /**
- * The removal of a part.
+ * Records that a change has removed or replaced a {@link Part}. With it, the document can tell whether a client read it
+ * before or after the removal.
  *
  * @param by the change that has removed it
  * @param written the dot under which that change had seen the part. A part has several dots only if its change was

@@ -12,8 +12,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The parts of a document in which some changes were carried out by several nodes, because clients had retried them.
- * Each node has written parts of its own. They share their removals, and only one of them stays.
+ * Removes the duplicates that a retry leaves in a {@link Document}. If two nodes both apply a retried change, each
+ * writes its own parts under its own dot, and a merge has them twice. An appended element would then appear twice, and
+ * removing one copy would leave the other.
+ *
+ * <p>This class treats all dots of such a <em>repeated</em> change as one. The copies of a part share their removals,
+ * and if there are none, only the first copy stays. The remaining methods handle attempts that found different
+ * documents, and so wrote different parts.
  */
 final class RepeatedParts {
     private static final Comparator<Part> FIRST_COPY = ((Comparator<Part>) Part::compareInField)
@@ -22,7 +27,7 @@ final class RepeatedParts {
     /** The first dot of each repeated change, by all its dots. */
     private final Map<Dot, Dot> first = new HashMap<>();
 
-    /** The first dots of the changes that all nodes have carried out as their clients wanted. */
+    /** The first dots of the repeated changes of which no attempt was an {@link UninformedWrite}. */
     private final Set<Dot> informed;
 
     /**
@@ -42,7 +47,7 @@ final class RepeatedParts {
         Map<Part.Id, List<Part>> copies = new HashMap<>();
         for (Part part : parts) {
             if (first.containsKey(part.written().dot())) {
-                copies.computeIfAbsent(idOfAll(part), id -> new ArrayList<>(2)).add(part);
+                copies.computeIfAbsent(sharedId(part), id -> new ArrayList<>(2)).add(part);
             }
         }
         if (copies.isEmpty()) {
@@ -64,7 +69,7 @@ final class RepeatedParts {
         });
         List<Part> joined = new ArrayList<>(parts.size());
         for (Part part : parts) {
-            joined.add(copies.getOrDefault(idOfAll(part), List.of(part)).stream()
+            joined.add(copies.getOrDefault(sharedId(part), List.of(part)).stream()
                     .filter(copy -> copy.written().equals(part.written()))
                     .findFirst()
                     .orElse(part));
@@ -72,16 +77,17 @@ final class RepeatedParts {
         return withoutMutualReplacements(parts, joined);
     }
 
-    private Part.Id idOfAll(Part part) {
-        return new Part.Id(part.leaf().trace(), name(part.written()));
+    /** Returns an id that all copies of a part share. */
+    private Part.Id sharedId(Part part) {
+        return new Part.Id(part.leaf().trace(), firstDotOf(part.written()));
     }
 
     /** Whether both are dots of one change. */
     boolean isSameChange(Stamp one, Stamp other) {
-        return name(one).equals(name(other));
+        return firstDotOf(one).equals(firstDotOf(other));
     }
 
-    private Dot name(Stamp stamp) {
+    private Dot firstDotOf(Stamp stamp) {
         return first.getOrDefault(stamp.dot(), stamp.dot());
     }
 
@@ -94,7 +100,7 @@ final class RepeatedParts {
                 .filter(other -> part.leaf().equals(Leaf.ROOT)
                         ? !other.equals(part)
                         : part.leaf().isElement()
-                                && informed.contains(name(part.written()))
+                                && informed.contains(firstDotOf(part.written()))
                                 && other.written().compareTo(part.written()) < 0)
                 .max(Comparator.comparing(Part::written))
                 .map(found -> part.merge(new Part(part.leaf(), part.written(), found.removals())))
@@ -112,7 +118,7 @@ final class RepeatedParts {
                 .collect(Collectors.toSet());
         return roots.stream()
                 .map(Part::written)
-                .filter(written -> clearing.contains(written) && informed.contains(name(written)))
+                .filter(written -> clearing.contains(written) && informed.contains(firstDotOf(written)))
                 .collect(Collectors.toSet());
     }
 
@@ -140,7 +146,7 @@ final class RepeatedParts {
     private List<Part> joinedCopies(List<Part> copies) {
         List<Removal> removals = copies.stream()
                 .flatMap(copy -> copy.removals().stream()
-                        .filter(removal -> !name(removal.by()).equals(name(copy.written()))))
+                        .filter(removal -> !firstDotOf(removal.by()).equals(firstDotOf(copy.written()))))
                 .toList();
         Part kept = copies.stream().min(FIRST_COPY).orElseThrow();
         List<Part> joined = new ArrayList<>(copies.size());
@@ -195,8 +201,10 @@ final class RepeatedParts {
         int before;
         do {
             before = left.size();
-            Set<Dot> writers = left.stream().map(part -> name(part.written())).collect(Collectors.toSet());
-            left.removeIf(part -> !part.removals().stream().allMatch(removal -> writers.contains(name(removal.by()))));
+            Set<Dot> writers =
+                    left.stream().map(part -> firstDotOf(part.written())).collect(Collectors.toSet());
+            left.removeIf(
+                    part -> !part.removals().stream().allMatch(removal -> writers.contains(firstDotOf(removal.by()))));
         } while (left.size() < before);
         return left;
     }

@@ -3,8 +3,11 @@ package dev.gramme.model.document;
 import java.util.Arrays;
 
 /**
- * The places in a document's JSON at which the texts of its parts begin. So the encoded document needs to have them
- * only once. The parts are in nearly the same order as in the JSON, and a text that is out of order is not found.
+ * Saves {@link DocumentEncoder} from storing each value twice. An encoded document begins with its JSON, so a part can
+ * refer to an offset in that instead of repeating its text.
+ *
+ * <p>{@link DocumentView} {@linkplain #add adds} the offsets while it writes the JSON, and the encoder asks for them
+ * part by part. Both go in nearly the same order. A text that is out of order is not found, and is then stored again.
  */
 final class ShownTexts {
     private static final int NOT_FOUND = -1;

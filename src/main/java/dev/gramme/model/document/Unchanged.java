@@ -7,10 +7,11 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The leaves that a client has written back as it may have read them.
+ * The leaves that a client has not edited, when it reads a document and writes all of it back. {@link DocumentEditor}
+ * does not write them again, so concurrent changes to them survive.
  *
- * @param values their paths, of those that are no elements
- * @param elements by their traces
+ * @param values the paths of the unchanged values
+ * @param elements the {@linkplain Leaf#trace traces} of the set elements that the client has kept
  */
 record Unchanged(Set<String> values, Set<Leaf> elements) {
     static final Unchanged NONE = new Unchanged(Set.of(), Set.of());

@@ -6,8 +6,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A client's replacement of a whole document, at a node that did not know all that the client had read. The node could
- * not tell what the client had changed, so it rewrote every field, and removed whatever the client had read.
+ * Corrects a PUT of a whole document that a node had to apply without knowing the version that the client had read, as
+ * happens in a network partition. Such a write is called <em>uninformed</em>. The node could not tell which fields the
+ * client had edited, so it rewrote all of them, and removed whatever the client had read. {@link Document#merge} calls
+ * {@link #settled} when more becomes known.
  *
  * <p>A document that learns what the client had read carries out the write again. Parts that the client had not changed
  * stay as they are then, also if others have changed or removed them since. If somebody has removed a part that was

@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Finds the appended elements in a document that a client writes back. Its JSON has only arrays, and does not say which
- * of their elements were appended.
+ * Keeps appended elements intact when a client reads a document and writes all of it back. The client's JSON has only
+ * plain arrays, and does not say which of their elements were appended, so this class matches them with the parts that
+ * the client has read.
  *
  * <p>If the client has left a list as it was, or only taken appended elements or all others out of it, the write leaves
  * the rest alone. Any other array replaces all that the client has read, as {@code set} does. So a write never appends,

@@ -6,7 +6,11 @@ import dev.gramme.model.version.DotRange;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes causal contexts: their vectors, and the dots beyond these. */
+/**
+ * Encodes a {@link CausalContext} for messages, files and clients' tokens. A context is written in two parts: its
+ * version vector ({@link #writeContext}), and the dots beyond that, either one by one ({@link #writeDots}) or as ranges
+ * ({@link #writeRanges}). The enclosing format decides which.
+ */
 public final class ContextCodec {
     /** An actor and a counter of one byte. */
     private static final int MIN_ENTRY_BYTES = 9;

@@ -10,8 +10,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A condition, a filter, or the condition on a query's key. A test of a missing value is false, except for "not equal"
- * and {@code attribute_not_exists}.
+ * The syntax tree of a DynamoDB condition, such as {@code price < :max AND attribute_exists(stock)}. It serves as the
+ * condition of a write, as a filter, and as the condition on a query's key. A test of a missing value is false, except
+ * for "not equal" and {@code attribute_not_exists}.
  */
 public sealed interface Condition {
     /** @param item empty if there is none */

@@ -14,7 +14,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The items that a query asks for: one partition key, and maybe a range of sort keys.
+ * The KeyConditionExpression of a Query, checked against the key of a table or an index. It selects one partition key,
+ * and perhaps a range of sort keys, whose bounds {@link #from} and {@link #to} return as bytes.
  *
  * @param hashes the values of the partition key's attributes
  * @param fixed the values of the sort key's attributes before the one that {@code range} tests

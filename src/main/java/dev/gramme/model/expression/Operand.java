@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A part of an expression that has a value. */
+/**
+ * A part of a DynamoDB expression that has a value: a {@link Path}, a literal, a function call or a sum. {@link #in}
+ * evaluates it for an item.
+ */
 public sealed interface Operand
         permits Path, Operand.Literal, Operand.Size, Operand.IfNotExists, Operand.ListAppend, Operand.Sum {
     /** Returns null if the item has no such value. */

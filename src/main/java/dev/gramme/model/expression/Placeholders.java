@@ -8,7 +8,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The names and values that the expressions of one request share. Each must be used. */
+/**
+ * The entry point for parsing the expressions of one request. It holds their ExpressionAttributeNames ({@code #name})
+ * and ExpressionAttributeValues ({@code :value}), and notes which are used, because DynamoDB refuses a request with
+ * unused ones.
+ */
 public final class Placeholders {
     private final Map<String, String> names;
     private final Map<String, Value> values;
@@ -19,7 +23,12 @@ public final class Placeholders {
         this.values = values;
     }
 
-    /** These three throw a {@link Refusal} that names the parameter, such as FilterExpression. */
+    /**
+     * Parses a condition. Like {@link #update} and {@link #projection}, it throws a {@link Refusal} if the text is
+     * invalid.
+     *
+     * @param parameter the name of the expression in error messages, such as FilterExpression
+     */
     public Condition condition(String parameter, String text) {
         return new Parser(parameter, text, this).whole(Parser::condition);
     }

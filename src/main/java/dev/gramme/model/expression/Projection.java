@@ -11,7 +11,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The parts of an item that a client wants. No path lies within another one. */
+/**
+ * Selects the parts of an item that a client wants, as a ProjectionExpression such as {@code title, tags[0]} lists
+ * them. No path lies within another one.
+ */
 public final class Projection {
     /** The whole item. */
     public static final Projection ALL = new Projection(List.of(new Path(List.of())));

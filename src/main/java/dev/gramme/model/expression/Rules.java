@@ -7,7 +7,13 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the parts of an expression from operands that suit them, and remembers the first rule that was broken. */
+/**
+ * The semantic checks that {@link Parser} and the PartiQL parser share, such as the number and types of a function's
+ * operands. Each method checks its operands and builds a node of the syntax tree.
+ *
+ * <p>A failed check does not throw, because DynamoDB reports a later syntax error first. It is recorded, and the parser
+ * asks for {@link #firstBroken} at the end.
+ */
 public final class Rules {
     private static final int MAX_ALTERNATIVES = 100;
     private static final List<String> OF_UPDATES = List.of("if_not_exists", "list_append");

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** The tokens of one expression, and how far the parser has read them. */
+/** Splits a DynamoDB expression into tokens, and is the {@link Parser}'s cursor over them. */
 final class Tokens {
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z][A-Za-z0-9_]*|[#:][A-Za-z0-9_]+|[0-9]+|<>|<=|>=|\\S");
     private static final List<String> KEYWORDS =

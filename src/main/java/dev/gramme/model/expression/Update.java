@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of an item. All operands are read from the item as it was, and all positions count as they were.
+ * A parsed UpdateExpression, such as {@code SET price = :p REMOVE tags[0]}. Its actions take effect together: all
+ * operands and list positions refer to the item as it was before the update.
  *
  * @param isExpression false if it comes from the legacy parameters
  */

@@ -17,7 +17,8 @@ import dev.gramme.model.version.Content;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt of a client's write.
+ * One attempt of a client's PutItem, UpdateItem or DeleteItem; an SDK may make several. {@link #begin} returns the
+ * first {@link ItemStep}, and the caller runs the steps until one has the result.
  *
  * @param key of the item in the table's bucket
  * @param idempotencyKey the same in all attempts of a call, and in no other write of this key

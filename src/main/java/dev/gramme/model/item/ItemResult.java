@@ -15,7 +15,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The answer to a write that was carried out.
+ * The answer to an {@link ItemWrite} that has succeeded. In a strong table it is computed by the owner that applies the
+ * write, and is sent back {@linkplain #encode encoded}.
  *
  * @param attributes the returned ones, as JSON of the API; empty if there are none
  * @param units the write capacity that DynamoDB would charge for the table, and then for each of its indexes; empty

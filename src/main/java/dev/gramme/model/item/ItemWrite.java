@@ -9,10 +9,12 @@ import dev.gramme.model.table.Table;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write of one item.
+ * A validated PutItem, UpdateItem or DeleteItem, independent of how its table is replicated. {@link #appliedTo} checks
+ * the condition and computes the new item from the old one.
  *
  * @param item the new item of a put; otherwise the key
- * @param update null unless this is one
+ * @param update null for a put or a delete
+ * @param condition null if the write is unconditional
  */
 public record ItemWrite(
         Table table,

@@ -24,8 +24,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The steps of a write in an always-writable table: a read, and a change of a document. Its condition is about what the
- * read finds, which may lack concurrent writes.
+ * The {@linkplain ItemStep steps} of a write in an always-writable table, whose items are CRDT documents. It reads the
+ * item, checks the condition, and stores the difference as a {@link Change}. Both the read and the write fall back to a
+ * single node if no quorum answers. The condition is not atomic: the read may miss concurrent writes.
  *
  * <p>A retry that is refused, or finds nothing to delete, stores an empty change all the same. The document remembers
  * it, so that a delayed earlier attempt does not act after the client has its answer.

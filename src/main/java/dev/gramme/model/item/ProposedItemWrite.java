@@ -11,7 +11,9 @@ import dev.gramme.model.version.Content;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A write of an item, as the proposer of its key has applied it.
+ * The result of applying an {@link ItemWrite} in a strong table. The <em>proposer</em>, the owner that orders the
+ * writes of the key, calls {@link #of} with the current value, and asks the other owners to accept the new one. The
+ * node that received the request reads the outcome with {@link #resultOf}.
  *
  * @param content the new value of the key
  * @param result the encoded {@link ItemResult}, which the outcome shows

@@ -16,7 +16,15 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The steps of a write in a strong table. */
+/**
+ * The {@linkplain ItemStep steps} of a write in a strong table. There are three ways:
+ *
+ * <ul>
+ *   <li>A write that does not depend on the stored item is an ordinary put or delete.
+ *   <li>Any other write is sent whole to the owner that orders the key's writes ({@link ProposedItemWrite}).
+ *   <li>If an owner runs a version that can't do that, this node reads the item and writes it by compare-and-set.
+ * </ul>
+ */
 record StrongItemWrite(ItemCall call) {
     /** No version meets these terms. */
     private static final Terms IMPOSSIBLE = new Terms(false, new Terms.Tags(false, List.of()), null);

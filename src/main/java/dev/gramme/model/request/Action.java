@@ -9,7 +9,12 @@ import java.util.SortedMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** The thing that a {@link PutCommand} does to its key. */
+/**
+ * Says what a {@link PutCommand} does to its key. Most are a {@link Put}, which writes a value or a tombstone.
+ * {@link Patch} and {@link ItemChange} describe an update that is computed from the stored value. The
+ * {@link Repeatable} actions are internal commands for keys of strong buckets, from transactions, restores and change
+ * streams.
+ */
 public sealed interface Action {
     /** Is the same in each attempt of a write, so that a command can safely be sent twice. */
     Bytes idempotencyKey();
@@ -128,7 +133,8 @@ public sealed interface Action {
     record Release(Dot lock, @Nullable Content content) implements Repeatable {}
 
     /**
-     * Drops the unsent changes of a strong key up to this one. Without one, the outcome shows the oldest changes: see
+     * A strong key keeps its changes until the bucket's change stream has published them. This drops them up to
+     * {@code last}. If that is null, the outcome shows the oldest ones instead: see
      * {@link dev.gramme.protocol.core.UnsentChanges}.
      *
      * @param maxBytes of the changes to show, even if that leaves none; 0 for the answer of version 0.4

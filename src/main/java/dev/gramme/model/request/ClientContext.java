@@ -5,7 +5,8 @@ import dev.gramme.model.version.CausalContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of a client's opaque context.
+ * The context that a client gets from a read and passes to its next write (Dynamo 4.1). Clients see it only as an
+ * opaque token, which {@code protocol.codec.ContextToken} encodes.
  *
  * @param seen the versions that the client has seen
  * @param time the highest hybrid logical time that the client has seen of the key

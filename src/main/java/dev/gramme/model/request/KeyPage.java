@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of the names that one replica holds of a {@link KeyRange} in one partition, without those that readers do not
- * see there.
+ * One replica's answer to a listing: a page of the names that it holds in one partition and {@link KeyRange}, without
+ * deleted and expired ones. The coordinator merges the pages of several replicas into a {@link ListOutcome}.
  *
  * @param keys in the order of the range, without duplicates
  * @param last the last name that was looked at, if others may follow it; null at the end of the range. Nothing is said

@@ -8,8 +8,9 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names in one bucket, in the order of their bytes: those of all keys with a prefix, or those of records beneath one
- * key.
+ * The part of a bucket that a listing covers, in byte order. A range has one of two forms: all keys with a prefix,
+ * perhaps with their records, or {@linkplain #ofRecords some records of one key}. A record is a value beneath a key,
+ * named by the key and a sort key ({@link FullName}).
  *
  * @param prefix with which the keys begin; empty for all keys
  * @param from the lowest name in the range, which need not exist
@@ -106,7 +107,7 @@ public record KeyRange(
                 && (to == null || name.compareTo(to) < 0);
     }
 
-    /** The part of this range that follows {@code last}. */
+    /** Returns the rest of this range after {@code last}, in the direction of the listing. */
     public KeyRange behind(FullName last) {
         if (backwards) {
             return new KeyRange(bucket, prefix, from, last, true, true);

@@ -1,6 +1,9 @@
 package dev.gramme.model.request;
 
-/** A client's request about many keys. {@link ListOutcome} answers it. */
+/**
+ * A request that is not about a single key, usually for one page of a listing in one partition. The caller walks
+ * through the partitions itself. {@link ListOutcome} answers it.
+ */
 public sealed interface ListCommand {
     int partition();
 
@@ -10,8 +13,8 @@ public sealed interface ListCommand {
     }
 
     /**
-     * Asks all members for the last dot of each of their actors. That tells the versions that there are now from all
-     * later ones.
+     * Asks all members for the last dot of each of their actors. A background delete uses the answer to tell the
+     * versions that exist now from those that are written later.
      *
      * @param partition any; its loop asks the others
      */

@@ -5,7 +5,9 @@ import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.Content;
 
 /**
- * A client's put, delete or patch.
+ * A client's put, delete or patch: Dynamo's {@code put(key, context, object)}. The node that receives the request,
+ * called the <em>first node</em> below, coordinates it or forwards it to an owner of the key. The result is a
+ * {@link PutOutcome}.
  *
  * @param seen the context that the client sent; empty if it sent none
  * @param seenTime the highest hybrid logical time that the client has seen; 0 if none. The new version gets a higher
@@ -49,7 +51,7 @@ public record PutCommand(
         this(key, seen, seenTime, new Action.Put(content), options);
     }
 
-    /** Returns the command for a further step of a request whose earlier steps have taken so long. */
+    /** Returns the command with its timeout shortened by the time that the request has already taken. */
     public PutCommand after(long nanos) {
         return withTimeoutMillis(options.after(nanos).timeoutMillis());
     }

@@ -63,7 +63,7 @@ public record RequestOptions(
         return new RequestOptions(r, w, quorum, millis, ttlSeconds, preferred);
     }
 
-    /** Returns the options for a further step of a request whose earlier steps have taken so long. */
+    /** Returns the options with the timeout shortened by the time that the request has already taken. */
     public RequestOptions after(long nanos) {
         return withTimeoutMillis((int) Math.max(1, timeoutMillis - nanos / 1_000_000));
     }

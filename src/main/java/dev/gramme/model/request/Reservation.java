@@ -1,8 +1,9 @@
 package dev.gramme.model.request;
 
 /**
- * Port: the memory that one request holds at the node that was asked. It travels with the request's reads, so that a
- * loop reserves a value before it keeps it. Several loops may use it at once.
+ * Accounts for the memory that one request holds at the node that received it, so that concurrent requests for large
+ * values can't exhaust the heap. The HTTP layer implements it. It travels with the request's commands, and whichever
+ * loop reads a value reserves its size before keeping it. Several loops may use it at once.
  */
 public interface Reservation {
     /** For a node's own work, which has other bounds. It grants everything, and so do its parts. */

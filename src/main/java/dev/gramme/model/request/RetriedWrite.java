@@ -9,9 +9,9 @@ import dev.gramme.model.version.VersionSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A conditional write, or a delete without a context, that has already taken effect under the same idempotency key. The
- * client retries it because it lost the first answer, or because the first attempt fell short of W. The conditions held
- * at that time, so they are not checked again.
+ * Answers the retry of a conditional write, or of a delete without a context, when a read shows that it has already
+ * taken effect under the same idempotency key. The client retries because it lost the first answer, or because the
+ * first attempt fell short of W. The conditions held at that time, so they are not checked again.
  *
  * <p>The retry makes no new version. It stores what the read found at W nodes, and answers what the first attempt would
  * have answered. A second version, made with the client's context of now, could replace values that other clients have

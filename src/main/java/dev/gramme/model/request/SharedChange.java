@@ -4,7 +4,8 @@ import dev.gramme.model.ring.Key;
 import java.util.List;
 
 /**
- * Changes of one document that have waited for each other. They take effect together, in one version.
+ * Several clients' changes of one document, which have queued up at its coordinator and are written as a single
+ * version. Each write replicates the whole document, so this batching keeps a busy one fast.
  *
  * @param commands of one key, in the order in which they came, with the same options
  */

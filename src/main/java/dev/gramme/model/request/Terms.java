@@ -7,7 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a command that only strong buckets know. The conditions hold at the moment of the write.
+ * The conditions of a write in a strong bucket, and whether it returns the new value. {@code match} and
+ * {@code noneMatch} are HTTP's {@code If-Match} and {@code If-None-Match}, where the ETag of a value stands for its
+ * dot. They are checked atomically with the write.
  *
  * @param isShown whether the outcome has the value that the command has written
  * @param match the key must have one of these values; null for no such condition

@@ -2,7 +2,11 @@ package dev.gramme.model.request;
 
 import dev.gramme.model.version.VersionSet;
 
-/** Says which state of its key a {@link PutCommand} applies to. With {@link Terms}, the key's owners agree on it. */
+/**
+ * Says which state of its key a {@link PutCommand} is applied to: the coordinator's own ({@link Direct}), that merged
+ * with the result of a read ({@link AfterRead}), or in a strong bucket the one that the owners have agreed on
+ * ({@link Terms}).
+ */
 public sealed interface WriteMode permits WriteMode.Direct, WriteMode.AfterRead, Terms {
     WriteMode DIRECT = new Direct();
 

@@ -13,8 +13,9 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster as one node sees it at one moment: the rings, and the state of the members. An immutable snapshot that
- * all loops of the node share.
+ * The cluster as one node sees it at one moment: the rings ({@link Topology}), which members are up, and which message
+ * formats they understand. Coordinators get their preference lists from {@link #forReads} and {@link #forWrites}. A
+ * view is an immutable snapshot that all loops of the node share, and is replaced when anything changes.
  *
  * <p>A view also caches the preference lists, because it lives for many requests. Each list is computed when it is
  * first needed. Two loops may compute the same one at once; both results are equal, so it does not matter which one

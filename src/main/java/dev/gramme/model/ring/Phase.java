@@ -1,9 +1,10 @@
 package dev.gramme.model.ring;
 
 /**
- * The progress of one member in a transition. A member enters the next phase when every member that the proposal needs
- * has reached its current phase, and when it has done what the next phase requires. So two members are never more than
- * one phase apart. The phases before and after a phase write everything that it reads.
+ * The progress of one member in a transition from one ring to the next ({@link Topology}). A member enters the next
+ * phase when every member that the proposal needs has reached its current phase, and when it has done what the next
+ * phase requires. So two members are never more than one phase apart, and a read in any phase finds what was written in
+ * the phases next to it.
  *
  * <p>The order of the constants is part of the wire format.
  */

@@ -7,7 +7,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A committed change of the ring whose transition has not ended. Of two proposals, the higher one holds.
+ * The next ring, from the moment an operator commits a membership change until all members have moved to it
+ * ({@link Topology}). If two nodes propose at the same time, the higher proposal wins.
  *
  * <p>If a member dies permanently when the change can't be withdrawn any more, it is excluded from the change: see
  * {@link #without}. It is still the same change, and exclusions of two copies are combined, so they only grow. But the

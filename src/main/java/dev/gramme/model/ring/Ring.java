@@ -12,8 +12,11 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
- * The owners of each partition, in order of preference. Immutable. {@link dev.gramme.model.ring.claim.Claim} chooses
- * them.
+ * The hash ring as a table: for each of the Q partitions, its N owners in order of preference (DeCandia et al. 2007,
+ * 6.2, strategy 3). {@link #partitionOf} finds a key's partition, and {@link #owners(int)} the nodes that store it.
+ *
+ * <p>A ring is immutable, and says nothing about which nodes are up; {@link ClusterView} adds that. When the members
+ * change, {@link dev.gramme.model.ring.claim.Claim} computes the next version.
  */
 public final class Ring {
     public static final int MAX_PARTITIONS = 65_536;
@@ -115,7 +118,7 @@ public final class Ring {
         return owners;
     }
 
-    /** Q. */
+    /** Returns Q, the number of partitions. */
     public int partitions() {
         return owners.size();
     }

@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The difference between two rings: the places (copies of partitions) that nodes have in {@code to} and did not have in
- * {@code from}.
+ * Lists the replicas that must be copied to get from one ring to another: each partition with each node that owns it in
+ * {@code to} but not in {@code from}. The plan of a membership change is based on it. The static methods tell whether a
+ * change upsets the majorities of a partition.
  *
  * @param gained in order of partition; unmodifiable
  */

@@ -28,7 +28,10 @@ public record Token(long high, long low) {
         return (int) Math.unsignedMultiplyHigh(high, partitions);
     }
 
-    /** Returns a token in the partition of {@code other}, as far into it as this one lies into the ring. */
+    /**
+     * Scales this token into the partition of {@code other}: a token a third of the way around the ring lands a third
+     * of the way into that partition.
+     */
     Token inPartitionOf(Token other, int partitions) {
         long partition = other.partition(partitions);
         // 2^64 = partitions * width + rest

@@ -9,8 +9,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rings that one node uses at one moment: the settled ring and, during a transition, the proposed one, with this
- * node's progress. Immutable.
+ * The rings that one node uses at one moment. Usually that is only the <em>settled</em> ring. During a
+ * <em>transition</em>, while nodes join or leave and partitions are copied, there is also the {@linkplain Proposal
+ * proposed} ring, and this node's {@link Phase} on the way to it. Immutable.
  *
  * <p>During a transition a write needs W owners of both rings. A read asks the settled owners until {@link
  * Phase#READY}, and the new owners from then on. Both kinds of reads find what writes in both phases have stored, so no

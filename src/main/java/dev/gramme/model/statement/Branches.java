@@ -13,8 +13,12 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Expands a condition into alternatives, of which each has at most one test for each attribute of a key. An item that
- * meets the condition passes all tests of some branch. The reverse need not hold, so the condition stays as a filter.
+ * Finds the keys that a WHERE clause can match, so that {@link SelectPlan} can use queries instead of a scan. It
+ * expands the condition into alternatives, called branches, each with at most one test for each key attribute. For
+ * example, {@code id IN [1, 2] AND day > 5} has the branches {@code id = 1, day > 5} and {@code id = 2, day > 5}.
+ *
+ * <p>An item that meets the condition passes all tests of some branch. The reverse need not hold, so the condition is
+ * still applied as a filter.
  */
 final class Branches {
     static final int MAX_BRANCHES = 256;

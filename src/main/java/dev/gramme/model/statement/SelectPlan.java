@@ -18,7 +18,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reads of a SELECT.
+ * Decides how a PartiQL SELECT reads its table. If every {@linkplain Branches alternative} of the WHERE clause fixes
+ * the partition key, the plan is a list of queries, arranged to satisfy ORDER BY. Otherwise it is a scan.
  *
  * @param queries in the order of their items, and without common ones; empty for a scan
  */

@@ -9,7 +9,10 @@ import dev.gramme.model.table.Value;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A parsed statement, with its parameters filled in. */
+/**
+ * A parsed PartiQL statement, with its parameters filled in. {@link Change} is an UPDATE. The front end executes each
+ * kind with the corresponding classic operation.
+ */
 public sealed interface Statement {
     int MAX_CHARACTERS = 8_192;
 

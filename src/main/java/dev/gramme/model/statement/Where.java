@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The WHERE clause of a statement. A missing one always holds. */
+/**
+ * The WHERE clause of a PartiQL statement; a missing one always holds. Statements that address a single item split it
+ * with {@link #oneItem} into that item's key and a condition.
+ */
 public record Where(Condition condition) {
     /** A key, and the further conditions on its item. */
     public record OneItem(Item key, List<Condition> rest) {

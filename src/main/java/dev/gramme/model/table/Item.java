@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Attributes by their names: an item, its key, or a map within it. Nobody changes {@code attributes}. */
+/**
+ * An item of DynamoDB's API, which is a row of a {@link Table}: attributes by their names. The same type serves for the
+ * key of an item, and for a map nested in one. Callers must not modify {@code attributes}.
+ */
 public record Item(Map<String, Value> attributes) implements Value {
     public static final Item EMPTY = new Item(Map.of());
     public static final int MAX_BYTES = 400 * 1_024;

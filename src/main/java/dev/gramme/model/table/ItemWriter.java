@@ -6,7 +6,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Map;
 
-/** Writes values as JSON without building a tree, which would take 20 times as much memory. */
+/**
+ * Writes DynamoDB values as JSON, in the form of the API or in that of the buckets. It streams, because a tree would
+ * take 20 times as much memory.
+ */
 enum ItemWriter {
     /** See {@link WireItems}. */
     WIRE,

@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key of a table or of an index.
- *
- * <p>Only a global index can have more than one attribute of either kind.
+ * The attributes that make up the key of a DynamoDB table or index. The API calls the partition key {@code HASH} and
+ * the sort key {@code RANGE}, and so does this class. Only a global index can have more than one attribute of either
+ * kind.
  *
  * @param hashes the attributes of the partition key
  * @param ranges those of the sort key, the most significant first; empty if there is none

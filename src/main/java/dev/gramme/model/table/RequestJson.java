@@ -17,8 +17,10 @@ import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**
- * Reads the body of a request within the limits of its operation. Decoded, an item of many small values takes 20 times
- * as much memory as its JSON, so this weighs the tree while it grows, and stops as soon as it is too heavy.
+ * Parses the JSON body of a request to DynamoDB's API, within a memory limit for its operation. The size of the body is
+ * not enough of a bound, because an item of many small values takes 20 times as much memory as its JSON. So the parser
+ * adds up an estimate of the heap bytes, called the <em>weight</em>, and refuses the request as soon as that is too
+ * high.
  */
 public final class RequestJson {
     /** The body of a BatchWriteItem, as at AWS. */

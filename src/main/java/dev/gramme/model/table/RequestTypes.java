@@ -6,8 +6,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Checks the JSON types of a whole request, which AWS does before it looks at any constraint. A parameter has the same
- * type wherever it occurs, except within tags and batches. Unknown parameters are ignored.
+ * Checks that each parameter of a request to DynamoDB's API has the right JSON type. AWS does that before any other
+ * validation, so the order decides which error a client gets. A parameter has the same type wherever it occurs, except
+ * within tags and batches, so one table by name is enough. Unknown parameters are ignored.
  */
 public final class RequestTypes {
     private static final Map<String, Consumer<JsonNode>> BY_NAME = new TreeMap<>();

@@ -3,8 +3,9 @@ package dev.gramme.model.table;
 import java.util.IdentityHashMap;
 
 /**
- * Numbers values by their identity, which takes constant time however large they are. It can't be iterated, so the
- * order of its table, which differs from run to run, never shows.
+ * A set of {@link Value} objects by identity, which numbers them in the order in which they were added. Unlike
+ * {@code equals}, identity takes constant time however large a value is. The set can't be iterated, because the order
+ * of an identity map differs from run to run, and pure code must be deterministic.
  */
 public final class SeenValues {
     private final IdentityHashMap<Value, Integer> numbers = new IdentityHashMap<>();

@@ -20,8 +20,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Names the buckets of tables: {@code dynamodb.NAME.HASH.NUMBER}, and a letter for the kind of table. The name is cut
- * if it is long, and the hash is of all of it. Each table of one name has a higher number than those before.
+ * Maps DynamoDB tables to the buckets that store them. A bucket is named {@code dynamodb.NAME.HASH.NUMBER}, followed by
+ * {@code s} for a strong table or {@code w} for an always-writable one. A long table name is truncated, and the hash is
+ * that of the whole name.
+ *
+ * <p>Each new table of the same name gets a higher number, and thus an empty bucket. The items of a deleted table are
+ * removed by a background delete, which is called <em>emptying</em> here.
  */
 public final class TableBuckets {
     public static final String PREFIX = "dynamodb.";

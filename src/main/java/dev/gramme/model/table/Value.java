@@ -17,7 +17,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The value of an attribute. Values are equal if DynamoDB's operator = says so. */
+/**
+ * The value of an attribute of an {@link Item}, with one record for each of DynamoDB's data types. Two values are equal
+ * if DynamoDB's operator = says so.
+ */
 public sealed interface Value permits Value.Scalar, Value.Bool, Value.Null, Value.ListOf, Value.SetOf, Item {
     /** DynamoDB's names of the types, and those in its messages. */
     enum Type {

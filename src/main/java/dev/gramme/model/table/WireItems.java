@@ -13,7 +13,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Reads and writes values as DynamoDB's API has them, such as {@code {"N":"1.5"}}. Reading throws a {@link Refusal}.
+ * Converts between {@link Value}s and the typed JSON of DynamoDB's API, such as {@code {"N":"1.5"}}. Invalid input ends
+ * in a {@link Refusal} with AWS's message, including its typos. {@link StoredItems} has the form that buckets hold.
  */
 public final class WireItems {
     private WireItems() {}

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The constraints of a claim, as numbers. Nodes and zones are indexes in the order of their names.
+ * The input of a {@link Claim} in the form that its steps compute with: nodes and zones are array indexes, in the order
+ * of their names. A placement is an {@code int[partition][position]} of node indexes, with -1 for an open position.
+ * This class also converts, counts and orders such placements.
  *
  * <p>Each zone holds at least {@link #zoneLeast} and at most {@link #zoneMost} of the owners of every partition. The
  * two differ by one, or are equal for a zone that contributes all its nodes. They are the lowest limits with which all

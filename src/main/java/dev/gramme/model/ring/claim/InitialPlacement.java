@@ -3,10 +3,10 @@ package dev.gramme.model.ring.claim;
 import java.util.Arrays;
 
 /**
- * The desired placement for a first ring. Each partition takes the nodes that are furthest behind their quota. Among
- * those, it prefers nodes that have rarely been together with its other owners and with the owners of the partition
- * before. So when a node dies, many others share its work: its partners differ, and so do the nodes that follow it
- * clockwise.
+ * Drafts the owners of a cluster's first ring, greedily, partition by partition. Each partition takes the nodes that
+ * are furthest behind their {@link Quota}. Among those, it prefers nodes that have had few <em>meetings</em> with its
+ * other owners and with those of the previous partition; two nodes meet when they own the same or adjacent partitions.
+ * So when a node dies, many others share its work.
  *
  * <p>It may leave places open, which {@link PlacementRepair} fills.
  */

@@ -12,7 +12,9 @@ import java.util.PriorityQueue;
 final class MinimumCostFlow {
     private static final int INFINITE = Integer.MAX_VALUE;
 
+    /** For each vertex its first outgoing edge, from which {@link #next} leads to the others; -1 ends a list. */
     private final int[] head;
+
     private final int[] next;
     private final int[] to;
     private final int[] residual;

@@ -4,7 +4,9 @@ import dev.gramme.model.ring.Ring;
 import java.util.Arrays;
 
 /**
- * Changes a desired placement as little as possible until it satisfies quotas and zones, by a flow of minimum cost:
+ * The second step of a {@link Claim}. It changes a desired placement, such as the previous ring, as little as possible
+ * until it satisfies quotas and zones. A <em>place</em>, one replica of one partition, is a unit of flow in this
+ * network, whose edges are labelled with their capacities:
  *
  * <pre>
  *   source --quota--> node --1--> (partition, its zone) --least--------------------> sink
@@ -22,10 +24,15 @@ final class PlacementRepair {
     private final ClaimConstraints constraints;
     private final int[] quota;
     private final MinimumCostFlow flow;
+    /** The edges from the source, by node. This and the following arrays hold the numbers of edges in {@link #flow}. */
     private final int[] fromSource;
+    /** By node and partition: full if the node owns the partition. */
     private final int[][] place;
+    /** By partition and zone: carries the owners that the zone must have. */
     private final int[][] minimum;
+    /** By partition and zone: carries the further owners that the zone may have. */
     private final int[][] extra;
+    /** By partition: carries the further owners of all zones together. */
     private final int[] rest;
 
     PlacementRepair(ClaimConstraints constraints, int[] quota) {
@@ -147,6 +154,10 @@ final class PlacementRepair {
         }
     }
 
+    /**
+     * Returns all partitions in a pseudo-random order that depends on the node. Each sort key has random high bits, and
+     * the partition in its low 16 bits.
+     */
     private int[] inOwnOrder(int node) {
         long[] keys = new long[constraints.partitions()];
         for (int p = 0; p < keys.length; p++) {
@@ -162,10 +173,12 @@ final class PlacementRepair {
         return 2 + node;
     }
 
+    /** Returns the vertex for the owners of a partition in one zone. */
     private int cell(int partition, int zone) {
         return 2 + constraints.nodes() + partition * constraints.zones() + zone;
     }
 
+    /** Returns the vertex for a partition as a whole. */
     private int hub(int partition) {
         return 2 + constraints.nodes() + constraints.partitions() * constraints.zones() + partition;
     }

@@ -3,10 +3,11 @@ package dev.gramme.model.ring.claim;
 import java.util.Arrays;
 
 /**
- * Orders the owners of each partition so that every node is first for its share of the partitions that it owns, second
- * for its share of the rest, and so on, to within one. A flow from nodes to partitions finds the order. It always
- * exists, because giving each owner the same fraction of every partition is a flow, and so there is one in whole
- * numbers.
+ * The last step of a {@link Claim}. It orders the owners of each partition so that every node is first for its share of
+ * the partitions that it owns, second for its share of the rest, and so on, to within one.
+ *
+ * <p>Positions are filled one after the other, each by a flow from nodes to partitions. A solution always exists:
+ * giving each owner the same fraction of every partition is a flow, and so there is one in whole numbers.
  */
 final class PreferenceOrder {
     private static final int SOURCE = 0;
