@@ -1,14 +1,9 @@
 package dev.gramme.model.document;
 
-import com.fasterxml.jackson.core.JsonToken;
 import dev.gramme.model.request.Action;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.model.version.Content;
-import java.io.IOException;
-import java.math.BigDecimal;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -27,8 +22,6 @@ public final class Change {
 
     /** Removes what the client has read. */
     public static final Change DELETE = new Change(List.of(new Operation.Write("", List.of(), true)));
-
-    private static final String EXAMPLE = "such as {\"set\":{\"/name\":\"Ann\"},\"increment\":{\"/visits\":1}}";
 
     private final List<Operation> operations;
     private final List<FieldCondition> conditions;
@@ -93,84 +86,12 @@ public final class Change {
      * @throws RefusedChangeException if the text is something else
      */
     public static Change patch(Bytes json) {
-        return JsonReader.read(json, reader -> read(reader, false)).withinLimits();
+        return JsonReader.read(json, ChangeParser::patch).withinLimits();
     }
 
     /** Reads conditions alone. The change deletes the document if they hold, so only its outcome is of use. */
     public static Change check(Bytes json) {
-        return JsonReader.read(json, reader -> read(reader, true));
-    }
-
-    private static Change read(JsonReader json, boolean isCheck) throws IOException {
-        if (json.token() != JsonToken.START_OBJECT) {
-            throw new RefusedChangeException("a change must be a JSON object with operations, " + EXAMPLE);
-        }
-        List<Operation> operations = new ArrayList<>();
-        List<FieldCondition> conditions = new ArrayList<>();
-        json.forEachField(name -> {
-            switch (name) {
-                case "if" -> json.forEachPath(name, path -> FieldCondition.read(path, json, conditions));
-                case "set" ->
-                    json.forEachPath(name, path -> operations.add(new Operation.Write(path, json.leaves(path), false)));
-                case "remove" ->
-                    json.texts()
-                            .forEach(pointer ->
-                                    operations.add(new Operation.Write(Leaf.path(pointer), List.of(), false)));
-                case "increment" ->
-                    json.forEachPath(name, path -> operations.add(new Operation.Increment(path, amount(json, path))));
-                case "add" -> json.forEachPath(name, path -> operations.add(new Operation.Add(path, json.oneOrMore())));
-                case "append" ->
-                    json.forEachPath(name, path -> operations.addFirst(new Operation.Append(path, json.oneOrMore())));
-                case "discard" ->
-                    json.forEachPath(name, path -> operations.add(new Operation.Discard(path, json.oneOrMore())));
-                default ->
-                    throw new RefusedChangeException("there is no operation '" + name
-                            + "': use set, remove, increment, add, append and discard, " + EXAMPLE);
-            }
-        });
-        if (isCheck && (conditions.isEmpty() || !operations.isEmpty())) {
-            throw new RefusedChangeException(
-                    "a check has only conditions, such as {\"if\":{\"/seats\":{\"atLeast\":1}}}");
-        }
-        if (isCheck) {
-            return new Change(List.of(new Operation.Write("", List.of(), false)), conditions);
-        }
-        if (operations.isEmpty()) {
-            throw new RefusedChangeException("the change has no operations: write them " + EXAMPLE);
-        }
-        refuseOverlaps(operations);
-        return new Change(operations, conditions);
-    }
-
-    /** The fields of a JSON object have no order, so two operations on one field would have no clear result. */
-    private static void refuseOverlaps(List<Operation> operations) {
-        List<Operation> sorted = operations.stream()
-                .sorted(Comparator.comparing(Operation::path))
-                .toList();
-        for (int i = 1; i < sorted.size(); i++) {
-            Operation outer = sorted.get(i - 1);
-            Operation inner = sorted.get(i);
-            boolean isOneSet = isOfSet(outer) && isOfSet(inner) && outer.path().equals(inner.path());
-            if (!isOneSet && Leaf.isWithin(inner.path(), outer.path())) {
-                throw new RefusedChangeException("two operations change " + Leaf.describe(inner.path())
-                        + ": only add, append and discard can share a field");
-            }
-        }
-    }
-
-    private static boolean isOfSet(Operation operation) {
-        return operation instanceof Operation.Add
-                || operation instanceof Operation.Append
-                || operation instanceof Operation.Discard;
-    }
-
-    private static BigDecimal amount(JsonReader json, String path) throws IOException {
-        String text = json.compact();
-        if (!Numbers.isCountable(text)) {
-            throw new RefusedChangeException(Leaf.describe(path) + " can't be incremented by " + text
-                    + ": write a number with at most " + Numbers.MAX_DIGITS + " digits before and after the point");
-        }
-        return Numbers.parse(text);
+        return JsonReader.read(json, ChangeParser::check);
     }
 
     /**
@@ -179,22 +100,7 @@ public final class Change {
      * @throws RefusedChangeException if the text is not JSON
      */
     public static Change mergePatch(Bytes json) {
-        return new Change(JsonReader.read(json, patch -> {
-                    List<Operation> operations = new ArrayList<>();
-                    addMerged("", patch, operations);
-                    return operations;
-                }))
-                .withinLimits();
-    }
-
-    private static void addMerged(String path, JsonReader patch, List<Operation> operations) throws IOException {
-        if (patch.token() == JsonToken.START_OBJECT) {
-            operations.add(new Operation.MakeObject(path));
-            patch.forEachField(name -> addMerged(patch.pathOf(path, name), patch, operations));
-        } else {
-            boolean isRemoval = patch.token() == JsonToken.VALUE_NULL && !path.isEmpty();
-            operations.add(new Operation.Write(path, isRemoval ? List.of() : patch.leaves(path), false));
-        }
+        return JsonReader.read(json, ChangeParser::mergePatch).withinLimits();
     }
 
     /** Returns the change that an action makes: that of a patch, a delete, or plain JSON that replaces the document. */
