@@ -180,7 +180,7 @@ record Document(CausalContext context, List<Part> parts, List<Tally> tallies, Re
         for (List<Dot> dots : repeated) {
             List<Dot> known = dots.stream().filter(seen::covers).toList();
             Dot counted = known.stream()
-                    .filter(dot -> tallies.stream().anyMatch(tally -> tally.isTakenIn(seen, dot)))
+                    .filter(dot -> tallies.stream().anyMatch(tally -> tally.isResetIn(seen, dot)))
                     .findFirst()
                     .orElse(known.isEmpty() ? dots.getFirst() : known.getFirst());
             corrected.replaceAll(tally -> countedOnce(tally, dots, counted));

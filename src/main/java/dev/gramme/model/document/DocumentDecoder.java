@@ -143,8 +143,8 @@ final class DocumentDecoder {
         Tally.Point total = readPoint();
         long forgotten = in.varint("the counter of a forgotten increment");
         Increments recent = readIncrements();
-        List<Tally.Taking> takings = in.list("takings", 5, () -> new Tally.Taking(readPoint(), readDot()));
-        return new Tally(path, actor, since, total, recent, forgotten, takings, readIncrements());
+        List<Tally.Reset> resets = in.list("takings", 5, () -> new Tally.Reset(readPoint(), readDot()));
+        return new Tally(path, actor, since, total, recent, forgotten, resets, readIncrements());
     }
 
     private Tally.Point readPoint() {

@@ -69,10 +69,10 @@ final class DocumentEditor {
     /** @throws RefusedChangeException if the document does not allow the change */
     void apply(Document.Stamped change) {
         stamp = change.stamp();
-        // This actor adds no more to a tally that was taken, so no copy can have more than that.
+        // This actor adds no more to a tally that was fully reset, so no copy can have more than that.
         tallies.removeIf(tally -> tally.actor() == stamp.dot().actor()
-                && tally.isTaken()
-                && forgotten.covers(tally.takings().getLast().by()));
+                && tally.isFullyReset()
+                && forgotten.covers(tally.resets().getLast().by()));
         change.change().operations().forEach(this::apply);
         order(change.change().operations().stream()
                 .flatMap(operation ->
@@ -126,7 +126,7 @@ final class DocumentEditor {
         }
         tallies.replaceAll(tally ->
                 Leaf.isWithin(tally.path(), write.path()) && !unchanged.values().contains(tally.path())
-                        ? taken(tally)
+                        ? reset(tally)
                         : tally);
         for (Leaf leaf : write.leaves()) {
             boolean isThere = leaf.isElement()
@@ -163,15 +163,15 @@ final class DocumentEditor {
         }
     }
 
-    private Tally taken(Tally tally) {
-        return tally.takenBy(stamp.dot(), read.seen(), tally.lastSeenIn(read.seen()));
+    private Tally reset(Tally tally) {
+        return tally.resetBy(stamp.dot(), read.seen(), tally.lastSeenIn(read.seen()));
     }
 
     private void makeObject(String path) {
         objects.add(path);
         if (!before.isObject(path)) {
             parts.replaceAll(part -> part.leaf().path().equals(path) ? part.removedBy(stamp) : part);
-            tallies.replaceAll(tally -> tally.path().equals(path) ? taken(tally) : tally);
+            tallies.replaceAll(tally -> tally.path().equals(path) ? reset(tally) : tally);
             parts.add(new Part(Leaf.value(path, Leaf.EMPTY_OBJECT), stamp));
         }
     }

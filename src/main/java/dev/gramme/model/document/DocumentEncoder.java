@@ -90,7 +90,7 @@ final class DocumentEncoder {
         }
         for (Tally tally : document.tallies()) {
             collect(tally.actor());
-            tally.takings().forEach(taking -> collect(taking.by().actor()));
+            tally.resets().forEach(reset -> collect(reset.by().actor()));
         }
         document.changes().groups().forEach(group -> collect(group.actor()));
     }
@@ -178,10 +178,10 @@ final class DocumentEncoder {
         writePoint(tally.total());
         out.varint(tally.forgotten());
         writeIncrements(tally.recent());
-        out.count(tally.takings().size());
-        for (Tally.Taking taking : tally.takings()) {
-            writePoint(taking.upTo());
-            writeDot(taking.by());
+        out.count(tally.resets().size());
+        for (Tally.Reset reset : tally.resets()) {
+            writePoint(reset.upTo());
+            writeDot(reset.by());
         }
         writeIncrements(tally.repeated());
     }

@@ -11,14 +11,18 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sum of all that one actor has added to a number. Only that actor adds to it, and knows all that it has added. So
- * of two copies, the one that has counted further contains the other.
+ * One actor's share of a counter in a {@link Document}, as in a PN-counter: the sum of all that this actor has added to
+ * one number. Only that actor adds to it, so of two copies, the one that has counted further contains the other.
+ *
+ * <p>The sum is never set back. A change that replaces or removes the number records a {@link Reset} at the last
+ * increment that it has seen, and only later increments still count. For example, an actor adds 2 and then 3. If a
+ * client that has seen only the 2 sets the number to 10, readers see 13.
  *
  * @param since the counter of the first dot that added something. With the path and the actor it names the tally
  * @param total everything that was added
  * @param recent the latest increments
  * @param forgotten the counter of the last increment that is not in {@code recent}; 0 if all are
- * @param takings the points up to which the sum was replaced or removed, in order; old ones are forgotten, except the
+ * @param resets the points up to which the sum was replaced or removed, in order; old ones are forgotten, except the
  *     latest
  * @param repeated increments that another actor has counted too, because they were retried
  */
@@ -29,27 +33,30 @@ record Tally(
         Point total,
         Increments recent,
         long forgotten,
-        List<Taking> takings,
+        List<Reset> resets,
         Increments repeated) {
     /** Orders the tallies of a document. Equal ones are copies of the same tally. */
     static final Comparator<Tally> ORDER = Comparator.comparing(Tally::path)
             .thenComparing(Tally::actor, Long::compareUnsigned)
             .thenComparingLong(Tally::since);
 
-    /** The sum after the increment with this counter. */
+    /**
+     * The sum after the increment whose dot has this counter. In {@link Tally#plus}, {@code sum} is the amount of that
+     * increment alone.
+     */
     record Point(long counter, BigDecimal sum) {
         static final Point NONE = new Point(0, BigDecimal.ZERO);
     }
 
     /**
-     * A replacement or removal.
+     * Records that a change has replaced or removed the number, and with it the increments that it had seen.
      *
      * @param upTo the last increment that the change had seen
      * @param by the dot of the change
      */
-    record Taking(Point upTo, Dot by) {
-        static final Comparator<Taking> ORDER = Comparator.comparingLong((Taking taking) -> taking.upTo.counter())
-                .thenComparing(Taking::by);
+    record Reset(Point upTo, Dot by) {
+        static final Comparator<Reset> ORDER =
+                Comparator.comparingLong((Reset reset) -> reset.upTo.counter()).thenComparing(Reset::by);
     }
 
     /** Returns a new tally to which nothing was added yet. */
@@ -68,28 +75,28 @@ record Tally(
             sum = sum.add(one.sum());
         }
         Point after = new Point(more.getLast().counter(), sum);
-        return new Tally(path, actor, since, after, recent.plus(more), forgotten, takings, repeated);
+        return new Tally(path, actor, since, after, recent.plus(more), forgotten, resets, repeated);
     }
 
     /** The point up to which the sum was replaced or removed. */
-    private Point taken() {
-        return takings.isEmpty() ? Point.NONE : takings.getLast().upTo();
+    private Point resetPoint() {
+        return resets.isEmpty() ? Point.NONE : resets.getLast().upTo();
     }
 
     /** Whether all of it was replaced or removed. */
-    boolean isTaken() {
-        return taken().counter() == total.counter();
+    boolean isFullyReset() {
+        return resetPoint().counter() == total.counter();
     }
 
     /** Whether it adds something to the number that readers see, even if that is zero. */
     boolean isLive() {
-        return isCounted(taken(), total);
+        return isCounted(resetPoint(), total);
     }
 
     /** Whether both are copies of one tally, and have an increment in common that neither has replaced or removed. */
     boolean overlaps(Tally other) {
         return ORDER.compare(this, other) == 0
-                && Math.max(taken().counter(), other.taken().counter())
+                && Math.max(resetPoint().counter(), other.resetPoint().counter())
                         < Math.min(total.counter(), other.total.counter());
     }
 
@@ -100,7 +107,7 @@ record Tally(
 
     /** Returns what it adds to the number now. */
     BigDecimal amount() {
-        return amount(taken(), total);
+        return amount(resetPoint(), total);
     }
 
     private BigDecimal amount(Point after, Point upTo) {
@@ -117,35 +124,35 @@ record Tally(
     @Nullable
     BigDecimal amountReadIn(CausalContext seen, Map<Dot, CausalContext> unsettled) {
         Point upTo = lastSeenIn(seen);
-        Point after = takenBy(change -> seen.covers(change) && !unsettled.containsKey(change));
+        Point after = resetPointAmong(change -> seen.covers(change) && !unsettled.containsKey(change));
         for (CausalContext one : unsettled.values()) {
-            Point taken = lastKnownIn(one);
-            after = taken.counter() > after.counter() ? taken : after;
+            Point replaced = lastKnownIn(one);
+            after = replaced.counter() > after.counter() ? replaced : after;
         }
         return upTo.counter() > after.counter() && isCounted(after, upTo) ? amount(after, upTo) : null;
     }
 
     /** Whether a client with this context has read some of it. */
     boolean isReadIn(CausalContext seen) {
-        return lastKnownIn(seen).counter() > takenIn(seen).counter();
+        return lastKnownIn(seen).counter() > resetPointIn(seen).counter();
     }
 
     /** The point up to which the sum was replaced or removed when the client read it. */
-    private Point takenIn(CausalContext seen) {
-        return takenBy(seen::covers);
+    private Point resetPointIn(CausalContext seen) {
+        return resetPointAmong(seen::covers);
     }
 
-    private Point takenBy(Predicate<Dot> changes) {
-        Point taken = Point.NONE;
-        for (Taking taking : takings) {
-            taken = changes.test(taking.by()) ? taking.upTo() : taken;
+    private Point resetPointAmong(Predicate<Dot> changes) {
+        Point point = Point.NONE;
+        for (Reset reset : resets) {
+            point = changes.test(reset.by()) ? reset.upTo() : point;
         }
-        return taken;
+        return point;
     }
 
     /** Whether the increment with this dot was replaced or removed by a change that {@code seen} covers. */
-    boolean isTakenIn(CausalContext seen, Dot dot) {
-        return dot.counter() <= takenIn(seen).counter() && amountOf(dot) != null;
+    boolean isResetIn(CausalContext seen, Dot dot) {
+        return dot.counter() <= resetPointIn(seen).counter() && amountOf(dot) != null;
     }
 
     /**
@@ -161,7 +168,7 @@ record Tally(
         return lastKnownIn(seen);
     }
 
-    /** Returns the same; {@link Point#NONE} if it was forgotten. */
+    /** As {@link #lastSeenIn}, but returns {@link Point#NONE} if that increment was forgotten. */
     Point lastKnownIn(CausalContext seen) {
         long counter = seen.contiguousCounterOf(actor);
         if (counter >= total.counter()) {
@@ -179,20 +186,16 @@ record Tally(
      *
      * @param upTo the last increment that the client had seen
      */
-    Tally takenBy(Dot change, CausalContext seen, Point upTo) {
-        return upTo.counter() <= takenIn(seen).counter()
+    Tally resetBy(Dot change, CausalContext seen, Point upTo) {
+        return upTo.counter() <= resetPointIn(seen).counter()
                 ? this
-                : with(union(takings, List.of(new Taking(upTo, change))), repeated);
+                : with(union(resets, List.of(new Reset(upTo, change))), repeated);
     }
 
-    Tally withoutTakingsBy(Dot dot) {
-        return takings.stream().noneMatch(taking -> taking.by().equals(dot))
+    Tally withoutResetsBy(Dot dot) {
+        return resets.stream().noneMatch(reset -> reset.by().equals(dot))
                 ? this
-                : with(
-                        takings.stream()
-                                .filter(taking -> !taking.by().equals(dot))
-                                .toList(),
-                        repeated);
+                : with(resets.stream().filter(reset -> !reset.by().equals(dot)).toList(), repeated);
     }
 
     /** Returns what the increment with this dot has added; null if it is not one of these, or forgotten. */
@@ -204,16 +207,16 @@ record Tally(
 
     /** Returns the tally without the increment with this counter, because another actor has counted it too. */
     Tally withRepeated(long counter, BigDecimal amount) {
-        return with(takings, repeated.union(Increments.NONE.plus(List.of(new Point(counter, amount)))));
+        return with(resets, repeated.union(Increments.NONE.plus(List.of(new Point(counter, amount)))));
     }
 
     /** Returns the tally with this increment, if it was left out. */
     Tally withoutRepeated(long counter) {
-        return with(takings, repeated.without(counter));
+        return with(resets, repeated.without(counter));
     }
 
-    private Tally with(List<Taking> otherTakings, Increments otherRepeated) {
-        return new Tally(path, actor, since, total, recent, forgotten, otherTakings, otherRepeated);
+    private Tally with(List<Reset> otherResets, Increments otherRepeated) {
+        return new Tally(path, actor, since, total, recent, forgotten, otherResets, otherRepeated);
     }
 
     /** Returns the join with another copy of the same tally. */
@@ -226,19 +229,18 @@ record Tally(
                 total.counter() >= other.total.counter() ? total : other.total,
                 recent.union(other.recent).after(gone),
                 gone,
-                union(takings, other.takings),
+                union(resets, other.resets),
                 repeated.union(other.repeated));
     }
 
-    /** Forgets what only clients need that have not seen the changes of {@code seen}. */
+    /** Drops the increments and resets that only a client that has not yet seen {@code seen} would need. */
     Tally forgetting(CausalContext seen) {
         long gone = Math.max(forgotten, recent.lastUpTo(seen.contiguousCounterOf(actor)));
-        int taking = 0;
-        while (taking < takings.size() - 1
-                && seen.covers(takings.get(taking + 1).by())) {
-            taking++;
+        int reset = 0;
+        while (reset < resets.size() - 1 && seen.covers(resets.get(reset + 1).by())) {
+            reset++;
         }
-        return gone == forgotten && taking == 0
+        return gone == forgotten && reset == 0
                 ? this
                 : new Tally(
                         path,
@@ -247,17 +249,17 @@ record Tally(
                         total,
                         recent.after(gone),
                         gone,
-                        takings.subList(taking, takings.size()),
-                        repeated.after(Math.min(taken().counter(), gone)));
+                        resets.subList(reset, resets.size()),
+                        repeated.after(Math.min(resetPoint().counter(), gone)));
     }
 
-    private static List<Taking> union(List<Taking> one, List<Taking> other) {
+    private static List<Reset> union(List<Reset> one, List<Reset> other) {
         if (other.isEmpty() || one.equals(other)) {
             return one;
         }
-        List<Taking> all = new ArrayList<>(one);
-        other.stream().filter(taking -> !one.contains(taking)).forEach(all::add);
-        all.sort(Taking.ORDER);
+        List<Reset> all = new ArrayList<>(one);
+        other.stream().filter(reset -> !one.contains(reset)).forEach(all::add);
+        all.sort(Reset.ORDER);
         return all;
     }
 }

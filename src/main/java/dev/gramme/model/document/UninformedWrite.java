@@ -74,7 +74,7 @@ final class UninformedWrite {
         }
         List<Tally> tallies = document.tallies().stream()
                 .map(tally -> {
-                    Tally original = tally.withoutTakingsBy(stamp.dot());
+                    Tally original = tally.withoutResetsBy(stamp.dot());
                     return original.isReadIn(read.seen()) ? original : tally;
                 })
                 .toList();
@@ -105,7 +105,7 @@ final class UninformedWrite {
                             : part);
                     tallies.replaceAll(
                             tally -> tally.path().equals(unchanged.leaf().path())
-                                    ? tally.takenBy(removal.by().dot(), read.seen(), tally.lastKnownIn(read.seen()))
+                                    ? tally.resetBy(removal.by().dot(), read.seen(), tally.lastKnownIn(read.seen()))
                                     : tally);
                 }
             }
