@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * name        = word | #name
  * </pre>
  *
- * <p>A syntax error takes precedence, so the parser only notes other errors in its {@link Rules}, and reads on.
+ * <p>A syntax error takes precedence, so the parser only notes other errors in its {@link SemanticChecks}, and reads
+ * on.
  */
 final class Parser {
     /** Keeps the recursion within the stack of an event loop. */
@@ -38,7 +39,7 @@ final class Parser {
 
     private final Tokens tokens;
     private final Placeholders placeholders;
-    private final Rules rules = new Rules();
+    private final SemanticChecks checks = new SemanticChecks();
     private boolean isUpdate;
     private int nesting;
 
@@ -53,7 +54,7 @@ final class Parser {
         if (!tokens.isAtEnd()) {
             throw tokens.syntaxError();
         }
-        String broken = rules.firstBroken();
+        String broken = checks.firstBroken();
         if (broken != null) {
             throw tokens.invalid(broken);
         }
@@ -80,7 +81,7 @@ final class Parser {
     private <T> T inParentheses(Supplier<T> rule) {
         tokens.expect("(");
         if (tokens.peek(0).equals("(") && tokens.behindParentheses().equals(")")) {
-            rules.broken("The expression has redundant parentheses;");
+            checks.broken("The expression has redundant parentheses;");
         }
         T read = nested(rule);
         tokens.expect(")");
@@ -107,7 +108,7 @@ final class Parser {
         }
         return isInParentheses
                 ? inParentheses(this::condition)
-                : rules.conditionCall(tokens.take(), inParentheses(this::operands));
+                : checks.conditionCall(tokens.take(), inParentheses(this::operands));
     }
 
     private static Condition.@Nullable Operator infix(String token) {
@@ -126,7 +127,7 @@ final class Parser {
             tokens.expect("AND");
             operands.add(operand());
         }
-        return rules.test(operator, operands);
+        return checks.test(operator, operands);
     }
 
     Update update() {
@@ -139,12 +140,12 @@ final class Parser {
                     .orElseThrow(tokens::syntaxError);
             tokens.take();
             if (actions.stream().anyMatch(action -> action.kind() == kind)) {
-                rules.broken("The \"" + kind + "\" section can only be used once in an update expression;");
+                checks.broken("The \"" + kind + "\" section can only be used once in an update expression;");
             }
             actions.addAll(separated(",", () -> action(kind)));
         } while (!tokens.isAtEnd());
         Update update = new Update(actions, true);
-        rules.broken(Path.clash(update.paths()));
+        checks.broken(Path.clash(update.paths()));
         return update;
     }
 
@@ -159,19 +160,19 @@ final class Parser {
                         yield sum();
                     }
                     case REMOVE -> path;
-                    case ADD, DELETE -> rules.addedOrDeleted(kind, value());
+                    case ADD, DELETE -> checks.addedOrDeleted(kind, value());
                 });
     }
 
     private Operand sum() {
         Operand first = operand();
         boolean subtracts = tokens.take("-");
-        return subtracts || tokens.take("+") ? rules.sum(first, operand(), subtracts) : first;
+        return subtracts || tokens.take("+") ? checks.sum(first, operand(), subtracts) : first;
     }
 
     Projection projection() {
         List<Path> paths = separated(",", this::path);
-        rules.broken(Path.clash(paths));
+        checks.broken(Path.clash(paths));
         return new Projection(paths);
     }
 
@@ -184,7 +185,7 @@ final class Parser {
             return inParentheses(isUpdate ? this::sum : this::operand);
         }
         if (tokens.isAtCall()) {
-            return rules.operandCall(tokens.take(), inParentheses(this::operands), isUpdate);
+            return checks.operandCall(tokens.take(), inParentheses(this::operands), isUpdate);
         }
         return tokens.isAtPlaceholder(':') ? value() : path();
     }
@@ -196,7 +197,7 @@ final class Parser {
         String placeholder = tokens.take();
         Value value = placeholders.value(placeholder);
         if (value == null) {
-            rules.broken(
+            checks.broken(
                     "An expression attribute value used in expression is not defined; attribute value: " + placeholder);
         }
         return new Operand.Literal(value == null ? new Value.Null() : value);
@@ -208,7 +209,7 @@ final class Parser {
             steps.add(isName ? name() : position());
         }
         if (steps.size() > Item.MAX_DEPTH) {
-            rules.broken("The document path has too many nesting levels; nesting levels: " + steps.size());
+            checks.broken("The document path has too many nesting levels; nesting levels: " + steps.size());
         }
         return new Path(steps);
     }
@@ -218,7 +219,7 @@ final class Parser {
             String placeholder = tokens.take();
             String name = placeholders.name(placeholder);
             if (name == null) {
-                rules.broken("An expression attribute name used in the document path is not defined; attribute name: "
+                checks.broken("An expression attribute name used in the document path is not defined; attribute name: "
                         + placeholder);
             }
             return new Path.Name(name == null ? placeholder : name);
@@ -228,7 +229,7 @@ final class Parser {
         }
         String word = tokens.take();
         if (ReservedWords.has(word)) {
-            rules.broken("Attribute name is a reserved keyword; reserved keyword: " + word);
+            checks.broken("Attribute name is a reserved keyword; reserved keyword: " + word);
         }
         return new Path.Name(word);
     }
@@ -240,7 +241,7 @@ final class Parser {
         String digits = tokens.take();
         tokens.expect("]");
         if (digits.length() > 10 || Long.parseLong(digits) > Integer.MAX_VALUE) {
-            rules.broken("List index is not within the allowable range; index: [" + digits + ']');
+            checks.broken("List index is not within the allowable range; index: [" + digits + ']');
             return new Path.Position(0);
         }
         return new Path.Position(Integer.parseInt(digits));

@@ -73,26 +73,30 @@ final class ItemWriteReader {
 
     private Condition condition() {
         Condition.Operator[] operators = Condition.Operator.values();
-        int tag = in.count("a condition", 2 + operators.length);
+        int tag = in.count("a condition", ItemWriteWriter.FIRST_TEST + operators.length - 1);
         return switch (tag) {
-            case 0 -> new Condition.All(list(in, this::condition));
-            case 1 -> new Condition.Any(list(in, this::condition));
-            case 2 -> new Condition.Not(list(in, this::condition).getFirst());
-            default -> new Condition.Test(operators[tag - 3], list(in, this::operand));
+            case ItemWriteWriter.ALL -> new Condition.All(list(in, this::condition));
+            case ItemWriteWriter.ANY -> new Condition.Any(list(in, this::condition));
+            case ItemWriteWriter.NOT ->
+                new Condition.Not(list(in, this::condition).getFirst());
+            default -> new Condition.Test(operators[tag - ItemWriteWriter.FIRST_TEST], list(in, this::operand));
         };
     }
 
     private Operand operand() {
-        int tag = in.count("an operand", 6);
-        if (tag < 2) {
-            return tag == 0 ? path() : new Operand.Literal(list(in, this::value).getFirst());
+        int tag = in.count("an operand", ItemWriteWriter.DIFFERENCE);
+        if (tag == ItemWriteWriter.PATH) {
+            return path();
+        }
+        if (tag == ItemWriteWriter.LITERAL) {
+            return new Operand.Literal(list(in, this::value).getFirst());
         }
         List<Operand> parts = list(in, this::operand);
         return switch (tag) {
-            case 2 -> new Operand.Size(parts.getFirst());
-            case 3 -> new Operand.IfNotExists(parts.getFirst(), parts.getLast());
-            case 4 -> new Operand.ListAppend(parts.getFirst(), parts.getLast());
-            default -> new Operand.Sum(parts.getFirst(), parts.getLast(), tag == 6);
+            case ItemWriteWriter.SIZE -> new Operand.Size(parts.getFirst());
+            case ItemWriteWriter.IF_NOT_EXISTS -> new Operand.IfNotExists(parts.getFirst(), parts.getLast());
+            case ItemWriteWriter.LIST_APPEND -> new Operand.ListAppend(parts.getFirst(), parts.getLast());
+            default -> new Operand.Sum(parts.getFirst(), parts.getLast(), tag == ItemWriteWriter.DIFFERENCE);
         };
     }
 

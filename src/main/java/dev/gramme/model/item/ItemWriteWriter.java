@@ -28,6 +28,21 @@ final class ItemWriteWriter {
     /** Marks the type of an attribute that continues the partition key. Since format 15. */
     static final int FURTHER_HASH = 0x40;
 
+    // The tags of conditions. That of a test is FIRST_TEST plus the ordinal of its operator.
+    static final int ALL = 0;
+    static final int ANY = 1;
+    static final int NOT = 2;
+    static final int FIRST_TEST = 3;
+
+    // The tags of operands.
+    static final int PATH = 0;
+    static final int LITERAL = 1;
+    static final int SIZE = 2;
+    static final int IF_NOT_EXISTS = 3;
+    static final int LIST_APPEND = 4;
+    static final int SUM = 5;
+    static final int DIFFERENCE = 6;
+
     /** Leaves room in a message. */
     private static final int MAX_BYTES = 8 << 20;
 
@@ -76,21 +91,23 @@ final class ItemWriteWriter {
 
     private void condition(Condition condition) {
         switch (condition) {
-            case Condition.All all -> tagged(0, all.parts(), this::condition);
-            case Condition.Any any -> tagged(1, any.parts(), this::condition);
-            case Condition.Not not -> tagged(2, List.of(not.part()), this::condition);
-            case Condition.Test test -> tagged(3 + test.operator().ordinal(), test.operands(), this::operand);
+            case Condition.All all -> tagged(ALL, all.parts(), this::condition);
+            case Condition.Any any -> tagged(ANY, any.parts(), this::condition);
+            case Condition.Not not -> tagged(NOT, List.of(not.part()), this::condition);
+            case Condition.Test test -> tagged(FIRST_TEST + test.operator().ordinal(), test.operands(), this::operand);
         }
     }
 
     private void operand(Operand operand) {
         switch (operand) {
-            case Path path -> tagged(0, path.steps(), this::step);
-            case Operand.Literal literal -> tagged(1, List.of(literal.value()), this::value);
-            case Operand.Size size -> tagged(2, List.of(size.of()), this::operand);
-            case Operand.IfNotExists call -> tagged(3, List.of(call.path(), call.otherwise()), this::operand);
-            case Operand.ListAppend call -> tagged(4, List.of(call.first(), call.second()), this::operand);
-            case Operand.Sum sum -> tagged(sum.subtracts() ? 6 : 5, List.of(sum.first(), sum.second()), this::operand);
+            case Path path -> tagged(PATH, path.steps(), this::step);
+            case Operand.Literal literal -> tagged(LITERAL, List.of(literal.value()), this::value);
+            case Operand.Size size -> tagged(SIZE, List.of(size.of()), this::operand);
+            case Operand.IfNotExists call ->
+                tagged(IF_NOT_EXISTS, List.of(call.path(), call.otherwise()), this::operand);
+            case Operand.ListAppend call -> tagged(LIST_APPEND, List.of(call.first(), call.second()), this::operand);
+            case Operand.Sum sum ->
+                tagged(sum.subtracts() ? DIFFERENCE : SUM, List.of(sum.first(), sum.second()), this::operand);
         }
     }
 

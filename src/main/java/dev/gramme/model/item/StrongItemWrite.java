@@ -25,11 +25,17 @@ import org.jspecify.annotations.Nullable;
  *   <li>If an owner runs a version that can't do that, this node reads the item and writes it by compare-and-set.
  * </ul>
  */
-record StrongItemWrite(ItemCall call) {
+final class StrongItemWrite {
     /** No version meets these terms. */
     private static final Terms IMPOSSIBLE = new Terms(false, new Terms.Tags(false, List.of()), null);
 
     private static final int MAX_READS = 20;
+
+    private final ItemCall call;
+
+    StrongItemWrite(ItemCall call) {
+        this.call = call;
+    }
 
     ItemStep begin(boolean hasOlderOwners) {
         ItemWrite write = call.write();

@@ -26,12 +26,13 @@ public record KeyRange(
         boolean hasRecords,
         boolean backwards) {
     public KeyRange {
-        if (to == null
-                ? backwards || (from.isRecord() && !hasRecords)
-                : !hasRecords
-                        || !from.isRecord()
-                        || !from.key().equals(prefix)
-                        || to.compareTo(behindRecords(prefix)) > 0) {
+        boolean isRangeOfKeys = to == null && !backwards && (hasRecords || !from.isRecord());
+        boolean isRangeOfRecords = to != null
+                && hasRecords
+                && from.isRecord()
+                && from.key().equals(prefix)
+                && to.compareTo(behindRecords(prefix)) <= 0;
+        if (!isRangeOfKeys && !isRangeOfRecords) {
             throw new IllegalArgumentException("neither a range of keys nor one of records: " + from + " to " + to);
         }
     }

@@ -3,7 +3,7 @@ package dev.gramme.model.statement;
 import dev.gramme.model.expression.Condition;
 import dev.gramme.model.expression.Operand;
 import dev.gramme.model.expression.Path;
-import dev.gramme.model.expression.Rules;
+import dev.gramme.model.expression.SemanticChecks;
 import dev.gramme.model.expression.Update;
 import dev.gramme.model.table.Item;
 import dev.gramme.model.table.Refusal;
@@ -33,12 +33,12 @@ final class ExpressionParser {
 
     private final Lexer tokens;
     private final ValueParser values;
-    private final Rules rules;
+    private final SemanticChecks checks;
 
-    ExpressionParser(Lexer tokens, ValueParser values, Rules rules) {
+    ExpressionParser(Lexer tokens, ValueParser values, SemanticChecks checks) {
         this.tokens = tokens;
         this.values = values;
-        this.rules = rules;
+        this.checks = checks;
     }
 
     Condition condition() {
@@ -61,7 +61,7 @@ final class ExpressionParser {
         }
         String function = function();
         if (Condition.Operator.written(function) != null) {
-            return rules.conditionCall(function, arguments(false));
+            return checks.conditionCall(function, arguments(false));
         }
         Operand first = operand(false);
         if (tokens.take("IS")) {
@@ -70,7 +70,7 @@ final class ExpressionParser {
         if (Condition.Operator.written(tokens.peek(0).replace("!=", "<>")) instanceof Condition.Operator operator
                 && operator.isComparison()) {
             tokens.take();
-            return rules.test(operator, List.of(first, operand(false)));
+            return checks.test(operator, List.of(first, operand(false)));
         }
         return negatedIf(tokens.take("NOT"), membership(first));
     }
@@ -83,19 +83,19 @@ final class ExpressionParser {
         if (tokens.take("BETWEEN")) {
             Operand lower = operand(false);
             tokens.expect("AND");
-            return rules.test(Condition.Operator.BETWEEN, List.of(first, lower, operand(false)));
+            return checks.test(Condition.Operator.BETWEEN, List.of(first, lower, operand(false)));
         }
         if (!tokens.take("IN")) {
             throw tokens.expected("a comparison");
         }
         List<Operand> operands = new ArrayList<>(List.of(first));
         operands.addAll(tokens.peek(0).equals("(") ? operands("(", false, ")") : operands("[", false, "]"));
-        return rules.test(Condition.Operator.IN, operands);
+        return checks.test(Condition.Operator.IN, operands);
     }
 
     private Condition typeTest(Operand operand) {
         if (tokens.take("MISSING")) {
-            return rules.test(Condition.Operator.NOT_EXISTS, List.of(operand));
+            return checks.test(Condition.Operator.NOT_EXISTS, List.of(operand));
         }
         Value.Type type = switch (tokens.peek(0).toUpperCase(Locale.ROOT)) {
             case "NULL" -> Value.Type.NULL;
@@ -108,7 +108,7 @@ final class ExpressionParser {
             default -> throw tokens.expected("MISSING, NULL or a type");
         };
         tokens.take();
-        return rules.test(
+        return checks.test(
                 Condition.Operator.HAS_TYPE, List.of(operand, new Operand.Literal(new Value.Text(type.name()))));
     }
 
@@ -133,7 +133,7 @@ final class ExpressionParser {
     private Operand sum() {
         Operand first = operand(true);
         boolean subtracts = tokens.take("-");
-        return subtracts || tokens.take("+") ? rules.sum(first, operand(true), subtracts) : first;
+        return subtracts || tokens.take("+") ? checks.sum(first, operand(true), subtracts) : first;
     }
 
     /** Returns the function whose call is next; empty if none is. */
@@ -156,7 +156,7 @@ final class ExpressionParser {
             return tokens.between("(", () -> isUpdate ? sum() : operand(false), ")");
         }
         if (!function().isEmpty()) {
-            return rules.operandCall(function(), arguments(isUpdate), isUpdate);
+            return checks.operandCall(function(), arguments(isUpdate), isUpdate);
         }
         if (tokens.isAtName()) {
             return path();
@@ -175,7 +175,7 @@ final class ExpressionParser {
                             : tokens.between("[", this::subscript, "]"));
         }
         if (steps.size() > Item.MAX_DEPTH) {
-            rules.broken("The document path has too many nesting levels; nesting levels: " + steps.size());
+            checks.broken("The document path has too many nesting levels; nesting levels: " + steps.size());
         }
         return new Path(steps);
     }

@@ -3,7 +3,7 @@ package dev.gramme.model.statement;
 import dev.gramme.model.expression.Condition;
 import dev.gramme.model.expression.Path;
 import dev.gramme.model.expression.Projection;
-import dev.gramme.model.expression.Rules;
+import dev.gramme.model.expression.SemanticChecks;
 import dev.gramme.model.expression.Update;
 import dev.gramme.model.item.ItemWrite;
 import dev.gramme.model.table.Item;
@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * </pre>
  */
 final class StatementParser {
-    private final Rules rules = new Rules();
+    private final SemanticChecks checks = new SemanticChecks();
     private final Lexer tokens;
     private final ValueParser values;
     private final ExpressionParser expressions;
@@ -36,7 +36,7 @@ final class StatementParser {
     StatementParser(String text, List<Value> parameters) {
         this.tokens = new Lexer(text);
         this.values = new ValueParser(tokens, parameters);
-        this.expressions = new ExpressionParser(tokens, values, rules);
+        this.expressions = new ExpressionParser(tokens, values, checks);
     }
 
     Statement whole() {
@@ -53,7 +53,7 @@ final class StatementParser {
             throw tokens.expected("the end of the statement");
         }
         values.checkAllParametersUsed();
-        if (rules.firstBroken() instanceof String broken) {
+        if (checks.firstBroken() instanceof String broken) {
             throw Refusal.invalid(broken);
         }
         return statement;
@@ -64,7 +64,7 @@ final class StatementParser {
         Projection columns = null;
         if (!tokens.take("*")) {
             columns = Projection.ofColumns(tokens.separated(",", expressions::path));
-            rules.broken(Path.clash(columns.paths()));
+            checks.broken(Path.clash(columns.paths()));
         }
         tokens.expect("FROM");
         String table = tokens.name();
@@ -116,7 +116,7 @@ final class StatementParser {
             throw tokens.expected("SET or REMOVE");
         }
         Update update = new Update(actions, true);
-        rules.broken(Path.clash(update.paths()));
+        checks.broken(Path.clash(update.paths()));
         return new Statement.Change(table, update, where(), returning());
     }
 
@@ -128,7 +128,7 @@ final class StatementParser {
     private Statement delete() {
         Statement.Delete delete = new Statement.Delete(writtenTable("DELETE", "FROM"), where(), returning());
         if (delete.returned() != ItemWrite.Returned.NONE && delete.returned() != ItemWrite.Returned.ALL_OLD) {
-            rules.broken("Invalid returning clause: RETURNING "
+            checks.broken("Invalid returning clause: RETURNING "
                     + delete.returned().name().replace("UPDATED", "MODIFIED").replace('_', ' ')
                     + " *. Only RETURNING ALL OLD * is allowed in DELETE statements.");
         }
@@ -156,7 +156,7 @@ final class StatementParser {
     private Statement exists() {
         tokens.expect("EXISTS");
         Statement.Select select = tokens.between("(", this::select, ")");
-        rules.broken(select.index().isEmpty() ? null : "This operation is not supported on an index");
+        checks.broken(select.index().isEmpty() ? null : "This operation is not supported on an index");
         return new Statement.Exists(select.table(), select.where());
     }
 }

@@ -75,7 +75,7 @@ public final class StoredItems {
 
     /** @throws Refusal if the JSON is too long, as with 30,000 numbers of the form 1E125 */
     public static Bytes encode(Item item) {
-        Bytes json = ItemWriter.STORED.write(item, false);
+        Bytes json = ItemJsonWriter.STORED.write(item, false);
         if (json.size() > MAX_JSON_BYTES) {
             throw Refusal.invalid(
                     "Item size has exceeded the maximum allowed size: with all digits of its numbers, it takes more than 4 MiB");
@@ -85,12 +85,12 @@ public final class StoredItems {
 
     /** Returns the value as an object with its type. See {@link #raw}. */
     public static JsonNode typed(Value value) {
-        return raw(ItemWriter.STORED.write(value, true));
+        return raw(ItemJsonWriter.STORED.write(value, true));
     }
 
     /** Returns the value without its type. See {@link #raw}. */
     public static JsonNode plain(Value value) {
-        return raw(ItemWriter.STORED.write(value, false));
+        return raw(ItemJsonWriter.STORED.write(value, false));
     }
 
     /** Returns the text by which an index knows the value. */

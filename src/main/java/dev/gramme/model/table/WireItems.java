@@ -153,6 +153,6 @@ public final class WireItems {
     }
 
     public static Bytes bytes(Item item) {
-        return ItemWriter.WIRE.write(item, false);
+        return ItemJsonWriter.WIRE.write(item, false);
     }
 }

@@ -293,16 +293,23 @@ public final class CausalContext {
         long[] joinedCounters = new long[joinedActors.length];
         int size = 0;
         for (int i = 0, j = 0; i < actors.length || j < other.actors.length; size++) {
-            int order = i == actors.length
-                    ? 1
-                    : j == other.actors.length ? -1 : Long.compareUnsigned(actors[i], other.actors[j]);
+            int order = compareAt(i, other, j);
             joinedActors[size] = order <= 0 ? actors[i] : other.actors[j];
-            joinedCounters[size] =
-                    order < 0 ? counters[i] : order > 0 ? other.counters[j] : Math.max(counters[i], other.counters[j]);
+            long own = order <= 0 ? counters[i] : 0;
+            long theirs = order >= 0 ? other.counters[j] : 0;
+            joinedCounters[size] = Math.max(own, theirs);
             i += order <= 0 ? 1 : 0;
             j += order >= 0 ? 1 : 0;
         }
         return new CausalContext(Arrays.copyOf(joinedActors, size), Arrays.copyOf(joinedCounters, size), List.of());
+    }
+
+    /** Compares the next actors of two vectors that are being merged. A vector that has ended comes last. */
+    private int compareAt(int i, CausalContext other, int j) {
+        if (i == actors.length) {
+            return 1;
+        }
+        return j == other.actors.length ? -1 : Long.compareUnsigned(actors[i], other.actors[j]);
     }
 
     /** Returns the actor's position in the vector; -1 if it has none. */

@@ -37,7 +37,9 @@ import javax.net.ssl.SSLHandshakeException;
  * too; applications do not need it.
  */
 public final class Nodes {
+    /** How long a node that did not answer is asked last. */
     private static final long SHUNNED_NANOS = 5_000_000_000L;
+
     private static final String USER = "(?<=//)[^/]*@";
     /** A comma, unless it is part of a password. */
     private static final String SEPARATOR = ",(?![^/]*@)";
@@ -49,7 +51,9 @@ public final class Nodes {
     private final Supplier<String> authorization;
     private final Map<String, Long> silentSinceNanos = new ConcurrentHashMap<>();
     private final AtomicLong turn = new AtomicLong(ThreadLocalRandom.current().nextInt(1 << 16));
-    private final int near;
+    /** The number of nodes in the client's own site. They come first in {@link #urls}. */
+    private final int nearCount;
+
     private String basicAuthorization = "";
 
     /**
@@ -70,7 +74,7 @@ public final class Nodes {
         if (urls.isEmpty()) {
             throw invalid("");
         }
-        near = urls.size();
+        nearCount = urls.size();
         remote.forEach(this::addAll);
     }
 
@@ -142,7 +146,13 @@ public final class Nodes {
         for (int i = 0; i < urls.size(); i++) {
             String url = urls.get(i);
             Long silentSince = silentSinceNanos.get(url);
-            (silentSince != null && now - silentSince < SHUNNED_NANOS ? shunned : i < near ? order : far).add(url);
+            if (silentSince != null && now - silentSince < SHUNNED_NANOS) {
+                shunned.add(url);
+            } else if (i < nearCount) {
+                order.add(url);
+            } else {
+                far.add(url);
+            }
         }
         for (List<String> part : List.of(order, far, shunned)) {
             Collections.rotate(part, (int) -(turn % Math.max(1, part.size())));

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A failed check does not throw, because DynamoDB reports a later syntax error first. It is recorded, and the parser
  * asks for {@link #firstBroken} at the end.
  */
-public final class Rules {
+public final class SemanticChecks {
     private static final int MAX_ALTERNATIVES = 100;
     private static final List<String> OF_UPDATES = List.of("if_not_exists", "list_append");
     private static final String SIZE = "size";

@@ -10,7 +10,7 @@ import java.util.Map;
  * Writes DynamoDB values as JSON, in the form of the API or in that of the buckets. It streams, because a tree would
  * take 20 times as much memory.
  */
-enum ItemWriter {
+enum ItemJsonWriter {
     /** See {@link WireItems}. */
     WIRE,
     /** See {@link StoredItems}. */
