@@ -9,6 +9,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.type.TypeReference;
 import dev.gramme.client.Bucket;
+import dev.gramme.client.ConditionFailedException;
 import dev.gramme.client.Gramme;
 import dev.gramme.client.Stored;
 import dev.gramme.client.Transaction;
@@ -121,6 +122,7 @@ class UpdateTest {
         assertThat(stock.read("new").orElseThrow().expires()).isPresent();
     }
 
+    /** The client recognises this refusal by the server's message alone, here and in the next test. */
     @Test
     void a_value_that_expires_during_the_function_does_not_come_back() {
         Bucket<Stock> stock = gramme.bucket("plain", Stock.class);
@@ -134,6 +136,24 @@ class UpdateTest {
         });
 
         assertThat(result).isEqualTo(new Stock(1));
+    }
+
+    @Test
+    void a_transaction_fails_its_condition_if_the_value_has_expired_since_it_was_read() {
+        Bucket<Stock> stock = gramme.bucket("strong", Stock.class);
+        stock.expiringAfter(Duration.ofSeconds(3)).put("fleeting", new Stock(7));
+        Transaction reading = gramme.transaction();
+        Transaction.Read<Stock> read = reading.get(stock, "fleeting");
+        reading.commit();
+        Transaction replacing =
+                gramme.transaction().replace(read, plusOne(read.value().orElseThrow()));
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> stock.get("fleeting").isEmpty());
+
+        assertThatThrownBy(replacing::commit)
+                .isInstanceOf(ConditionFailedException.class)
+                .hasMessage("a value to be replaced has expired since it was read");
     }
 
     @Test
