@@ -78,7 +78,7 @@ public final class Routes {
         declare("/v1/changes/{bucket}", Map.of("GET", Need.READ));
         declare("/v1/deletes/{bucket}", Map.of("GET", Need.READ_SOME));
         declare("/v1/deletes/{bucket}/{id}", Map.of("GET", Need.READ_SOME, "DELETE", Need.WRITE_SOME));
-        // Each operation needs the permission that it would need alone: see BatchResource.
+        // Each operation needs the permission that it would need alone: see BatchPlan.
         declare("/v1/batch", Map.of("POST", Need.ANY_KEY));
         declare("/v1/transactions", Map.of("POST", Need.ANY_KEY));
         explain = declare("/v1/explain/{bucket}/{key}", Map.of("GET", Need.READ));

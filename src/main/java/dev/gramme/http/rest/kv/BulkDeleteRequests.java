@@ -1,5 +1,6 @@
 package dev.gramme.http.rest.kv;
 
+import dev.gramme.http.rest.RangeParameters;
 import dev.gramme.api.DeleteList;
 import dev.gramme.api.DeleteStatus;
 import dev.gramme.api.KeyName;

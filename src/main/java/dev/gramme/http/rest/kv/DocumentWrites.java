@@ -1,5 +1,6 @@
 package dev.gramme.http.rest.kv;
 
+import dev.gramme.http.rest.Preferences;
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemException;

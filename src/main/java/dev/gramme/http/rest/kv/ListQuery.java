@@ -1,5 +1,6 @@
 package dev.gramme.http.rest.kv;
 
+import dev.gramme.http.rest.RangeParameters;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.listing.ListPosition;
 import dev.gramme.http.rest.RequestOptionsParser;

@@ -1,5 +1,6 @@
 package dev.gramme.http.rest.kv;
 
+import dev.gramme.http.rest.Preferences;
 import dev.gramme.http.Client;
 import dev.gramme.http.KeyPathFilter;
 import dev.gramme.http.Problem;

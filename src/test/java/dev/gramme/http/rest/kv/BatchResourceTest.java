@@ -234,11 +234,11 @@ class BatchResourceTest {
                 .collect(Collectors.joining("\n"));
         CompletableFuture<Response> answer =
                 CompletableFuture.supplyAsync(() -> given().body(batch).post("/v1/batch"));
-        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> node.heldPuts() == BatchResource.AT_ONCE);
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> node.heldPuts() == BatchRun.AT_ONCE);
 
         given().get("/v1/kv/b/other").then().statusCode(404);
 
-        assertEquals(BatchResource.AT_ONCE, node.heldPuts());
+        assertEquals(BatchRun.AT_ONCE, node.heldPuts());
         puts.complete(null);
         assertEquals(
                 BatchResource.MAX_OPERATIONS, answer.get().asString().lines().count());

@@ -1,7 +1,6 @@
-package dev.gramme.http.rest.kv;
+package dev.gramme.http.rest;
 
 import dev.gramme.http.ProblemKind;
-import dev.gramme.http.rest.ReadParameters;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.version.Bytes;
 import java.io.ByteArrayOutputStream;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parameters of a query that say which keys or records it is about, apart from all others. Names may be any bytes.
  */
-final class RangeParameters {
+public final class RangeParameters {
     private final Map<String, String> own = new LinkedHashMap<>();
     private final List<String> others = new ArrayList<>();
     private final int maxKeyBytes;
@@ -26,7 +25,7 @@ final class RangeParameters {
      * @param query as in the request line, not decoded; null if there is none
      * @param names of the parameters to take from it
      */
-    RangeParameters(@Nullable String query, Set<String> names, int maxKeyBytes) {
+    public RangeParameters(@Nullable String query, Set<String> names, int maxKeyBytes) {
         this.maxKeyBytes = maxKeyBytes;
         for (String parameter : query == null || query.isEmpty() ? new String[0] : query.split("&", -1)) {
             int equals = parameter.indexOf('=');
@@ -40,26 +39,25 @@ final class RangeParameters {
     }
 
     /** The rest of the query. */
-    String others() {
+    public String others() {
         return String.join("&", others);
     }
 
     /** The number of all parameters. */
-    int size() {
+    public int size() {
         return own.size() + others.size();
     }
 
-    @Nullable
-    String text(String name) {
+    public @Nullable String text(String name) {
         return own.get(name);
     }
 
-    boolean flag(String name) {
+    public boolean flag(String name) {
         return ReadParameters.flag(name, own.get(name));
     }
 
     /** Decodes a key, or the beginning of one. Empty if the parameter is not given. */
-    Bytes bytes(String name) {
+    public Bytes bytes(String name) {
         String text = own.getOrDefault(name, "");
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         for (int i = 0; i < text.length(); i++) {
@@ -86,12 +84,12 @@ final class RangeParameters {
     }
 
     /** Writes bytes so that {@link #bytes} reads them. */
-    static String encode(Bytes bytes) {
+    public static String encode(Bytes bytes) {
         return URLEncoder.encode(new String(bytes.array(), StandardCharsets.ISO_8859_1), StandardCharsets.ISO_8859_1);
     }
 
     /** The records of a key that {@code from}, {@code to} and {@code prefix} all allow. */
-    KeyRange records(String bucket, Bytes key, boolean backwards) {
+    public KeyRange records(String bucket, Bytes key, boolean backwards) {
         Bytes from = bytes("from");
         Bytes to = bytes("to");
         Bytes prefix = bytes("prefix");
