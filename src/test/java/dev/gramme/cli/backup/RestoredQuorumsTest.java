@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gramme.api.Bucket;
 import dev.gramme.api.Json;
-import dev.gramme.http.rest.bucket.BucketResource;
+import dev.gramme.http.rest.bucket.BucketJson;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.node.MiniCluster;
@@ -38,7 +38,7 @@ class RestoredQuorumsTest {
                 .build()
                 .only(Set.of(BucketProperties.Property.POLICY), 1);
         Bucket bucket =
-                Json.read(Json.write(BucketResource.forBackup(alone, new MiniCluster(1, 1).ring)), Bucket.class);
+                Json.read(Json.write(BucketJson.forBackup(alone, new MiniCluster(1, 1).ring)), Bucket.class);
 
         assertThat(plan(bucket).changes())
                 .containsExactly(BucketProperties.builder("b")

@@ -7,7 +7,7 @@ import dev.gramme.http.MeasuredOperation;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
-import dev.gramme.http.rest.bucket.BucketResource;
+import dev.gramme.http.rest.bucket.BucketJson;
 import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.ring.Ring;
 import dev.gramme.protocol.codec.BackupPage;
@@ -136,7 +136,7 @@ public class BackupResource {
                 owned,
                 buckets.catalogue().list(Catalogue.Kind.USED).stream()
                         .map(each ->
-                                BucketResource.forBackup(each, buckets.view().ring()))
+                                BucketJson.forBackup(each, buckets.view().ring()))
                         .toList(),
                 roots,
                 backups.millisSinceTransaction());

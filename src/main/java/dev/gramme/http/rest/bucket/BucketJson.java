@@ -1,0 +1,272 @@
+package dev.gramme.http.rest.bucket;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gramme.api.Bucket;
+import dev.gramme.api.Json;
+import dev.gramme.http.AdminBody;
+import dev.gramme.http.KeyPath;
+import dev.gramme.http.MeasuredOperation;
+import dev.gramme.http.ProblemKind;
+import dev.gramme.http.Reply;
+import dev.gramme.http.RequestRunner;
+import dev.gramme.http.RestLimits;
+import dev.gramme.http.TableChanges;
+import dev.gramme.http.rest.JsonBody;
+import dev.gramme.http.rest.ReadParameters;
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.BucketProperties.Property;
+import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.bucket.Indexes;
+import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.request.Quorum;
+import dev.gramme.model.request.TimeToLive;
+import dev.gramme.model.ring.ClusterView;
+import dev.gramme.model.ring.Ring;
+import dev.gramme.model.table.Table;
+import dev.gramme.model.table.TableBuckets;
+import dev.gramme.model.version.ConflictPolicy;
+import dev.gramme.protocol.codec.Formats;
+import dev.gramme.protocol.core.UnsentChanges;
+import dev.gramme.protocol.deletion.BackgroundDeletes;
+import dev.gramme.runtime.beans.AccessKeys;
+import dev.gramme.runtime.beans.Buckets;
+import io.smallrye.mutiny.Uni;
+import io.vertx.core.http.HttpHeaders;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.MediaType;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Translates between a bucket's properties and their JSON, for {@link BucketResource} and for backups.
+ *
+ * <p>The body of a PUT is partial. It is laid over the JSON of the current properties, and the result is parsed and
+ * validated as a whole. This class stores nothing.
+ */
+public final class BucketJson {
+    /** Fields that an answer has and a request may repeat. Their values are ignored. */
+    private static final Set<String> IGNORED = Set.of("bucket", "n", "chosenQuorums", "droppedIndexes");
+
+private final Buckets buckets;
+
+BucketJson(Buckets buckets) { this.buckets = buckets; }
+
+    /**
+     * Removes R and W from a change if they only repeat the defaults. Otherwise a client that sends back a bucket as it
+     * has read it would pin them to their current values.
+     */
+    void dropRepeatedDefaults(BucketProperties current, ObjectNode change) {
+        JsonNode shown = Json.tree(show(current));
+        for (String name : List.of("r", "w")) {
+            if (!chosenQuorums(current).contains(name) && shown.path(name).equals(change.get(name))) {
+                change.remove(name);
+            }
+        }
+    }
+
+    private static List<String> chosenQuorums(BucketProperties properties) {
+        return Stream.of(Property.R, Property.W)
+                .filter(properties::isChosen)
+                .map(quorum -> quorum.name().toLowerCase(Locale.ROOT))
+                .toList();
+    }
+
+    /** Returns the properties that the request sets explicitly. */
+    static Set<Property> named(ObjectNode change) {
+        Set<Property> named = EnumSet.allOf(Property.class);
+        named.removeIf(property -> !change.has(
+                switch (property) {
+                    case POLICY -> "conflictPolicy";
+                    case R -> "r";
+                    case W -> "w";
+                    case QUORUM -> "quorum";
+                    case TTL -> "ttlSeconds";
+                    case RESOLVE -> "resolve";
+                    case INDEXES -> "indexes";
+                    case CHANGES -> "changes";
+                }));
+        return named;
+    }
+
+    /** The current properties with the changes from the body. */
+    BucketProperties changed(BucketProperties current, ObjectNode change) {
+        ObjectNode all = (ObjectNode) Json.tree(show(current));
+        change.remove(IGNORED);
+        all.setAll(change);
+        Bucket wanted = JsonBody.read(all, Bucket.class);
+        ConflictPolicy policy = policy(wanted, change, current);
+        if (policy != ConflictPolicy.SIBLINGS && current.bucket().equals(BackgroundDeletes.RECORDS.bucket())) {
+            throw JsonBody.invalid(current.bucket() + " must keep siblings: each is a background delete");
+        }
+        if (current.hasRecords() && !wanted.records()) {
+            throw ProblemKind.BUCKET_REFUSED.failed(
+                    "the bucket " + current.bucket() + " has records enabled, which can't be undone",
+                    "To remove the records, delete them.");
+        }
+        int r = quorum("r", all);
+        int w = quorum("w", all);
+        // Only older members use these in a strong bucket, for listings, which must meet every write.
+        int majority = Ring.majorityOf(buckets.replicas());
+        return current.toBuilder()
+                .policy(policy)
+                .quorums(policy == ConflictPolicy.STRONG ? majority : r, policy == ConflictPolicy.STRONG ? majority : w)
+                .ttlSeconds(ttl(wanted.ttlSeconds()))
+                .resolvesToLatest(latest(wanted.resolve()))
+                .hasRecords(wanted.records())
+                .indexes(indexes(wanted.indexes()))
+                .table(wanted.table() == null ? current.table() : new TableDefinition(wanted.table(), false))
+                .isLocal(isLocal(wanted.quorum()))
+                .stream(stream(wanted, change, current.stream()))
+                .build();
+    }
+
+    private static @Nullable ChangeStream stream(Bucket wanted, ObjectNode change, @Nullable ChangeStream present) {
+        String kind = Objects.requireNonNullElse(wanted.changes(), "none");
+        int shards = Objects.requireNonNullElse(wanted.shards(), 1);
+        if (!List.of("keys", "history", "none").contains(kind)) {
+            throw JsonBody.invalid("changes must be keys, history or none, not " + kind);
+        }
+        if (kind.equals("none") && change.hasNonNull("shards")) {
+            throw JsonBody.invalid("only a stream has shards: set changes too");
+        }
+        if (present != null && present.kind().equals(kind) && present.shards() != shards) {
+            throw JsonBody.invalid(
+                    "the shards of a stream are fixed: set changes to none, and then create a new stream");
+        }
+        return kind.equals("none") ? null : new ChangeStream(kind.equals("history"), shards, 0);
+    }
+
+    private static boolean isLocal(@Nullable String quorum) {
+        if (quorum != null && !quorum.equals(Quorum.SLOPPY.text()) && !quorum.equals(Quorum.LOCAL.text())) {
+            throw JsonBody.invalid("quorum must be sloppy or local, not " + quorum);
+        }
+        return Quorum.LOCAL.text().equals(quorum);
+    }
+
+    private static Indexes indexes(Map<String, List<String>> fields) {
+        List<Index> indexes = new ArrayList<>();
+        fields.forEach((name, pointers) -> {
+            if (pointers == null || pointers.stream().anyMatch(Objects::isNull)) {
+                throw JsonBody.invalid("the index " + name
+                        + " must name its fields. To drop it, send indexes with all others, and without this one");
+            }
+            indexes.add(Index.of(name, pointers));
+        });
+        return Indexes.of(indexes);
+    }
+
+    static List<String> droppedIndexes(BucketProperties before, BucketProperties after) {
+        return before.indexes().all().stream()
+                .map(Index::name)
+                .filter(name -> after.indexes().named(name) == null)
+                .toList();
+    }
+
+    private static int ttl(int seconds) {
+        if (seconds == 0 || TimeToLive.isValidForBucket(seconds)) {
+            return seconds;
+        }
+        throw JsonBody.invalid("ttlSeconds must be a whole number of seconds from 1 to " + TimeToLive.MAX_SECONDS
+                + ", or 0 for values that never expire, not " + seconds);
+    }
+
+    private static boolean latest(@Nullable String value) {
+        ReadParameters.Resolve resolve = ReadParameters.Resolve.named(value);
+        if (resolve == null) {
+            throw JsonBody.invalid("resolve must be siblings or latest, not " + value);
+        }
+        return resolve == ReadParameters.Resolve.LATEST;
+    }
+
+    private int quorum(String name, ObjectNode all) {
+        int number = all.path(name).asInt(-1);
+        if (number >= 0 && number <= buckets.replicas()) {
+            return number;
+        }
+        throw JsonBody.invalid(name + " must be a number from 1 to " + buckets.replicas()
+                + ", or 0 for the default, not " + all.path(name));
+    }
+
+    /** Either of the fields {@code consistency} and {@code conflictPolicy} makes a bucket strong. */
+    private static ConflictPolicy policy(Bucket wanted, ObjectNode change, BucketProperties current) {
+        ConflictPolicy policy = policy(wanted.conflictPolicy());
+        boolean isStrong = wanted.consistency().equals(Bucket.STRONG);
+        if (!isStrong && !wanted.consistency().equals(Bucket.EVENTUAL)) {
+            throw JsonBody.invalid("consistency must be eventual or strong, not " + wanted.consistency());
+        }
+        if (current.policy() == ConflictPolicy.STRONG && (!isStrong || policy != ConflictPolicy.STRONG)) {
+            throw ProblemKind.BUCKET_REFUSED.failed(
+                    "the bucket " + current.bucket() + " is strong, which can't be undone",
+                    "Copy its values into another bucket with gramme export and gramme import.");
+        }
+        if (isStrong && change.has("conflictPolicy") && policy != current.policy() && policy != ConflictPolicy.STRONG) {
+            throw JsonBody.invalid("a strong bucket has no concurrent writes, so leave conflictPolicy out");
+        }
+        return isStrong ? ConflictPolicy.STRONG : policy;
+    }
+
+    private static ConflictPolicy policy(@Nullable String value) {
+        return ConflictPolicy.named(String.valueOf(value))
+                .orElseThrow(() -> JsonBody.invalid(
+                        "conflictPolicy must be siblings, last-write-wins, merge or strong, not " + value));
+    }
+
+    Bucket show(BucketProperties properties) {
+        return show(properties, List.of());
+    }
+
+    Bucket show(BucketProperties properties, List<String> droppedIndexes) {
+        ClusterView view = buckets.view();
+        List<String> chosen = chosenQuorums(properties);
+        // A client may send the answer back to an older member, which refuses fields that it does not know.
+        boolean isShown = !chosen.isEmpty()
+                && view.nodesNotUnderstanding(Formats.DEFAULT_QUORUMS).isEmpty();
+        return show(properties, view.ring(), isShown ? chosen : null, droppedIndexes);
+    }
+
+    /** Returns a bucket as a backup has it. That always says which quorums were chosen, also if none was. */
+    public static Bucket forBackup(BucketProperties properties, Ring ring) {
+        return show(properties, ring, chosenQuorums(properties), List.of());
+    }
+
+    private static Bucket show(
+            BucketProperties properties, Ring ring, @Nullable List<String> chosenQuorums, List<String> droppedIndexes) {
+        TableDefinition table = properties.table();
+        ChangeStream stream = properties.stream();
+        Map<String, List<String>> fields = new TreeMap<>();
+        properties.indexes().all().forEach(index -> fields.put(index.name(), index.fields()));
+        return new Bucket(
+                properties.bucket(),
+                properties.policy().text(),
+                ReadParameters.Resolve.of(properties.resolvesToLatest()).text,
+                ring.replicas(),
+                properties.readQuorum(ring),
+                properties.writeQuorum(ring),
+                chosenQuorums,
+                properties.isLocal() ? Quorum.LOCAL.text() : null,
+                properties.ttlSeconds(),
+                properties.policy() == ConflictPolicy.STRONG ? Bucket.STRONG : Bucket.EVENTUAL,
+                properties.hasRecords(),
+                fields,
+                table == null || table.isDeleted() ? null : table.text(),
+                stream == null ? null : stream.kind(),
+                stream == null ? null : stream.shards(),
+                droppedIndexes);
+    }
+}
