@@ -25,7 +25,7 @@ public final class BodyMemory {
     private final MemoryPool streams;
 
     /** The one request of all budgets that may need more than it counts, up to the limits of its operation. */
-    private final AtomicReference<@Nullable Share> giant = new AtomicReference<>();
+    private final AtomicReference<@Nullable Share> oversized = new AtomicReference<>();
 
     /** @param maxBytes for writers, and again for readers. The readers of streams get half as much */
     public BodyMemory(long maxBytes) {
@@ -50,7 +50,7 @@ public final class BodyMemory {
         return share;
     }
 
-    /** Whether a body of this size could never be counted in full. */
+    /** Whether a body of this size could never be countedBytes in full. */
     boolean isBeyondLimit(long size) {
         return size > writes.maxBytes();
     }
@@ -91,10 +91,10 @@ public final class BodyMemory {
         private final Share first;
 
         private @Nullable Share ofAnswer;
-        private long needed;
-        private long counted;
-        private long body;
-        private long items;
+        private long neededBytes;
+        private long countedBytes;
+        private long bodyBytes;
+        private long itemBytes;
         private boolean hasCounted;
         private volatile boolean maySend;
         private boolean isReleased;
@@ -145,22 +145,22 @@ public final class BodyMemory {
         }
 
         private boolean take(long size, boolean mayOverdraw) {
-            long total = needed + size;
-            long more = countOf(total) - counted;
-            boolean isGiant = first.equals(giant.get());
+            long total = neededBytes + size;
+            long more = countOf(total) - countedBytes;
+            boolean isOversized = first.equals(oversized.get());
             if (more > 0 && isReleased) {
                 return false;
             }
-            if (isGiant) {
+            if (isOversized) {
                 pool.force(more);
             } else if (more > 0 && !pool.reserve(this, more, mayOverdraw)) {
                 return false;
-            } else if (total > pool.maxShareBytes() && !giant.compareAndSet(null, first)) {
+            } else if (total > pool.maxShareBytes() && !oversized.compareAndSet(null, first)) {
                 pool.giveBack(more);
                 return false;
             }
-            needed = total;
-            counted += more;
+            neededBytes = total;
+            countedBytes += more;
             hasCounted |= more > 0;
             return true;
         }
@@ -182,15 +182,15 @@ public final class BodyMemory {
          * also returns false if the earlier ones have used up the share.
          */
         public synchronized boolean takeItem(long size) {
-            boolean fits = (items == 0 || items + size <= pool.maxShareBytes()) && take(size);
-            items += fits ? size : 0;
+            boolean fits = (itemBytes == 0 || itemBytes + size <= pool.maxShareBytes()) && take(size);
+            itemBytes += fits ? size : 0;
             return fits;
         }
 
         /** Takes what is still missing for a body of this size. It never overdraws, because its client may be slow. */
         synchronized boolean takeBody(long size) {
-            boolean fits = size <= body || take(size - body, false);
-            body = fits ? Math.max(body, size) : body;
+            boolean fits = size <= bodyBytes || take(size - bodyBytes, /* mayOverdraw= */ false);
+            bodyBytes = fits ? Math.max(bodyBytes, size) : bodyBytes;
             return fits;
         }
 
@@ -200,19 +200,19 @@ public final class BodyMemory {
         }
 
         synchronized void giveBack(long size) {
-            needed = Math.max(0, needed - size);
-            long less = counted - countOf(needed);
+            neededBytes = Math.max(0, neededBytes - size);
+            long less = countedBytes - countOf(neededBytes);
             if (less > 0) {
                 pool.giveBack(less);
-                counted -= less;
+                countedBytes -= less;
             }
         }
 
         /** Lets others exceed the limits while this request waits. It must hold nothing large. */
-        public synchronized void stepBack() {
+        public synchronized void yieldExemptions() {
             if (hasCounted) {
                 pool.ended(this);
-                giant.compareAndSet(first, null);
+                oversized.compareAndSet(first, null);
                 hasCounted = false;
             }
         }
@@ -222,8 +222,8 @@ public final class BodyMemory {
             if (ofAnswer != null) {
                 ofAnswer.release();
             }
-            giveBack(needed);
-            stepBack();
+            giveBack(neededBytes);
+            yieldExemptions();
             isReleased = true;
         }
     }

@@ -31,8 +31,8 @@ public final class Client {
     private final AtomicInteger inFlight = new AtomicInteger();
     private final long requestsPerSecond;
     private final long bytesPerSecond;
-    private final @Nullable Rate requests;
-    private final @Nullable Rate bytes;
+    private final @Nullable TokenBucket requests;
+    private final @Nullable TokenBucket bytes;
     private final RefusalBudget refusals;
 
     /** @param grants the client may do what any of them allows, up to the highest of their limits */
@@ -42,8 +42,8 @@ public final class Client {
         this.grants = List.copyOf(grants);
         this.requestsPerSecond = highest(Grant::requestsPerSecond);
         this.bytesPerSecond = highest(Grant::bytesPerSecond);
-        this.requests = requestsPerSecond == 0 ? null : new Rate(requestsPerSecond, nowNanos);
-        this.bytes = bytesPerSecond == 0 ? null : new Rate(bytesPerSecond, nowNanos);
+        this.requests = requestsPerSecond == 0 ? null : new TokenBucket(requestsPerSecond, nowNanos);
+        this.bytes = bytesPerSecond == 0 ? null : new TokenBucket(bytesPerSecond, nowNanos);
         this.refusals = new RefusalBudget(nowNanos);
     }
 

@@ -10,11 +10,11 @@ final class RefusalBudget {
     /** After so many at once, there is one about each nine seconds. */
     static final int LINES_PER_DAY = 10_000;
 
-    private final Rate lines;
+    private final TokenBucket lines;
     private long leftOut;
 
     RefusalBudget(long nowNanos) {
-        lines = new Rate(LINES_PER_DAY, TimeUnit.DAYS.toNanos(1), nowNanos);
+        lines = new TokenBucket(LINES_PER_DAY, TimeUnit.DAYS.toNanos(1), nowNanos);
     }
 
     /**

@@ -20,7 +20,9 @@ public final class TableChanges {
      */
     public static Uni<TableAgreement.Agreed> agree(
             Buckets buckets, AccessKeys keys, String prefix, TableAgreement.Change change) {
-        return buckets.changeTable(prefix, change).map(TableChanges::agreed).call(() -> keys.compare(true));
+        return buckets.changeTable(prefix, change)
+                .map(TableChanges::agreed)
+                .call(() -> keys.compare(/* toAll= */ true));
     }
 
     /**

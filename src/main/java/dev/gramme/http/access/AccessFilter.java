@@ -49,10 +49,10 @@ public class AccessFilter {
     private final ClientCertificates certificates;
     private final AuditLog auditLog;
     private final Routes routes = new Routes();
-    private final WrongKeys wrongKeys = new WrongKeys();
+    private final RefusalThrottle refusalThrottle = new RefusalThrottle();
     private static final String ALLOWED_ORIGIN = "gramme.allowed-origin";
 
-    private final ForeignPages foreignPages = new ForeignPages(ConfigProvider.getConfig()
+    private final CrossOriginGuard crossOriginGuard = new CrossOriginGuard(ConfigProvider.getConfig()
             .getOptionalValue("quarkus.http.cors.enabled", Boolean.class)
             .orElse(false));
     private volatile @Nullable Clients clients;
@@ -78,7 +78,7 @@ public class AccessFilter {
         AccessKeyTable table;
         try {
             if (http.get(ALLOWED_ORIGIN) == null) {
-                foreignPages.check(http.request());
+                crossOriginGuard.check(http.request());
             }
             table = keys.table();
         } catch (ProblemException foreign) {
@@ -203,7 +203,7 @@ public class AccessFilter {
             if (keys.table().isOpen()) {
                 return Uni.createFrom().voidItem();
             }
-            return keys.compare(false)
+            return keys.compare(/* toAll= */ false)
                     .invoke(compared -> {
                         if (!compared.isMajority()) {
                             throw undecided(compared);
@@ -300,7 +300,7 @@ public class AccessFilter {
     }
 
     private void refuseUnknown(RoutingContext http, ProblemException why) {
-        wrongKeys.inTurn(http, () -> {
+        refusalThrottle.inTurn(http, () -> {
             if (why.problem().kind() == ProblemKind.NO_VALID_KEY) {
                 refuse(http, why);
             } else {

@@ -16,7 +16,7 @@
  * secret or a token takes precedence over a certificate. So a client can switch from certificates to secrets and back,
  * and a forgotten certificate never widens what a secret allows.
  *
- * <p>Responses to a flood of wrong secrets are throttled ({@link WrongKeys}), so that refusing them costs little CPU
+ * <p>Responses to a flood of wrong secrets are throttled ({@link RefusalThrottle}), so that refusing them costs little CPU
  * time.
  */
 @NullMarked

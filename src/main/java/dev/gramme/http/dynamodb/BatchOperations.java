@@ -64,24 +64,24 @@ class BatchOperations implements Operations {
      */
     private record Part<T>(int bytes, Uni<T> task, Predicate<T> record, Runnable postpone) {
         /** Never fails. The result must be run in the order of the request. */
-        Uni<Runnable> run(Rounds rounds) {
+        Uni<Runnable> run(Execution execution) {
             return task.onItemOrFailure().transform((result, failure) -> () -> {
                 if (failure == null && record.test(result)) {
-                    rounds.isAnyDone = true;
+                    execution.isAnyDone = true;
                     return;
                 }
                 postpone.run();
                 Refusal refusal = failure == null ? null : Replies.refusalOf(failure);
-                rounds.isFull |= refusal == null || refusal.kind() == Refusal.Kind.THROTTLING;
+                execution.isFull |= refusal == null || refusal.kind() == Refusal.Kind.THROTTLING;
                 if (refusal != null) {
-                    rounds.refusals.add(refusal);
+                    execution.refusals.add(refusal);
                 }
             });
         }
     }
 
     /** Carries out the parts of a batch, as many at a time as the size of their items allows. */
-    private static final class Rounds {
+    private static final class Execution {
         private final Deque<Part<?>> left;
         private final IntSupplier atOnce;
         private final long beganNanos = System.nanoTime();
@@ -89,7 +89,7 @@ class BatchOperations implements Operations {
         private boolean isAnyDone;
         private boolean isFull;
 
-        Rounds(List<Part<?>> parts, IntSupplier atOnce) {
+        Execution(List<Part<?>> parts, IntSupplier atOnce) {
             this.left = new ArrayDeque<>(parts);
             this.atOnce = atOnce;
         }
@@ -210,7 +210,7 @@ class BatchOperations implements Operations {
                     record,
                     () -> unprocessedKeys(answer, name, given).add(WireItems.json(key)))));
         });
-        return run(new Rounds(parts, () -> window.size(MAX_READS_AT_ONCE)), capacities, answer);
+        return run(new Execution(parts, () -> window.size(MAX_READS_AT_ONCE)), capacities, answer);
     }
 
     private static Found found(Call call, StoredTable stored, Bytes json, Projection projection) {
@@ -290,7 +290,7 @@ class BatchOperations implements Operations {
                                 .add(metrics));
             }
         });
-        return run(new Rounds(parts, () -> MAX_WRITES), capacities, answer);
+        return run(new Execution(parts, () -> MAX_WRITES), capacities, answer);
     }
 
     private Uni<ItemResult> write(
@@ -361,8 +361,8 @@ class BatchOperations implements Operations {
         }
     }
 
-    private static Uni<ObjectNode> run(Rounds rounds, List<Capacity> capacities, ObjectNode answer) {
-        return rounds.run().map(done -> {
+    private static Uni<ObjectNode> run(Execution execution, List<Capacity> capacities, ObjectNode answer) {
+        return execution.run().map(done -> {
             capacities.forEach(capacity -> capacity.addToList(answer));
             return answer;
         });

@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 @ApplicationScoped
 public class Endpoint {
     private static final List<String> TARGETS = List.of("DynamoDB_20120810.", "DynamoDBStreams_20120810.");
+    private static final int IDEMPOTENCY_KEY_BYTES = 16;
     private static final String DEFAULT_REGION = "us-east-1";
     private static final Set<String> WITHOUT_ANSWER = Set.of("TagResource", "UntagResource");
 
@@ -95,18 +96,7 @@ public class Endpoint {
     private void handle(RoutingContext http) {
         String name = operationIn(targetOf(http.request()));
         requestRunner
-                .runDynamoDb(
-                        operations.containsKey(name) ? name : "unknown",
-                        http,
-                        () -> Uni.createFrom()
-                                .deferred(() -> RequestBody.read(
-                                        http,
-                                        isOn ? RequestJson.MAX_BYTES : 1 << 20,
-                                        limits.bodyMillis(),
-                                        ProblemKind.BODY_TOO_LARGE))
-                                .chain(body -> answer(http, body))
-                                .onFailure()
-                                .recoverWithItem(failure -> refuse(http, failure)))
+                .runDynamoDb(operations.containsKey(name) ? name : "unknown", http, () -> readAndAnswer(http))
                 .subscribe()
                 .with(
                         reply -> {
@@ -116,6 +106,15 @@ public class Endpoint {
                             }
                         },
                         http::fail);
+    }
+
+    private Uni<Reply> readAndAnswer(RoutingContext http) {
+        int maxBytes = isOn ? RequestJson.MAX_BYTES : 1 << 20;
+        return Uni.createFrom()
+                .deferred(() -> RequestBody.read(http, maxBytes, limits.bodyMillis(), ProblemKind.BODY_TOO_LARGE))
+                .chain(body -> answer(http, body))
+                .onFailure()
+                .recoverWithItem(failure -> refuse(http, failure));
     }
 
     private static String targetOf(HttpServerRequest request) {
@@ -188,14 +187,7 @@ public class Endpoint {
         JsonNode json = RequestJson.parse(name, body, BodyMemory.of(http)::require);
         RequestTypes.check(name, json);
         String invocation = Call.invocationOf(request);
-        // With the body's checksum, so that a client that reuses its id loses no other write.
-        Bytes idempotencyKey = invocation == null
-                ? idempotencyKeys.of(null)
-                : Bytes.of(Arrays.copyOf(
-                        Bytes.utf8(invocation + name + Replies.checksum(body.array()))
-                                .sha256()
-                                .array(),
-                        16));
+        Bytes idempotencyKey = invocation == null ? idempotencyKeys.of(null) : idempotencyKeyOf(invocation, name, body);
         String region = signature == null ? DEFAULT_REGION : signature.region();
         return operation
                 .apply(new Call(
@@ -212,6 +204,13 @@ public class Endpoint {
                                 ? new byte[0]
                                 : StoredItems.bytes(answer).array(),
                         http));
+    }
+
+    /** All retries of an SDK's call get the same key. The checksum protects other writes of a client that reuses ids. */
+    private static Bytes idempotencyKeyOf(String invocation, String operation, Bytes body) {
+        Bytes hash = Bytes.utf8(invocation + operation + Replies.checksum(body.array()))
+                .sha256();
+        return Bytes.of(Arrays.copyOf(hash.array(), IDEMPOTENCY_KEY_BYTES));
     }
 
     private Reply refuse(RoutingContext http, Throwable failure) {

@@ -5,7 +5,7 @@ import dev.gramme.http.dynamodb.request.Call;
 import dev.gramme.http.dynamodb.request.Capacity;
 import dev.gramme.http.dynamodb.request.Expressions;
 import dev.gramme.http.dynamodb.request.Input;
-import dev.gramme.http.dynamodb.request.OlderParameters;
+import dev.gramme.http.dynamodb.request.LegacyParameters;
 import dev.gramme.http.dynamodb.request.Replies;
 import dev.gramme.http.dynamodb.request.WriteParameters;
 import dev.gramme.model.access.Right;
@@ -43,7 +43,7 @@ class ItemOperations implements Operations {
     /** Reads what GetItem and each table of BatchGetItem have in common. */
     static Projection projection(Input input) {
         Expressions expressions =
-                new Expressions(input, List.of(OlderParameters.ATTRIBUTES), List.of(Expressions.PROJECTION));
+                new Expressions(input, List.of(LegacyParameters.ATTRIBUTES), List.of(Expressions.PROJECTION));
         Projection projection = expressions.projection();
         expressions.checkAllUsed();
         return projection == null ? Projection.ALL : projection;

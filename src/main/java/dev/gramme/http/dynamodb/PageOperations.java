@@ -112,7 +112,8 @@ class PageOperations implements Operations {
         KeyCondition whole = new KeyCondition(condition.hashes(), List.of(), null, condition.whole());
         return isConsistent
                 ? new SortingWalk(
-                        () -> collection(stored, whole, null, false, true),
+                        () -> collection(
+                                stored, whole, /* start= */ null, /* backwards= */ false, /* isConsistent= */ true),
                         item -> stored.entryOf(item, index),
                         entries)
                 : new IndexWalk(items, stored, index, first(entries, stored), condition.whole());

@@ -3,7 +3,7 @@ package dev.gramme.http.dynamodb;
 import dev.gramme.http.dynamodb.request.Capacity;
 import dev.gramme.http.dynamodb.request.Expressions;
 import dev.gramme.http.dynamodb.request.Input;
-import dev.gramme.http.dynamodb.request.OlderParameters;
+import dev.gramme.http.dynamodb.request.LegacyParameters;
 import dev.gramme.model.expression.Condition;
 import dev.gramme.model.expression.KeyCondition;
 import dev.gramme.model.expression.Path;
@@ -51,10 +51,10 @@ record PageParameters(
         input.check();
         String olderFilter = isQuery ? "QueryFilter" : "ScanFilter";
         List<String> older =
-                new ArrayList<>(List.of(OlderParameters.ATTRIBUTES, olderFilter, OlderParameters.JOINED_BY));
+                new ArrayList<>(List.of(LegacyParameters.ATTRIBUTES, olderFilter, LegacyParameters.JOINED_BY));
         // KeyConditions goes together with all other expressions.
         if (isQuery && input.has(Expressions.KEY_CONDITION)) {
-            older.add(OlderParameters.KEY_CONDITIONS);
+            older.add(LegacyParameters.KEY_CONDITIONS);
         }
         Expressions expressions = new Expressions(
                 input,
@@ -86,7 +86,7 @@ record PageParameters(
     private static void checkSelect(String select, Input input, boolean isQuery) {
         String named = input.has(Expressions.PROJECTION)
                 ? Expressions.PROJECTION
-                : input.has(OlderParameters.ATTRIBUTES) ? OlderParameters.ATTRIBUTES : "";
+                : input.has(LegacyParameters.ATTRIBUTES) ? LegacyParameters.ATTRIBUTES : "";
         if (select.equals(SPECIFIC) && named.isEmpty()) {
             throw Refusal.invalid(
                     "Must specify the AttributesToGet or ProjectionExpression when choosing to get " + SPECIFIC);

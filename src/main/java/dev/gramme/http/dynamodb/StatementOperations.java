@@ -84,20 +84,20 @@ class StatementOperations implements Operations {
         if (left.isEmpty() && !plan.queries().isEmpty()) {
             throw invalidToken();
         }
-        return (left.isEmpty()
-                        ? pages.scan(call, stored, asked, 0, 1)
-                        : pages.query(call, stored, asked, left, plan.backwards()))
-                .map(page -> {
-                    if (page.has("LastEvaluatedKey")) {
-                        page.put(
-                                "NextToken",
-                                tokenPrefix(call.input())
-                                        + Base64.getEncoder()
-                                                .encodeToString(StoredItems.bytes(page.get("LastEvaluatedKey"))
-                                                        .array()));
-                    }
-                    return page.remove(List.of("Count", "ScannedCount"));
-                });
+        Uni<ObjectNode> read = left.isEmpty()
+                ? pages.scan(call, stored, asked, /* segment= */ 0, /* segments= */ 1)
+                : pages.query(call, stored, asked, left, plan.backwards());
+        return read.map(page -> {
+            if (page.has("LastEvaluatedKey")) {
+                page.put("NextToken", nextToken(call.input(), page.get("LastEvaluatedKey")));
+            }
+            return page.remove(List.of("Count", "ScannedCount"));
+        });
+    }
+
+    private static String nextToken(Input input, JsonNode lastKey) {
+        return tokenPrefix(input)
+                + Base64.getEncoder().encodeToString(StoredItems.bytes(lastKey).array());
     }
 
     /** A token is a hash of the statement and its parameters, followed by the last key. So any node can continue. */

@@ -120,7 +120,7 @@ record StatementParameters(Statement statement, boolean isConsistent, boolean sh
                 condition,
                 returned.name(),
                 showsOnFailure,
-                false,
+                /* wantsMetrics= */ false,
                 wanted);
     }
 

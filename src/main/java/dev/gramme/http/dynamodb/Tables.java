@@ -152,7 +152,7 @@ class Tables {
 
     /** Waits until this node knows the tables that a majority of the members know. */
     Uni<?> catchUp() {
-        return keys.compare(false).invoke(compared -> {
+        return keys.compare(/* toAll= */ false).invoke(compared -> {
             if (!compared.isMajority()) {
                 throw new Refusal(
                         Refusal.Kind.UNAVAILABLE,
@@ -201,7 +201,7 @@ class Tables {
         auditLog.logWhenAnswered(call.http());
         return call.client() == null
                 ? change.get()
-                : keys.compare(false).chain(compared -> {
+                : keys.compare(/* toAll= */ false).chain(compared -> {
                     if (!compared.isMajority()) {
                         throw new Refusal(
                                 Refusal.Kind.UNAVAILABLE,
@@ -215,7 +215,7 @@ class Tables {
 
     /** A member that has not heard of a table's new stream would take writes that the stream never shows. */
     Uni<?> requireAllMembers() {
-        return keys.compare(true).invoke(compared -> {
+        return keys.compare(/* toAll= */ true).invoke(compared -> {
             if (!compared.others().isEmpty()) {
                 throw new Refusal(
                         Refusal.Kind.UNAVAILABLE,

@@ -286,34 +286,36 @@ class TransactOperations implements Operations {
                 .map(read -> Transaction.Operation.get(read.stored().keyOf(read.key())))
                 .toList();
         return run(Transaction.hash(idempotencyKeys.of(null)), Bytes.EMPTY, operations)
-                .map(decided -> {
-                    ObjectNode answer = Replies.object();
-                    Map<String, Capacity> capacities = new LinkedHashMap<>();
-                    List<Bytes> found = decided.outcomes().stream()
-                            .map(each -> Objects.requireNonNull(((PutOutcome.Written) each).asRead())
-                                    .latestValue())
-                            .toList();
-                    StoredTable.reserveToDecode(found.stream(), call.memoryForReads());
-                    long bytes = 0;
-                    for (int i = 0; i < reads.size(); i++) {
-                        ItemRead read = reads.get(i);
-                        Table table = read.stored().table();
-                        Item item = table.itemIn(found.get(i));
-                        int itemBytes = item == null ? 0 : item.itemBytes();
-                        bytes += itemBytes;
-                        checkSize(bytes);
-                        capacities
-                                .computeIfAbsent(table.name(), first -> new Capacity(table, wanted))
-                                .read(null, itemBytes, true);
-                        ObjectNode response =
-                                answer.withArrayProperty("Responses").addObject();
-                        if (item != null) {
-                            read.shown(item).ifPresent(shown -> response.set("Item", call.shown(shown)));
-                        }
-                    }
-                    capacities.values().forEach(capacity -> capacity.addToList(answer, "ReadCapacityUnits"));
-                    return answer;
-                });
+                .map(decided -> answerReads(call, reads, decided, wanted));
+    }
+
+    private static ObjectNode answerReads(
+            Call call, List<ItemRead> reads, Transaction.Decided decided, Capacity.Wanted wanted) {
+        ObjectNode answer = Replies.object();
+        Map<String, Capacity> capacities = new LinkedHashMap<>();
+        List<Bytes> found = decided.outcomes().stream()
+                .map(each -> Objects.requireNonNull(((PutOutcome.Written) each).asRead())
+                        .latestValue())
+                .toList();
+        StoredTable.reserveToDecode(found.stream(), call.memoryForReads());
+        long bytes = 0;
+        for (int i = 0; i < reads.size(); i++) {
+            ItemRead read = reads.get(i);
+            Table table = read.stored().table();
+            Item item = table.itemIn(found.get(i));
+            int itemBytes = item == null ? 0 : item.itemBytes();
+            bytes += itemBytes;
+            checkSize(bytes);
+            capacities
+                    .computeIfAbsent(table.name(), first -> new Capacity(table, wanted))
+                    .read(null, itemBytes, true);
+            ObjectNode response = answer.withArrayProperty("Responses").addObject();
+            if (item != null) {
+                read.shown(item).ifPresent(shown -> response.set("Item", call.shown(shown)));
+            }
+        }
+        capacities.values().forEach(capacity -> capacity.addToList(answer, "ReadCapacityUnits"));
+        return answer;
     }
 
     private ItemRead read(Call call, Input get) {

@@ -1,7 +1,7 @@
 package dev.gramme.http.rest;
 
 import dev.gramme.http.BodyMemory;
-import dev.gramme.http.Turns;
+import dev.gramme.http.ConcurrencyLimit;
 import dev.gramme.model.request.GetOutcome;
 import dev.gramme.model.request.PutCommand;
 import dev.gramme.model.request.PutOutcome;
@@ -25,7 +25,7 @@ final class BatchWindow {
     private final Reservation all;
     private final Reservation ofReads;
     private final Reservation ofWrites;
-    private final Turns overflow = new Turns(2);
+    private final ConcurrencyLimit overflow = new ConcurrencyLimit(2);
     private volatile boolean isExhausted;
 
     BatchWindow(Reservation memory) {

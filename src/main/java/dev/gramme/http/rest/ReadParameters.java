@@ -37,7 +37,7 @@ public record ReadParameters(
             return latest ? LATEST : SIBLINGS;
         }
 
-        static @Nullable public Resolve named(@Nullable Object text) {
+        public static @Nullable Resolve named(@Nullable Object text) {
             return SIBLINGS.text.equals(text) ? SIBLINGS : LATEST.text.equals(text) ? LATEST : null;
         }
     }

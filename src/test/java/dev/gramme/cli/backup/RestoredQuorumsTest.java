@@ -37,8 +37,7 @@ class RestoredQuorumsTest {
                 .time(7)
                 .build()
                 .only(Set.of(BucketProperties.Property.POLICY), 1);
-        Bucket bucket =
-                Json.read(Json.write(BucketJson.forBackup(alone, new MiniCluster(1, 1).ring)), Bucket.class);
+        Bucket bucket = Json.read(Json.write(BucketJson.forBackup(alone, new MiniCluster(1, 1).ring)), Bucket.class);
 
         assertThat(plan(bucket).changes())
                 .containsExactly(BucketProperties.builder("b")

@@ -205,7 +205,7 @@ final class DynamoDbServer implements BeforeAllCallback, AfterEachCallback, Afte
                                 builds,
                                 declared),
                         declared,
-                        new UnusedFeatures(tables),
+                        new UnsupportedFeatures(tables),
                         new TableSettings(tables),
                         new StreamOperations(tables, node.changes()),
                         single,

@@ -113,7 +113,7 @@ public final class Expressions {
     public @Nullable Condition condition(String parameter, String older) {
         return input.has(parameter)
                 ? placeholders.condition(parameter, input.get(parameter).text())
-                : OlderParameters.condition(input, older);
+                : LegacyParameters.condition(input, older);
     }
 
     /** Returns the tests by their attributes. */
@@ -121,19 +121,19 @@ public final class Expressions {
         return input.has(KEY_CONDITION)
                 ? KeyCondition.tests(placeholders.condition(
                         KEY_CONDITION, input.get(KEY_CONDITION).text()))
-                : OlderParameters.keyConditions(input);
+                : LegacyParameters.keyConditions(input);
     }
 
     public Update update() {
         return input.has(UPDATE)
                 ? placeholders.update(UPDATE, input.get(UPDATE).text())
-                : OlderParameters.update(input);
+                : LegacyParameters.update(input);
     }
 
     public @Nullable Projection projection() {
         return input.has(PROJECTION)
                 ? placeholders.projection(PROJECTION, input.get(PROJECTION).text())
-                : OlderParameters.projection(input);
+                : LegacyParameters.projection(input);
     }
 
     /** Call this after all expressions were read. */

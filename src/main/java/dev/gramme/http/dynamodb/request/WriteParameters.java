@@ -47,14 +47,14 @@ public record WriteParameters(
         Expressions expressions = isUpdate
                 ? new Expressions(
                         input,
-                        List.of(OlderParameters.UPDATES, OlderParameters.EXPECTED, OlderParameters.JOINED_BY),
+                        List.of(LegacyParameters.UPDATES, LegacyParameters.EXPECTED, LegacyParameters.JOINED_BY),
                         List.of(Expressions.UPDATE, Expressions.CONDITION))
                 : new Expressions(
                         input,
-                        List.of(OlderParameters.EXPECTED, OlderParameters.JOINED_BY),
+                        List.of(LegacyParameters.EXPECTED, LegacyParameters.JOINED_BY),
                         List.of(Expressions.CONDITION));
         Update update = isUpdate ? expressions.update() : null;
-        Condition condition = expressions.condition(Expressions.CONDITION, OlderParameters.EXPECTED);
+        Condition condition = expressions.condition(Expressions.CONDITION, LegacyParameters.EXPECTED);
         expressions.checkAllUsed();
         return new WriteParameters(
                 item, isPut, update, condition, returnValues, showsOnFailure, wantsMetrics, capacity);

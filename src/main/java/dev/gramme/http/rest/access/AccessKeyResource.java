@@ -122,7 +122,7 @@ public class AccessKeyResource {
             if (!outcome.refusal().isEmpty()) {
                 throw ProblemKind.ACCESS_KEY_REFUSED.failed(outcome.refusal());
             }
-            return keys.compare(true);
+            return keys.compare(/* toAll= */ true);
         });
     }
 

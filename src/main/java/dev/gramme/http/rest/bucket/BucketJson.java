@@ -4,14 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.api.Bucket;
 import dev.gramme.api.Json;
-import dev.gramme.http.AdminBody;
-import dev.gramme.http.KeyPath;
-import dev.gramme.http.MeasuredOperation;
 import dev.gramme.http.ProblemKind;
-import dev.gramme.http.Reply;
-import dev.gramme.http.RequestRunner;
-import dev.gramme.http.RestLimits;
-import dev.gramme.http.TableChanges;
 import dev.gramme.http.rest.JsonBody;
 import dev.gramme.http.rest.ReadParameters;
 import dev.gramme.model.bucket.BucketProperties;
@@ -24,24 +17,10 @@ import dev.gramme.model.request.Quorum;
 import dev.gramme.model.request.TimeToLive;
 import dev.gramme.model.ring.ClusterView;
 import dev.gramme.model.ring.Ring;
-import dev.gramme.model.table.Table;
-import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.protocol.codec.Formats;
-import dev.gramme.protocol.core.UnsentChanges;
 import dev.gramme.protocol.deletion.BackgroundDeletes;
-import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.Buckets;
-import io.smallrye.mutiny.Uni;
-import io.vertx.core.http.HttpHeaders;
-import io.vertx.ext.web.RoutingContext;
-import jakarta.ws.rs.GET;
-import jakarta.ws.rs.PUT;
-import jakarta.ws.rs.Path;
-import jakarta.ws.rs.PathParam;
-import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.MediaType;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -63,9 +42,11 @@ public final class BucketJson {
     /** Fields that an answer has and a request may repeat. Their values are ignored. */
     private static final Set<String> IGNORED = Set.of("bucket", "n", "chosenQuorums", "droppedIndexes");
 
-private final Buckets buckets;
+    private final Buckets buckets;
 
-BucketJson(Buckets buckets) { this.buckets = buckets; }
+    BucketJson(Buckets buckets) {
+        this.buckets = buckets;
+    }
 
     /**
      * Removes R and W from a change if they only repeat the defaults. Otherwise a client that sends back a bucket as it

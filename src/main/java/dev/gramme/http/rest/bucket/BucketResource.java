@@ -1,9 +1,7 @@
 package dev.gramme.http.rest.bucket;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gramme.api.Bucket;
-import dev.gramme.api.Json;
 import dev.gramme.http.AdminBody;
 import dev.gramme.http.KeyPath;
 import dev.gramme.http.MeasuredOperation;
@@ -13,23 +11,13 @@ import dev.gramme.http.RequestRunner;
 import dev.gramme.http.RestLimits;
 import dev.gramme.http.TableChanges;
 import dev.gramme.http.rest.JsonBody;
-import dev.gramme.http.rest.ReadParameters;
 import dev.gramme.model.bucket.BucketProperties;
 import dev.gramme.model.bucket.BucketProperties.Property;
 import dev.gramme.model.bucket.ChangeStream;
-import dev.gramme.model.bucket.Index;
-import dev.gramme.model.bucket.Indexes;
-import dev.gramme.model.bucket.TableDefinition;
-import dev.gramme.model.request.Quorum;
-import dev.gramme.model.request.TimeToLive;
-import dev.gramme.model.ring.ClusterView;
-import dev.gramme.model.ring.Ring;
 import dev.gramme.model.table.Table;
 import dev.gramme.model.table.TableBuckets;
 import dev.gramme.model.version.ConflictPolicy;
-import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.UnsentChanges;
-import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.runtime.beans.AccessKeys;
 import dev.gramme.runtime.beans.Buckets;
 import io.smallrye.mutiny.Uni;
@@ -42,16 +30,9 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
-import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the buckets, and reads and sets the properties of each. Buckets are not created: a bucket without properties of
@@ -78,7 +59,7 @@ public class BucketResource {
             RequestRunner requestRunner,
             RestLimits limits) {
         this.buckets = buckets;
-this.bucketJson = new BucketJson(buckets);
+        this.bucketJson = new BucketJson(buckets);
         this.accessKeys = accessKeys;
         this.strongBuckets = strongBuckets;
         this.listings = listings;
@@ -95,7 +76,9 @@ this.bucketJson = new BucketJson(buckets);
     @Path("{bucket}")
     public Uni<Reply> get(@PathParam("bucket") String bucket, @Context RoutingContext http) {
         return requestRunner.show(
-                MeasuredOperation.BUCKET_GET, http, () -> bucketJson.show(buckets.properties(KeyPath.checkBucketName(bucket))));
+                MeasuredOperation.BUCKET_GET,
+                http,
+                () -> bucketJson.show(buckets.properties(KeyPath.checkBucketName(bucket))));
     }
 
     @PUT
@@ -135,13 +118,19 @@ this.bucketJson = new BucketJson(buckets);
                 && limits.valueBytes() > UnsentChanges.MAX_BYTES) {
             throw JsonBody.invalid("a history needs values of at most 4 MiB: lower --limits-value-bytes");
         }
-Uni<BucketProperties> stored;
-if (becomesStrong) { stored = strongBuckets.begin(wanted, named); }
-else if (beginsStream) { stored = strongBuckets.beginStream(wanted, named); }
-else { stored = buckets.set(wanted, named); }
-// The client's next request, with a sort key or an index, may go to another member.
-return stored.call(set -> set.hasRecords() != current.hasRecords() || !set.indexes().equals(current.indexes())
-? strongBuckets.uninformedMembers() : Uni.createFrom().voidItem());
+        Uni<BucketProperties> stored;
+        if (becomesStrong) {
+            stored = strongBuckets.makeStrong(wanted, named);
+        } else if (beginsStream) {
+            stored = strongBuckets.beginStream(wanted, named);
+        } else {
+            stored = buckets.set(wanted, named);
+        }
+        // The client's next request, with a sort key or an index, may go to another member.
+        return stored.call(set ->
+                set.hasRecords() != current.hasRecords() || !set.indexes().equals(current.indexes())
+                        ? strongBuckets.announceToMembers()
+                        : Uni.createFrom().voidItem());
     }
 
     /**
@@ -161,7 +150,7 @@ return stored.call(set -> set.hasRecords() != current.hasRecords() || !set.index
             return Uni.createFrom().item(current);
         }
         if (current.table() == null && named.isEmpty() && wanted.policy() == current.policy()) {
-            return buckets.set(wanted, named).call(strongBuckets::uninformedMembers);
+            return buckets.set(wanted, named).call(strongBuckets::announceToMembers);
         }
         throw ProblemKind.BUCKET_REFUSED.failed(
                 "the bucket " + bucket + " belongs to a table, which decides its properties",
@@ -175,5 +164,4 @@ return stored.call(set -> set.hasRecords() != current.hasRecords() || !set.index
         }
         return TableChanges.restore(buckets, accessKeys, bucket, table).map(agreed -> buckets.properties(bucket));
     }
-
 }

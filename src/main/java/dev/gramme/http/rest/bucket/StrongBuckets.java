@@ -41,13 +41,13 @@ public final class StrongBuckets {
     }
 
     /** Sets the properties if all members are up and the bucket is empty, and waits until all members have them. */
-    Uni<BucketProperties> begin(BucketProperties strong, Set<BucketProperties.Property> named) {
-        return setAtAll(
+    Uni<BucketProperties> makeStrong(BucketProperties strong, Set<BucketProperties.Property> named) {
+        return setOnAllMembers(
                 strong, named, "become strong", "is strong", () -> refuseUnlessEmpty(everyKeyOf(strong.bucket())));
     }
 
     Uni<BucketProperties> beginStream(BucketProperties streamed, Set<BucketProperties.Property> named) {
-        return setAtAll(
+        return setOnAllMembers(
                 streamed,
                 named,
                 "begin a stream",
@@ -55,14 +55,14 @@ public final class StrongBuckets {
                 () -> Uni.createFrom().voidItem());
     }
 
-    private Uni<BucketProperties> setAtAll(
+    private Uni<BucketProperties> setOnAllMembers(
             BucketProperties wanted,
             Set<BucketProperties.Property> named,
             String change,
             String result,
             Supplier<Uni<?>> check) {
         String bucket = wanted.bucket();
-        return uninformedMembers()
+        return announceToMembers()
                 .invoke(away -> {
                     if (!away.isEmpty()) {
                         throw ProblemKind.UNAVAILABLE.failed(
@@ -74,7 +74,7 @@ public final class StrongBuckets {
                 .call(check)
                 .call(() -> finishEarlierStream(wanted, named))
                 .chain(() -> buckets.set(wanted, named))
-                .call(() -> uninformedMembers().invoke(away -> {
+                .call(() -> announceToMembers().invoke(away -> {
                     if (!away.isEmpty()) {
                         throw Problem.of(
                                         ProblemKind.INDETERMINATE,
@@ -115,8 +115,8 @@ public final class StrongBuckets {
     /**
      * Tells all members that are up of the buckets, and returns the others. They compare them with their access keys.
      */
-    Uni<List<NodeId>> uninformedMembers() {
-        return accessKeys.compare(true).map(KeyComparison::others);
+    Uni<List<NodeId>> announceToMembers() {
+        return accessKeys.compare(/* toAll= */ true).map(KeyComparison::others);
     }
 
     private ListPosition everyKeyOf(String bucket) {

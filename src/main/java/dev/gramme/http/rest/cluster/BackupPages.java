@@ -1,9 +1,9 @@
 package dev.gramme.http.rest.cluster;
 
+import dev.gramme.http.ConcurrencyLimit;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
-import dev.gramme.http.Turns;
 import dev.gramme.http.rest.RequestOptionsParser;
 import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
@@ -46,7 +46,7 @@ final class BackupPages {
     /** Pages that are read at the same time. Each may end with a state of the largest size. */
     private static final int AT_ONCE = 8;
 
-    private final Turns turns = new Turns(AT_ONCE);
+    private final ConcurrencyLimit concurrency = new ConcurrencyLimit(AT_ONCE);
     private final LocalNode node;
     private final RingAdmin ring;
     private final Backups backups;
@@ -80,7 +80,7 @@ final class BackupPages {
     }
 
     Uni<Reply> read(BackupRequest asked) {
-        return turns.run(() -> readNow(asked));
+        return concurrency.run(() -> readNow(asked));
     }
 
     private Uni<Reply> readNow(BackupRequest asked) {
@@ -100,7 +100,7 @@ final class BackupPages {
         }
         Queue<BackupRequest> waiting = new ArrayDeque<>();
         pages.forEach(page -> waiting.add(parse(page)));
-        return turns.run(() -> readTogetherNow(waiting, uri));
+        return concurrency.run(() -> readTogetherNow(waiting, uri));
     }
 
     private Uni<Reply> readTogetherNow(Queue<BackupRequest> waiting, String uri) {

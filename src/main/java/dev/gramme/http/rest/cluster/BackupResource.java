@@ -126,17 +126,16 @@ public class BackupResource {
                 buckets.replicas(),
                 settled.version(),
                 BackupPage.FORMAT,
-                true,
-                true,
-                true,
+                /* roots= */ true,
+                /* leaves= */ true,
+                /* pages= */ true,
                 node.hints().values().stream().mapToLong(Long::longValue).sum(),
                 backups.promisedFences(),
                 backups.restoreFences(),
-                true,
+                /* keptKeys= */ true,
                 owned,
                 buckets.catalogue().list(Catalogue.Kind.USED).stream()
-                        .map(each ->
-                                BucketJson.forBackup(each, buckets.view().ring()))
+                        .map(each -> BucketJson.forBackup(each, buckets.view().ring()))
                         .toList(),
                 roots,
                 backups.millisSinceTransaction());

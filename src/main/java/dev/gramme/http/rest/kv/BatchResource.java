@@ -1,50 +1,30 @@
 package dev.gramme.http.rest.kv;
 
-import dev.gramme.http.rest.RangeParameters;
 import dev.gramme.http.AuditLog;
 import dev.gramme.http.BodyMemory;
-import dev.gramme.http.Chunks;
-import dev.gramme.http.Client;
 import dev.gramme.http.IdempotencyKeys;
-import dev.gramme.http.KeyPathFilter;
 import dev.gramme.http.MeasuredOperation;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
-import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestBody;
 import dev.gramme.http.RequestRunner;
 import dev.gramme.http.RestLimits;
+import dev.gramme.http.rest.RangeParameters;
 import dev.gramme.http.rest.RequestOptionsParser;
-import dev.gramme.http.rest.ReservingCoordinator;
-import dev.gramme.model.access.Right;
 import dev.gramme.model.bucket.BucketProperties;
-import dev.gramme.model.request.ReadWindow;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Reservation;
-import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.protocol.deletion.BackgroundDeletes;
 import dev.gramme.runtime.beans.Buckets;
 import dev.gramme.runtime.beans.RequestCoordinator;
-import io.smallrye.mutiny.Multi;
 import io.smallrye.mutiny.Uni;
-import io.smallrye.mutiny.subscription.UniEmitter;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -100,26 +80,26 @@ public class BatchResource {
             String idempotencyKey = http.request().getHeader(IdempotencyKeys.HEADER);
             idempotencyKeys.of(idempotencyKey);
             return RequestBody.read(http, maxBytes(), limits.bodyMillis(), ProblemKind.BATCH_TOO_LARGE)
-                    .chain(body -> RequestBody.convert(
-                            () -> prepare(body, query, idempotencyKey, http),body.size(),
-                            http))
+                    .chain(body ->
+                            RequestBody.convert(() -> prepare(body, query, idempotencyKey, http), body.size(), http))
                     .chain(BatchRun::run)
                     .map(BatchRun::answer);
         });
     }
 
-private BatchRun prepare(Bytes json, Query query, @Nullable String idempotencyKey, RoutingContext http) {
-BatchBody body = BatchBody.parse(json, BodyMemory.of(http)::require);
-if (idempotencyKey != null) {
-// Refuses the whole batch if the longest of the derived keys would be too long.
-idempotencyKeys.of(idempotencyKey + '/' + Math.max(0, body.operations().size() - 1));
-}
-BatchPlan plan = new BatchPlan(body, query.options(), idempotencyKey, http, buckets, limits.keyBytes());
-BatchRun run = new BatchRun(plan, query.asJson(), http, coordinator, reads, writes, idempotencyKeys, limits);
-// One line for each permission and bucket, however many operations lack it.
-plan.missingRights().forEach(why -> auditLog.logRefusal(http, ProblemKind.RIGHT_MISSING.status(), why));
-return run;
-}
+    private BatchRun prepare(Bytes json, Query query, @Nullable String idempotencyKey, RoutingContext http) {
+        BatchBody body = BatchBody.parse(json, BodyMemory.of(http)::require);
+        if (idempotencyKey != null) {
+            // Refuses the whole batch if the longest of the derived keys would be too long.
+            idempotencyKeys.of(
+                    idempotencyKey + '/' + Math.max(0, body.operations().size() - 1));
+        }
+        BatchPlan plan = new BatchPlan(body, query.options(), idempotencyKey, http, buckets, limits.keyBytes());
+        BatchRun run = new BatchRun(plan, query.asJson(), http, coordinator, reads, writes, idempotencyKeys, limits);
+        // One line for each permission and bucket, however many operations lack it.
+        plan.missingRights().forEach(why -> auditLog.logRefusal(http, ProblemKind.RIGHT_MISSING.status(), why));
+        return run;
+    }
 
     /** A batch may always hold one value of the largest size, in Base64. */
     private int maxBytes() {
@@ -149,5 +129,4 @@ return run;
             return RequestOptionsParser.parse(options, BucketProperties.defaults("any", replicas), replicas, null);
         }
     }
-
 }

@@ -1,6 +1,5 @@
 package dev.gramme.http.rest.kv;
 
-import dev.gramme.http.rest.RangeParameters;
 import dev.gramme.api.DeleteList;
 import dev.gramme.api.DeleteStatus;
 import dev.gramme.api.KeyName;
@@ -16,6 +15,7 @@ import dev.gramme.http.ProblemKind;
 import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RestLimits;
+import dev.gramme.http.rest.RangeParameters;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.FullName;
@@ -104,21 +104,17 @@ public final class BulkDeleteRequests {
     /** Finds those that the client may read. */
     Uni<Reply> findAll(RoutingContext http, String bucket) {
         Client client = Client.of(http);
-        return deletes.findAll(bucket)
-                .map(answer -> answer instanceof DeleteAnswer.All all
-                        ? Reply.json(
-                                200,
-                                new DeleteList(
-                                        bucket,
-                                        all.deletes().stream()
-                                                .filter(delete -> client == null
-                                                        || client.may(
-                                                                Right.READ,
-                                                                bucket,
-                                                                delete.range().prefix()))
-                                                .map(delete -> json(http, delete))
-                                                .toList()))
-                        : reply(http, answer, bucket, 200, null));
+        return deletes.findAll(bucket).map(answer -> {
+            if (!(answer instanceof DeleteAnswer.All all)) {
+                return reply(http, answer, bucket, 200, null);
+            }
+            List<DeleteStatus> readable = all.deletes().stream()
+                    .filter(delete -> client == null
+                            || client.may(Right.READ, bucket, delete.range().prefix()))
+                    .map(delete -> json(http, delete))
+                    .toList();
+            return Reply.json(200, new DeleteList(bucket, readable));
+        });
     }
 
     Uni<Reply> cancel(RoutingContext http, String bucket, String id) {
@@ -179,15 +175,16 @@ public final class BulkDeleteRequests {
         String base64 = text == null ? Base64.getEncoder().encodeToString(prefix) : null;
         FullName to = range.to();
         Bytes from = range.from().sort();
+        boolean isOfKeys = to == null;
         int first = range.firstPartition(buckets.partitions());
         int partitions = range.endPartition(buckets.partitions()) - first;
         return new DeleteStatus(
                 ForwardedPrefix.before(PATH + range.bucket() + '/' + delete.id(), http),
                 range.bucket(),
-                to == null ? text : null,
-                to == null ? base64 : null,
-                to == null ? null : text,
-                to == null ? null : base64,
+                /* prefix= */ isOfKeys ? text : null,
+                /* prefixBase64= */ isOfKeys ? base64 : null,
+                /* key= */ isOfKeys ? null : text,
+                /* keyBase64= */ isOfKeys ? null : base64,
                 from.compareTo(Bytes.EMPTY.next()) > 0 ? RangeParameters.encode(from) : null,
                 to != null && to.isRecord() ? RangeParameters.encode(to.sort()) : null,
                 delete.state().name().toLowerCase(Locale.ROOT),

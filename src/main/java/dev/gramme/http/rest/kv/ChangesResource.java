@@ -195,7 +195,7 @@ public class ChangesResource {
         Uni<Reply> answer(
                 Position from, int waitMillis, int patienceMillis, Function<ChangesOutcome.Found, Reply> encoding) {
             BodyMemory.Share share = BodyMemory.of(http).forStream();
-            share.stepBack();
+            share.yieldExemptions();
             long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(patienceMillis);
             Uni<Reply> attempt = BodyMemory.during(
                     share,
@@ -203,19 +203,19 @@ public class ChangesResource {
                             .invoke(found -> BodyMemory.require(memory, weight(found)))
                             .map(encoding)
                             .invoke(share::requireRoomToSend));
-            return untilRoom(attempt, share, endNanos, new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS));
+            return retryUntilRoom(attempt, share, endNanos, new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS));
         }
 
-        private Uni<Reply> untilRoom(Uni<Reply> attempt, BodyMemory.Share share, long endNanos, Backoff backoff) {
+        private Uni<Reply> retryUntilRoom(Uni<Reply> attempt, BodyMemory.Share share, long endNanos, Backoff backoff) {
             return attempt.onFailure(failure -> BodyMemory.isExhausted(failure)
                             && System.nanoTime() - endNanos < 0
                             && !http.response().closed())
                     .recoverWithUni(() -> {
-                        share.stepBack();
+                        share.yieldExemptions();
                         long pauseMillis = 1 + ThreadLocalRandom.current().nextLong(backoff.nextMillis());
                         return Uni.createFrom()
                                 .<Long>emitter(timer -> http.vertx().setTimer(pauseMillis, timer::complete))
-                                .chain(() -> untilRoom(attempt, share, endNanos, backoff));
+                                .chain(() -> retryUntilRoom(attempt, share, endNanos, backoff));
                     });
         }
 
@@ -273,7 +273,7 @@ public class ChangesResource {
                     .body(EVENTS, isFirst && found.events().isEmpty() ? positionEvent(next) : events(found))
                     .header("Cache-Control", "no-cache, no-transform")
                     .header("X-Accel-Buffering", "no")
-                    .continuedBy(() -> goOn(next));
+                    .continuedBy(() -> continueEvents(next));
         }
 
         /** Some clients forget an id without data, and would begin at {@code now} again after a broken connection. */
@@ -298,7 +298,7 @@ public class ChangesResource {
          * Reads the next events once the connection has taken the last ones. Each read counts as a request of the
          * client. Any failure ends the answer, and the client learns the reason when it connects again.
          */
-        private void goOn(Position from) {
+        private void continueEvents(Position from) {
 
             requestRunner
                     .run(

@@ -21,17 +21,34 @@ import java.util.function.Function;
  * A write that may depend on what the key holds. The node then reads the key first and checks the conditions. This is
  * best effort, because other clients can write between the read and the write. In a strong bucket the owners check them
  * instead.
- *
- * @param uri the request target as the client sent it
- * @param done the answer for a successful write, to which the outcome adds its headers
  */
-record ConditionalWrite(
-        RequestCoordinator coordinator,
-        Buckets buckets,
-        VectorClocks contexts,
-        Conditions conditions,
-        String uri,
-        Reply done) {
+final class ConditionalWrite {
+    private final RequestCoordinator coordinator;
+    private final Buckets buckets;
+    private final VectorClocks contexts;
+    private final Conditions conditions;
+    private final String uri;
+    private final Reply done;
+
+    /**
+     * @param uri the request target as the client sent it
+     * @param done the answer for a successful write, to which the outcome adds its headers
+     */
+    ConditionalWrite(
+            RequestCoordinator coordinator,
+            Buckets buckets,
+            VectorClocks contexts,
+            Conditions conditions,
+            String uri,
+            Reply done) {
+        this.coordinator = coordinator;
+        this.buckets = buckets;
+        this.contexts = contexts;
+        this.conditions = conditions;
+        this.uri = uri;
+        this.done = done;
+    }
+
     /** Writes without a read. */
     Uni<Reply> put(PutCommand command) {
         return coordinator.put(command).map(outcome -> KvReplies.of(outcome, command, uri, contexts, done));

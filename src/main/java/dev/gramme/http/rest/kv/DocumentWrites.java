@@ -1,12 +1,12 @@
 package dev.gramme.http.rest.kv;
 
-import dev.gramme.http.rest.Preferences;
 import dev.gramme.http.IdempotencyKeys;
 import dev.gramme.http.Problem;
 import dev.gramme.http.ProblemException;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RestLimits;
+import dev.gramme.http.rest.Preferences;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.document.RefusedChangeException;
 import dev.gramme.model.request.Action;
@@ -113,7 +113,7 @@ public final class DocumentWrites {
 
     /** Changes parts of a document, and creates it if there is none. */
     Uni<Reply> patch(KvRequest request, Supplier<Uni<Bytes>> body) {
-        TableItems.refuseChange(request.key());
+        TableBucketGuard.refuseChange(request.key());
         return KvReplies.withoutReason(patchDocument(request, body), request, true);
     }
 
@@ -247,11 +247,11 @@ public final class DocumentWrites {
                 request.key(),
                 request.uri(),
                 Conditions.NONE,
-                null,
+                /* accept= */ null,
                 ConflictPolicy.MERGE,
-                false,
-                false,
-                false,
+                /* latest= */ false,
+                /* tombstones= */ false,
+                /* conflicts= */ false,
                 Reservation.UNCOUNTED);
     }
 

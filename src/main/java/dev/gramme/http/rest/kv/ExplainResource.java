@@ -1,11 +1,11 @@
 package dev.gramme.http.rest.kv;
 
 import dev.gramme.api.Explanation;
+import dev.gramme.http.ConcurrencyLimit;
 import dev.gramme.http.KeyPathFilter;
 import dev.gramme.http.MeasuredOperation;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RequestRunner;
-import dev.gramme.http.Turns;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.ConflictPolicy;
@@ -34,7 +34,7 @@ public class ExplainResource {
     /** Each holds the key's state once for every replica. */
     private static final int AT_ONCE = 4;
 
-    private final Turns turns = new Turns(AT_ONCE);
+    private final ConcurrencyLimit concurrency = new ConcurrencyLimit(AT_ONCE);
     private final RequestCoordinator coordinator;
     private final RequestRunner requestRunner;
     private final Buckets buckets;
@@ -49,7 +49,8 @@ public class ExplainResource {
     public Uni<Reply> explain(@Context RoutingContext http) {
         return requestRunner.run(MeasuredOperation.EXPLAIN, http, () -> {
             Key key = KeyPathFilter.of(http).key(buckets);
-            return turns.run(() -> coordinator.explain(key).map(explanation -> Reply.json(200, json(explanation))));
+            return concurrency.run(
+                    () -> coordinator.explain(key).map(explanation -> Reply.json(200, json(explanation))));
         });
     }
 

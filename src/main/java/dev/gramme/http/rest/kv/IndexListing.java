@@ -95,7 +95,7 @@ final class IndexListing {
         }
         KeyRange range = cursor.wanted();
         RequestOptions left = asked.options().after(nanos);
-        return (range != null ? list(range, left) : lookAtListed(left)).chain(this::read);
+        return (range != null ? list(range, left) : readListedValues(left)).chain(this::read);
     }
 
     private Uni<?> list(KeyRange range, RequestOptions left) {
@@ -112,7 +112,7 @@ final class IndexListing {
                 });
     }
 
-    private Uni<?> lookAtListed(RequestOptions left) {
+    private Uni<?> readListedValues(RequestOptions left) {
         Reservation ahead = memory.part(ReadWindow.MAX_BYTES);
         List<Uni<Candidate>> reads = new ArrayList<>();
         while (!cursor.isAtEnd()

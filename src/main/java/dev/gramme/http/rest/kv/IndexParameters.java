@@ -1,8 +1,8 @@
 package dev.gramme.http.rest.kv;
 
-import dev.gramme.http.rest.RangeParameters;
 import dev.gramme.http.ProblemKind;
 import dev.gramme.http.listing.ListPosition;
+import dev.gramme.http.rest.RangeParameters;
 import dev.gramme.http.rest.RequestOptionsParser;
 import dev.gramme.http.rest.ValueForm;
 import dev.gramme.model.bucket.BucketProperties;

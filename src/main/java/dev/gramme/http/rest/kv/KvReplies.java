@@ -243,7 +243,7 @@ final class KvReplies {
                         w.coordinator(),
                         w.acks(),
                         w.hints(),
-                        1,
+                        /* siblings= */ 1,
                         w.expiresMillis())
                 : outcome;
     }

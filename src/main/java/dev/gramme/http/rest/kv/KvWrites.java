@@ -105,7 +105,7 @@ public final class KvWrites {
         var metadata = ContentHeaders.metadata(headers, limits.metadataBytes());
         return body.get().chain(value -> {
             Content content = new Content(false, value, type, metadata, idempotencyKey, request.expiresMillis());
-            TableItems.checkPut(key, value, options.ttlSeconds(), buckets);
+            TableBucketGuard.checkPut(key, value, options.ttlSeconds(), buckets);
             if (isDocument) {
                 PutCommand command =
                         new PutCommand(key, seen.seen(), seen.time(), DocumentWrites.replacement(content), options);
@@ -158,22 +158,23 @@ public final class KvWrites {
         if (headers.contains(ContextHeader.NAME) && conditions.isEmpty() && !documents.isFor(key)) {
             return write.put(command);
         }
-        return write.check(
-                command,
-                c -> c.seen().isEmpty()
-                        ? DeleteOfMissingKey.run(
-                                coordinator,
-                                buckets,
-                                c,
-                                write.uri(),
-                                (left, read) -> write.check(left, read, write::put),
-                                write::put)
-                        : write.put(c));
+        return write.check(command, afterRead -> {
+            if (!afterRead.seen().isEmpty()) {
+                return write.put(afterRead);
+            }
+            return DeleteOfMissingKey.run(
+                    coordinator,
+                    buckets,
+                    afterRead,
+                    request.uri(),
+                    (left, read) -> write.check(left, read, write::put),
+                    write::put);
+        });
     }
 
     /** Extends the expiry of the values that a read finds, and changes nothing else: see {@link Renewal}. */
     Uni<Reply> renew(RoutingContext http, Key key) {
-        TableItems.refuseChange(key);
+        TableBucketGuard.refuseChange(key);
         HttpServerRequest request = http.request();
         MultiMap headers = request.headers();
         // A client that sends a body wants to change the value, which a renewal does not do.

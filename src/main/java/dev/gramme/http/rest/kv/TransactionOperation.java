@@ -1,6 +1,5 @@
 package dev.gramme.http.rest.kv;
 
-import dev.gramme.http.rest.Preferences;
 import dev.gramme.http.Client;
 import dev.gramme.http.KeyPathFilter;
 import dev.gramme.http.Problem;
@@ -10,6 +9,7 @@ import dev.gramme.http.ProblemReply;
 import dev.gramme.http.Reply;
 import dev.gramme.http.RestLimits;
 import dev.gramme.http.rest.JsonBody;
+import dev.gramme.http.rest.Preferences;
 import dev.gramme.model.access.Right;
 import dev.gramme.model.document.Change;
 import dev.gramme.model.request.Action;
@@ -39,7 +39,21 @@ record TransactionOperation(KvRequest request, Transaction.Operation operation) 
     private static final List<String> KINDS = List.of("get", "put", "patch", "delete", "check");
 
     /** Reads the operations of one request. */
-    record Reader(RoutingContext http, Bytes name, Buckets buckets, VectorClocks contexts, RestLimits limits) {
+    static final class Reader {
+        private final RoutingContext http;
+        private final Bytes name;
+        private final Buckets buckets;
+        private final VectorClocks contexts;
+        private final RestLimits limits;
+
+        Reader(RoutingContext http, Bytes name, Buckets buckets, VectorClocks contexts, RestLimits limits) {
+            this.http = http;
+            this.name = name;
+            this.buckets = buckets;
+            this.contexts = contexts;
+            this.limits = limits;
+        }
+
         /** @throws ProblemException if the operation is not valid, or the client lacks a permission for it */
         TransactionOperation read(JsonObject json) {
             if (!(json.getValue("op") instanceof String op) || !KINDS.contains(op.toLowerCase(Locale.ROOT))) {
@@ -92,7 +106,7 @@ record TransactionOperation(KvRequest request, Transaction.Operation operation) 
             var metadata = ContentHeaders.metadata(headers, limits.metadataBytes());
             Action action = switch (asked.kind()) {
                 case PUT -> {
-                    TableItems.checkPut(key, value, ttl, buckets);
+                    TableBucketGuard.checkPut(key, value, ttl, buckets);
                     yield new Action.Put(
                             new Content(false, value, ContentHeaders.type(headers), metadata, name, expires));
                 }
@@ -113,7 +127,7 @@ record TransactionOperation(KvRequest request, Transaction.Operation operation) 
 
         private Change change(BatchOperation asked, boolean isCheck) {
             Key key = asked.request().key();
-            TableItems.refuseChange(key);
+            TableBucketGuard.refuseChange(key);
             ContentHeaders.refuseEncoding(asked.request().headers());
             Function<Bytes, Change> reading = isCheck
                     ? Change::check

@@ -87,19 +87,24 @@ public class TransactionResource {
                             http, BatchResource.MAX_BYTES, limits.bodyMillis(), ProblemKind.TRANSACTION_TOO_LARGE)
                     .chain(body -> RequestBody.convert(
                             () -> read(body, idempotencyKey, timeoutMillis, http), body.size(), http))
-                    .chain(request -> coordinator.run(request.transaction).chain(outcome -> switch (outcome) {
-                        case Transaction.Decided decided -> {
-                            boolean hasRoom = reserveForAnswer(request, decided, http);
-                            yield RequestBody.convert(
-                                    () -> answer(request, decided, query.asJson(), hasRoom, http),
-                                    hasRoom ? shownBytes(decided) : 0,
-                                    http);
-                        }
-                        case Transaction.TooLarge large -> throw tooLarge(large.detail());
-                        case Transaction.Failed failed ->
-                            throw problemOf(failed, idempotencyKey).toException();
-                    }));
+                    .chain(request -> coordinator
+                            .run(request.transaction)
+                            .chain(outcome -> reply(request, outcome, query.asJson(), idempotencyKey, http)));
         });
+    }
+
+    private Uni<Reply> reply(
+            Request request, Transaction.Outcome outcome, boolean asJson, Bytes idempotencyKey, RoutingContext http) {
+        return switch (outcome) {
+            case Transaction.Decided decided -> {
+                boolean hasRoom = reserveForAnswer(request, decided, http);
+                yield RequestBody.convert(
+                        () -> answer(request, decided, asJson, hasRoom, http), hasRoom ? shownBytes(decided) : 0, http);
+            }
+            case Transaction.TooLarge large -> throw tooLarge(large.detail());
+            case Transaction.Failed failed ->
+                throw problemOf(failed, idempotencyKey).toException();
+        };
     }
 
     private Request read(Bytes json, Bytes idempotencyKey, int timeoutMillis, RoutingContext http) {

@@ -14,14 +14,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Browsers name the site of the page in {@code Origin} with each change, and pages can't prevent it. Other programs
  * send no such header. Pages that this node has served itself pass.
- *
- * @param allowsSome whether the operator has configured which other sites may ask (CORS). Quarkus then refuses the rest
  */
-record ForeignPages(boolean allowsSome) {
+final class CrossOriginGuard {
+    private final boolean isCorsEnabled;
+
+    /** @param isCorsEnabled whether the operator has configured CORS, in which case Quarkus checks the origin */
+    CrossOriginGuard(boolean isCorsEnabled) {
+        this.isCorsEnabled = isCorsEnabled;
+    }
+
     /** @throws ProblemException if the request must be refused */
     void check(HttpServerRequest request) {
         String origin = request.getHeader(HttpHeaders.ORIGIN);
-        if (origin != null && !allowsSome && !AccessFilter.isRead(request) && !isOwn(origin, request)) {
+        if (origin != null && !isCorsEnabled && !AccessFilter.isRead(request) && !isOwn(origin, request)) {
             throw ProblemKind.FOREIGN_PAGE.failed("a web page from " + origin + " sent this request");
         }
     }

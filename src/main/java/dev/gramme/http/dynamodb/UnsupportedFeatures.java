@@ -14,10 +14,10 @@ import java.util.function.Function;
  * Answers questions about features that Gramme lacks as AWS does where they are unused, and lets them be switched off.
  */
 @Singleton
-class UnusedFeatures implements Operations {
+class UnsupportedFeatures implements Operations {
     private final Tables tables;
 
-    UnusedFeatures(Tables tables) {
+    UnsupportedFeatures(Tables tables) {
         this.tables = tables;
     }
 

@@ -9,12 +9,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** Runs a few reads of unknown size at a time. The others wait in order, and hold no values meanwhile. Thread-safe. */
-public final class Turns {
+public final class ConcurrencyLimit {
     private final Deque<Runnable> waiting = new ArrayDeque<>();
-    private int free;
+    private int freeSlots;
 
-    public Turns(int atOnce) {
-        this.free = atOnce;
+    public ConcurrencyLimit(int atOnce) {
+        this.freeSlots = atOnce;
     }
 
     /** Work that has begun keeps its turn until it ends, even if the caller cancels. Waiting work is dropped. */
@@ -33,12 +33,12 @@ public final class Turns {
             caller.onTermination(() -> isCancelled.set(true));
             Runnable begin = () -> {
                 if (isCancelled.get()) {
-                    passOn();
+                    releaseSlot();
                 } else {
                     Uni.createFrom()
                             .<T>deferred(work::get)
                             .onTermination()
-                            .invoke(this::passOn)
+                            .invoke(this::releaseSlot)
                             .subscribe()
                             .with(caller::complete, caller::fail);
                 }
@@ -51,7 +51,7 @@ public final class Turns {
     }
 
     private synchronized boolean enterOrWait(boolean isFirst, Runnable later) {
-        if (free == 0) {
+        if (freeSlots == 0) {
             if (isFirst) {
                 waiting.addFirst(later);
             } else {
@@ -59,15 +59,15 @@ public final class Turns {
             }
             return false;
         }
-        free--;
+        freeSlots--;
         return true;
     }
 
-    private void passOn() {
+    private void releaseSlot() {
         Runnable next;
         synchronized (this) {
             next = waiting.poll();
-            free += next == null ? 1 : 0;
+            freeSlots += next == null ? 1 : 0;
         }
         if (next != null) {
             next.run();

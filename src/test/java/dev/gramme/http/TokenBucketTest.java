@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
 
-class RateTest {
+class TokenBucketTest {
     private static final long SECOND = 1_000_000_000L;
 
     @Test
     void a_bucket_holds_the_tokens_of_one_second_and_fills_again() {
         long now = -5;
-        Rate rate = new Rate(4, now);
+        TokenBucket rate = new TokenBucket(4, now);
         for (int i = 0; i < 4; i++) {
             assertEquals(0, rate.waitNanos(now));
             assertEquals(0, rate.take(1, now));
@@ -25,7 +25,7 @@ class RateTest {
 
     @Test
     void tokens_of_the_future_are_waited_for() {
-        Rate rate = new Rate(1_000, 0);
+        TokenBucket rate = new TokenBucket(1_000, 0);
         assertEquals(9 * SECOND, rate.take(10_000, 0));
         assertEquals(SECOND / 1_000, rate.waitNanos(9 * SECOND));
     }

@@ -8,18 +8,18 @@ import java.util.concurrent.atomic.AtomicLong;
  *
  * <p>It keeps one number: the time at which the bucket is full again.
  */
-public final class Rate {
+public final class TokenBucket {
     private final long periodNanos;
     private final double nanosPerToken;
     private final AtomicLong fullNanos;
 
     /** @param perSecond at least 1 */
-    public Rate(long perSecond, long nowNanos) {
+    public TokenBucket(long perSecond, long nowNanos) {
         this(perSecond, TimeUnit.SECONDS.toNanos(1), nowNanos);
     }
 
     /** @param perPeriod at least 1 */
-    Rate(long perPeriod, long periodNanos, long nowNanos) {
+    TokenBucket(long perPeriod, long periodNanos, long nowNanos) {
         this.periodNanos = periodNanos;
         this.nanosPerToken = (double) periodNanos / perPeriod;
         this.fullNanos = new AtomicLong(nowNanos);

@@ -15,8 +15,8 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.runtime.beans.Buckets;
 
 /** Keeps writes over REST from damaging a table: they may only put and delete whole items, as an import does. */
-final class TableItems {
-    private TableItems() {}
+final class TableBucketGuard {
+    private TableBucketGuard() {}
 
     /** @throws ProblemException if the key lies in the bucket of a table */
     static void refuseChange(Key key) {

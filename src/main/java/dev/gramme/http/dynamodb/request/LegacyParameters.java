@@ -19,7 +19,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the parameters from before expressions, and says the same with the parts of those. */
-public final class OlderParameters {
+public final class LegacyParameters {
     public static final String ATTRIBUTES = "AttributesToGet";
     static final String EXPECTED = "Expected";
     public static final String JOINED_BY = "ConditionalOperator";
@@ -65,7 +65,7 @@ public final class OlderParameters {
         }
     }
 
-    private OlderParameters() {}
+    private LegacyParameters() {}
 
     public static @Nullable Projection projection(Input input) {
         Set<String> names = new LinkedHashSet<>();

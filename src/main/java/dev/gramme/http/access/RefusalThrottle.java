@@ -1,6 +1,6 @@
 package dev.gramme.http.access;
 
-import dev.gramme.http.Rate;
+import dev.gramme.http.TokenBucket;
 import io.vertx.ext.web.RoutingContext;
 import java.util.concurrent.TimeUnit;
 
@@ -8,21 +8,21 @@ import java.util.concurrent.TimeUnit;
  * Delays the answers to requests without a valid key when there are many, so that a node spends a small part of one
  * core on them. A connection whose answer waits sends no further request. Clients with a valid key do not wait.
  */
-final class WrongKeys {
+final class RefusalThrottle {
     private static final int ANSWERS_PER_SECOND = 1_000;
 
     /** If the answer had to wait for longer, the connection is closed without one. */
     static final long MAX_WAIT_MILLIS = 10_000;
 
-    private final Rate answers;
+    private final TokenBucket answers;
 
-    WrongKeys() {
+    RefusalThrottle() {
         this(ANSWERS_PER_SECOND);
     }
 
     /** @param perSecond the most answers in a second */
-    WrongKeys(int perSecond) {
-        answers = new Rate(perSecond, System.nanoTime());
+    RefusalThrottle(int perSecond) {
+        answers = new TokenBucket(perSecond, System.nanoTime());
     }
 
     /** Runs {@code answer} on the request's event loop, now or when it is the request's turn. */

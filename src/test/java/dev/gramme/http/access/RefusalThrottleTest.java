@@ -18,12 +18,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class WrongKeysTest {
+class RefusalThrottleTest {
     private static final int PER_SECOND = 100;
     /** The answers that wait for their turn: those of 0.4 seconds. */
     private static final int WAITING = 40;
 
-    private final WrongKeys wrongKeys = new WrongKeys(PER_SECOND);
+    private final RefusalThrottle wrongKeys = new RefusalThrottle(PER_SECOND);
 
     @Test
     void answers_to_wrong_keys_wait_for_their_turn() throws Exception {

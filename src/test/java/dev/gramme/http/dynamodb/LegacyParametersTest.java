@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The parameters from before expressions: Expected, AttributeUpdates, AttributesToGet and the filters. */
-class OlderParametersTest {
+class LegacyParametersTest {
     @RegisterExtension
     static final DynamoDbServer dynamo = new DynamoDbServer();
 
