@@ -25,7 +25,7 @@ import java.io.StringWriter;
 import java.util.List;
 import java.util.Map;
 
-/** Reads and writes the records of this package. */
+/** The JSON mapper for the records of this package, shared by the server and the command line. */
 public final class Json {
     private static final JsonSetter.Value EMPTY_IF_ABSENT = JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY);
 

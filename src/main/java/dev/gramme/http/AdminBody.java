@@ -5,8 +5,11 @@ import io.smallrye.mutiny.Uni;
 import io.vertx.ext.web.RoutingContext;
 
 /**
- * Reads the body of a request that changes the cluster, and checks then whether its client may still do so. Otherwise a
- * client whose key is removed could begin requests before that, and end them later.
+ * Reads the body of an administrative request, and then checks the client's permission a second time. Otherwise a
+ * client could open a request, withhold its body until its access key has been revoked, and still have the request
+ * carried out.
+ *
+ * <p>The access filter supplies the check ({@link #checkWith}), and the resources call {@link #read}.
  */
 public final class AdminBody {
     private static final String CHECK = "gramme.admin-check";

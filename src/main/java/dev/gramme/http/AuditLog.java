@@ -36,7 +36,7 @@ public class AuditLog implements MeterBinder {
     /** The status of a change whose client has left before the answer. The change may still be made. */
     private static final int UNANSWERED = 0;
 
-    /** Strangers choose paths and names, and could fill the log with long ones. */
+    /** Unauthenticated clients choose paths and names, and could fill the log with long ones. */
     private static final int MAX_CHARACTERS = 200;
 
     /** The number of lines that the node remembers, and the longest body of a change in them. */

@@ -10,9 +10,22 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how much memory all requests in flight take together: their bodies, what they read, decode and encode, and
- * their answers until these are sent. A few clients with large requests would otherwise fill the heap, and the node
- * would exit. Writers, readers and the readers of streams each have their own budget. Thread-safe.
+ * Limits the memory that all requests in flight take together: their bodies, the values that they read, decode and
+ * encode, and their answers until these are sent. A few clients with large requests would otherwise fill the heap, and
+ * the node would exit. Thread-safe.
+ *
+ * <p>{@link RequestRunner} opens a {@link Share} for each request. Code that is about to hold something large first
+ * reserves its size there, and the request fails with 503 if there is no room. Writers, readers and the readers of
+ * change streams each have their own budget, a {@link MemoryPool}, so that one kind can't starve the others.
+ *
+ * <p>Two exemptions make sure that large requests still finish:
+ *
+ * <ul>
+ *   <li>In each pool, one request that already holds memory may <i>overdraw</i> it. Otherwise several half-finished
+ *       requests could all fail.
+ *   <li>In the whole node, one request may be <i>oversized</i>: it needs more than a pool grants to a single request,
+ *       and the excess is not counted.
+ * </ul>
  */
 public final class BodyMemory {
     /** Requests and answers up to this size do not count: 10,000 connections with one each take 160 MB. */
@@ -24,7 +37,7 @@ public final class BodyMemory {
     private final MemoryPool reads;
     private final MemoryPool streams;
 
-    /** The one request of all budgets that may need more than it counts, up to the limits of its operation. */
+    /** The request that is currently oversized, if any. Only the limits of its operation bound it. */
     private final AtomicReference<@Nullable Share> oversized = new AtomicReference<>();
 
     /** @param maxBytes for writers, and again for readers. The readers of streams get half as much */
@@ -60,7 +73,13 @@ public final class BodyMemory {
         return ProblemKind.OVERLOADED.failed(GetOutcome.NO_MEMORY.detail());
     }
 
-    /** Whether a request has failed for lack of memory, here or in a loop. */
+    /**
+     * Whether a request has failed for lack of memory, here or in a coordinator.
+     *
+     * <p>A coordinator reports that as {@link GetOutcome#NO_MEMORY}, which differs from other overloads only in its
+     * detail. The REST API and DynamoDB's API wrap the detail in different exceptions, so it is all that they have in
+     * common.
+     */
     public static boolean isExhausted(Throwable failure) {
         return GetOutcome.NO_MEMORY.detail().equals(failure.getMessage());
     }
@@ -83,7 +102,10 @@ public final class BodyMemory {
         });
     }
 
-    /** The memory of one request in one budget. */
+    /**
+     * The memory of one request in one pool. A request begins with a share of the writers' pool, and gets a second
+     * share, for its answer, from {@link #forReads} or {@link #forStream}.
+     */
     public final class Share implements Reservation {
         private final MemoryPool pool;
 
@@ -91,12 +113,22 @@ public final class BodyMemory {
         private final Share first;
 
         private @Nullable Share ofAnswer;
+
+        /** The sum of the request's reservations. */
         private long neededBytes;
+
+        /** The amount that the pool is charged for them: see {@link #countOf}. */
         private long countedBytes;
+
         private long bodyBytes;
         private long itemBytes;
+
+        /** Whether the pool has granted this share something, which entitles it to overdraw. */
         private boolean hasCounted;
+
+        /** Whether {@link #requireRoomToSend} has passed once. The request is not refused there afterwards. */
         private volatile boolean maySend;
+
         private boolean isReleased;
 
         private Share(MemoryPool pool, @Nullable Share first) {
@@ -208,7 +240,7 @@ public final class BodyMemory {
             }
         }
 
-        /** Lets others exceed the limits while this request waits. It must hold nothing large. */
+        /** Frees the right to overdraw or be oversized while this request waits. It must hold nothing large. */
         public synchronized void yieldExemptions() {
             if (hasCounted) {
                 pool.ended(this);

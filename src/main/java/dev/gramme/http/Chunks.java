@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** The body of an answer in pieces, so that a large one is never copied as a whole. Not thread-safe. */
+/**
+ * The body of a {@link Reply} as a list of byte arrays, so that a large one is never copied as a whole. It is an output
+ * stream so that JSON can be written straight into it. Not thread-safe.
+ */
 public final class Chunks extends OutputStream {
     private final List<byte[]> pieces = new ArrayList<>(1);
     private int size;

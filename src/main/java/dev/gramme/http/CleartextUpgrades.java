@@ -32,7 +32,7 @@ public class CleartextUpgrades implements HttpServerOptionsCustomizer {
     /** The name of Vert.x's handler for upgrades. */
     private static final String UPGRADER = "h2c";
 
-    /** In HTTP/2, the path counts as a header. */
+    /** In HTTP/2 the path counts as a header, so the limit for headers must leave room for it. */
     @Override
     public void customizeHttpServer(HttpServerOptions options) {
         options.getInitialSettings()

@@ -13,7 +13,14 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The holder of an access key or of an identity provider's tokens, and how much of this node it uses. Thread-safe. */
+/**
+ * An authenticated sender of requests: the holder of an access key, or of an identity provider's token. It knows the
+ * sender's permissions and enforces its rate limits, which apply to each node separately. Thread-safe.
+ *
+ * <p>The access filter attaches the client to the request, where resources find it with {@link #of}.
+ * {@link RequestRunner} calls {@link #begin} and {@link #end} around each request. An open cluster, which has no access
+ * keys, has no clients.
+ */
 public final class Client {
     /**
      * The most requests of one key that a node works on at the same time: three quarters of what one of its loops can
@@ -24,7 +31,8 @@ public final class Client {
     private static final String CLIENT = "gramme.client";
 
     private final String name;
-    /** In sentences. */
+
+    /** The client as error messages name it, such as "the key reports". */
     private final String described;
 
     private final List<Grant> grants;
@@ -122,7 +130,7 @@ public final class Client {
                         .map(scope -> scope.split("[*/]", 2)[0]));
     }
 
-    /** A record of a background delete, written by hand, could delete any bucket. */
+    /** Writes to the bucket that stores the background deletes need admin: one could start a delete of any bucket. */
     private static Right needed(Right right, @Nullable String bucket) {
         return right == Right.WRITE && BackgroundDeletes.RECORDS.bucket().equals(bucket) ? Right.ADMIN : right;
     }

@@ -11,8 +11,10 @@ import jakarta.enterprise.event.Observes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks clients to close their connections from SIGTERM on, so that they move to other nodes. Quarkus does that only
- * after a node with {@code --follow} has waited for its turn, by when it may have left the ring.
+ * Adds {@code Connection: close} to all answers from SIGTERM on, so that clients move to other nodes.
+ *
+ * <p>Quarkus does that too, but too late: a node with {@code --follow} first waits until it is its turn to stop, and
+ * may have left the ring by then.
  */
 @ApplicationScoped
 public class ClosingConnections {

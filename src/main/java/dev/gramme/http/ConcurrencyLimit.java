@@ -8,7 +8,10 @@ import java.util.Deque;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
-/** Runs a few reads of unknown size at a time. The others wait in order, and hold no values meanwhile. Thread-safe. */
+/**
+ * An asynchronous semaphore: runs a fixed number of tasks at a time, and queues the others without blocking a thread.
+ * It bounds the memory of reads whose size is unknown in advance, such as the pages of a backup. Thread-safe.
+ */
 public final class ConcurrencyLimit {
     private final Deque<Runnable> waiting = new ArrayDeque<>();
     private int freeSlots;
@@ -17,12 +20,12 @@ public final class ConcurrencyLimit {
         this.freeSlots = atOnce;
     }
 
-    /** Work that has begun keeps its turn until it ends, even if the caller cancels. Waiting work is dropped. */
+    /** A task that has begun keeps its slot until it ends, even if the caller cancels. A waiting one is dropped. */
     public <T> Uni<T> run(Supplier<Uni<T>> work) {
         return run(work, false);
     }
 
-    /** The same for work that holds a value already, and so goes before the others. */
+    /** As {@link #run(Supplier)}, but at the head of the queue, for a task that already holds a value in memory. */
     public <T> Uni<T> runFirst(Supplier<Uni<T>> work) {
         return run(work, true);
     }

@@ -2,7 +2,10 @@ package dev.gramme.http;
 
 import org.jspecify.annotations.Nullable;
 
-/** One budget of {@link BodyMemory}: what its requests in flight have reserved, and its unsent answers. Thread-safe. */
+/**
+ * One of the three budgets of {@link BodyMemory}. It keeps two sums: the bytes that requests in flight have reserved,
+ * and the bytes of answers that their clients have not taken yet ({@link UnsentAnswer}). Thread-safe.
+ */
 final class MemoryPool {
     private final long maxBytes;
     private long reservedBytes;
@@ -38,7 +41,7 @@ final class MemoryPool {
         return true;
     }
 
-    /** Reserves without asking, for the one request that is already beyond all limits. */
+    /** Reserves without a check, for the one oversized request. */
     synchronized void force(long sizeBytes) {
         reservedBytes += sizeBytes;
     }

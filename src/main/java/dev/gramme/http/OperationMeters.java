@@ -9,7 +9,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** The histogram of one operation's times, and a counter for each of its endings. */
+/**
+ * The metrics that {@link RequestRunner} records for one operation: a latency histogram, and a counter for each
+ * {@link Reply.Ending}.
+ */
 final class OperationMeters {
     /** Upper bounds of the histogram's buckets in microseconds, from 0.1 ms to 5 s. */
     private static final long[] BUCKETS_MICROS = {

@@ -8,7 +8,10 @@ import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.Response;
 import org.jboss.resteasy.reactive.server.ServerExceptionMapper;
 
-/** Turns the framework's own refusals into problems. */
+/**
+ * Turns the exceptions that reach the REST framework, such as its own for an unknown path or method, into
+ * {@link Problem} answers, so that all errors have one format.
+ */
 public final class ProblemMappers {
     /** The framework does not tell which methods a path has, but RFC 9110, section 15.5.6, asks for them. */
     private static final Routes ROUTES = new Routes();

@@ -8,7 +8,10 @@ import java.util.Map;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** Turns problems, and failures of any kind, into answers. */
+/**
+ * Renders a {@link Problem} as an {@code application/problem+json} answer, and finds the problem for an exception or
+ * for a coordinator's {@link Failure}.
+ */
 public final class ProblemReply {
     static final String TYPE = "application/problem+json";
     static final String RETRY_AFTER = "Retry-After";

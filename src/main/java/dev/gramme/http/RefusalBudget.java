@@ -3,11 +3,12 @@ package dev.gramme.http;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Bounds how many lines about refused requests one client adds to the audit log, or all strangers together. Otherwise
- * they could push out of its files what others did. Thread-safe.
+ * Limits the rate at which refused requests add lines to the {@link AuditLog}. Otherwise a flood of them would rotate
+ * the important lines out of the log's files. Each client has a budget, and all unauthenticated requests share one.
+ * Thread-safe.
  */
 final class RefusalBudget {
-    /** After so many at once, there is one about each nine seconds. */
+    /** Also the size of a burst. After one, a line is allowed about every nine seconds. */
     static final int LINES_PER_DAY = 10_000;
 
     private final TokenBucket lines;

@@ -14,8 +14,9 @@ import org.jboss.resteasy.reactive.server.spi.ServerMessageBodyWriter;
 import org.jboss.resteasy.reactive.server.spi.ServerRequestContext;
 
 /**
- * Lets a {@link Reply} write itself, bypassing the framework's handling of headers except for {@code HEAD} ({@link
- * Reply#replaceHeadOf}) and content types.
+ * Lets resources return a {@link Reply}: the framework calls this writer, and the reply writes itself straight to the
+ * Vert.x response. That bypasses the framework's handling of headers and content types. The answer to a {@code HEAD}
+ * has no body to write, and goes through {@link Reply#replaceHeadOf} instead.
  */
 @Provider
 public class ReplyWriter implements ServerMessageBodyWriter<Reply> {

@@ -15,10 +15,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a request, turns every failure into a problem, and records metrics: {@code gramme.request}, a histogram of times
- * for each operation, and {@code gramme.request.endings}, a counter for each operation and ending. It also counts what
- * a client with an access key uses, and refuses what is beyond the key's limits. Each request has a trace, for
- * the slow log and for its spans.
+ * Wraps each request of the REST API and of DynamoDB's API with what all of them need. A resource passes its work to
+ * {@link #run}, which:
+ *
+ * <ul>
+ *   <li>opens the request's share of the {@link BodyMemory}, and releases it in the end;
+ *   <li>enforces the rate limits of the request's {@link Client};
+ *   <li>turns every failure into a {@link Problem};
+ *   <li>records the histogram {@code gramme.request} and the counter {@code gramme.request.endings};
+ *   <li>traces the request, for the slow log and for OpenTelemetry.
+ * </ul>
  *
  * <p>It keeps its meters at hand, because looking one up by its labels costs more than recording a value.
  */
@@ -135,7 +141,7 @@ public class RequestRunner {
                         ended(operation, trace, http, client, failure == null ? reply : failed(http, failure, uri)));
     }
 
-    /** Only the resource of a listing, or of a delete of many keys, knows whether the client's permissions suffice. */
+    /** Logs a missing permission that only the resource could detect, as for the prefix of a listing. */
     private Reply failed(RoutingContext http, Throwable failure, String uri) {
         if (failure instanceof ProblemException refusal && refusal.problem().kind() == ProblemKind.RIGHT_MISSING) {
             auditLog.logRefusal(

@@ -3,19 +3,28 @@ package dev.gramme.http;
 import dev.gramme.model.request.Reservation;
 import org.jspecify.annotations.Nullable;
 
-/** A part of a request's memory: see {@link Reservation#part}. All parts of a request share one lock. */
+/**
+ * Memory that a request reserves for one step, and can release before the request ends: see {@link Reservation#part}.
+ * Parts nest, and each reservation is passed up to the request's {@link BodyMemory.Share}, which is also the lock of
+ * all its parts.
+ *
+ * <p>A part with a size limit serves as a window for reading ahead: it refuses more once it holds {@code fullBytes}.
+ */
 final class ReservedPart implements Reservation {
     /** G1 gives an array of this size whole regions of its own, so a value of 1 MiB takes two in a small heap. */
     private static final long HUMONGOUS_BYTES = 512 << 10;
 
-    /** For the most such values that one key holds. */
+    /** The most that one reservation is charged for such waste. */
     private static final long MAX_WASTED_BYTES = 4 << 20;
 
     private final BodyMemory.Share share;
     private final @Nullable ReservedPart parent;
     private final long fullBytes;
     private long heldBytes;
+
+    /** {@link #heldBytes} plus the estimated waste. */
     private long chargedBytes;
+
     private boolean isReleased;
 
     /** A window that has found no room stays shut. Otherwise each further value would be read only to be dropped. */

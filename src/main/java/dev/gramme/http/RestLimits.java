@@ -12,7 +12,7 @@ import jakarta.inject.Singleton;
  */
 @Singleton
 public final class RestLimits {
-    /** Nodes send each other at most 16 MiB at once, in Base64. The rest is for what belongs to the value. */
+    /** The largest value that can be replicated: a message holds 16 MiB in Base64, including the value's metadata. */
     private static final int MAX_COPIED_BYTES = 12_000_000;
 
     private final NodeConfig config;

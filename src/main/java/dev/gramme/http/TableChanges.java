@@ -9,7 +9,10 @@ import dev.gramme.runtime.beans.Buckets;
 import io.smallrye.mutiny.Uni;
 import java.util.Objects;
 
-/** Changes tables, for DynamoDB's API and for restores over REST. */
+/**
+ * Creates, updates and deletes the definitions of DynamoDB tables, on which the nodes must agree
+ * ({@link TableAgreement}). DynamoDB's API uses it, and so does the REST API when a backup restores a table.
+ */
 public final class TableChanges {
     private TableChanges() {}
 

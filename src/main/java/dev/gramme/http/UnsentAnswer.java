@@ -14,6 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Sends a large answer, and counts it until the connection has taken all of it or is closed. If the client stops
  * reading while memory is short, its connection is closed, so that it can't lock out other readers.
+ *
+ * <p>{@link RequestRunner} attaches one to each {@link Reply} above {@link BodyMemory#SMALL_BYTES}.
  */
 final class UnsentAnswer {
     /** Each slice that the connection takes shows that the client still reads. */

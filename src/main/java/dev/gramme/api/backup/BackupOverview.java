@@ -9,7 +9,11 @@ import java.util.Map;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
 
-/** Says which partitions a node can back up, and how old a backup may be that it restores. */
+/**
+ * The answer to {@code GET /v1/backup}, with which a backup or a restore begins: the node's ring, buckets and
+ * partitions, and the features that it supports. A <i>stamp</i> is a fence, a number that orders the tombstone purges
+ * of a partition; it decides whether a backup is too old to be restored.
+ */
 @RegisterForReflection
 @Schema
 public record BackupOverview(

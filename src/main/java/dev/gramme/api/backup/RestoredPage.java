@@ -6,7 +6,11 @@ import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
 
-/** @param records the number of records on the restored page */
+/**
+ * A node's answer when it has restored one page of a backup.
+ *
+ * @param records the number of records on the restored page
+ */
 @RegisterForReflection
 @Schema
 public record RestoredPage(

@@ -3,7 +3,7 @@ package dev.gramme.api.backup;
 import io.quarkus.runtime.annotations.RegisterForReflection;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
-/** A node's answer to a step of a snapshot. */
+/** A node's answer to one step of the snapshot by which a backup keeps transactions whole. */
 @RegisterForReflection
 @Schema
 public record SnapshotState(

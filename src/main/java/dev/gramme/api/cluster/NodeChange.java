@@ -5,7 +5,7 @@ import io.quarkus.runtime.annotations.RegisterForReflection;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
 
-/** A staged change of one node, or of N. */
+/** A change of one node, or of the number of replicas, that an operator has staged but not yet committed. */
 @RegisterForReflection
 @Schema
 @JsonInclude(JsonInclude.Include.NON_NULL)

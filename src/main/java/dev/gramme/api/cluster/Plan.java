@@ -7,7 +7,7 @@ import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
 
-/** The effect of the staged changes. */
+/** The ring that the staged membership changes would produce, which an operator reviews before committing it. */
 @RegisterForReflection
 @Schema
 public record Plan(

@@ -5,7 +5,7 @@ import io.quarkus.runtime.annotations.RegisterForReflection;
 import java.util.Map;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 
-/** The sums of the exchanges that a node began. */
+/** The totals of the anti-entropy exchanges that a node began, in each of which two owners compare a partition. */
 @RegisterForReflection
 @Schema
 public record RepairSums(

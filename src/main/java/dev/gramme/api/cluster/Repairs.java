@@ -6,7 +6,10 @@ import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
 
-/** The exchanges that a node began, with the last one of each partition and peer. */
+/**
+ * The answer to {@code GET /v1/cluster/repair}: the totals of a node's anti-entropy exchanges, the last exchange for
+ * each partition and peer, and its tombstone purges, whose field is called {@code collection}.
+ */
 @RegisterForReflection
 @Schema
 public record Repairs(@JsonUnwrapped RepairSums sums, List<Exchange> last, Purges collection) {

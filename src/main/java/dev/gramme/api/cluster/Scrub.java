@@ -6,7 +6,7 @@ import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
 
-/** The results of the scrub of a node's disk. */
+/** The progress and findings of a node's scrub, which reads everything on its disk to find corruption. */
 @RegisterForReflection
 @Schema
 public record Scrub(

@@ -6,7 +6,7 @@ import java.util.List;
 import org.eclipse.microprofile.openapi.annotations.media.Schema;
 import org.jspecify.annotations.Nullable;
 
-/** The clients' traffic in the last 20 seconds, and recent slow requests. */
+/** The result of {@code gramme top}: the clients' traffic in the last 20 seconds, and recent slow requests. */
 @RegisterForReflection
 @Schema
 public record Top(

@@ -36,6 +36,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Authenticates each request, and checks its permissions. It runs before every route, those of Quarkus included, and
  * after {@link KeyPathFilter}.
+ *
+ * <p>A request passes these steps, any of which may refuse it:
+ *
+ * <ol>
+ *   <li>{@link CrossOriginGuard} stops writes from the web pages of other sites.
+ *   <li>{@link Routes} says which permission the path and the method need.
+ *   <li>Unless the cluster is open, the request's secret, token or certificate identifies a {@link Client}, which must
+ *       have that permission.
+ *   <li>For an administrative change, a majority of the members must also confirm that this node's keys are current.
+ * </ol>
  */
 @ApplicationScoped
 public class AccessFilter {
@@ -186,7 +196,7 @@ public class AccessFilter {
         return known;
     }
 
-    /** A record of a background delete, written by hand, could delete any bucket: see {@link Client#require}. */
+    /** Whether the request writes to the bucket that stores the background deletes, and so could start any delete. */
     private static boolean isDeleteRecord(@Nullable Need need, @Nullable KeyPath keyPath) {
         return need == Need.WRITE
                 && keyPath != null
@@ -352,8 +362,8 @@ public class AccessFilter {
     }
 
     /**
-     * Whether the answer to a write reveals something about the current values: the write is conditional, or a renewal,
-     * or a delete of many keys, which are counted.
+     * Whether the answer to a write reveals something about the stored values, so that it needs the read permission
+     * too. That holds for conditional writes, renewals and bulk deletes, which report a count.
      */
     private static boolean tellsWhatIsStored(RoutingContext http) {
         MultiMap headers = http.request().headers();

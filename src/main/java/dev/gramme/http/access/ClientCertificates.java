@@ -16,7 +16,10 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the names of clients in the certificates that they show. */
+/**
+ * Reads the names in the TLS certificate that a client has presented (mutual TLS). {@link AccessFilter} looks for
+ * access keys with these names if a request has no {@code Authorization} header.
+ */
 @Singleton
 public class ClientCertificates {
     private final Supplier<Optional<ClientTrust>> trust;

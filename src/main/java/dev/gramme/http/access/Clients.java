@@ -18,8 +18,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The clients of one table of keys: by the hashes of their secrets, by the roles that an identity provider gives them,
- * or by the names in their certificates. Thread-safe.
+ * An index over one version of the access keys, in which {@link AccessFilter} finds the {@link Client} of a request: by
+ * the hash of a secret, by the roles in a token, or by the names in a certificate. The filter builds a new one whenever
+ * the keys change. Thread-safe.
  */
 final class Clients {
     /** The access key {@code role.NAME} says what the role NAME allows. No other key applies to a role. */

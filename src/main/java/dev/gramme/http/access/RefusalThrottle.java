@@ -5,8 +5,9 @@ import io.vertx.ext.web.RoutingContext;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Delays the answers to requests without a valid key when there are many, so that a node spends a small part of one
- * core on them. A connection whose answer waits sends no further request. Clients with a valid key do not wait.
+ * Delays the answers to requests without a valid access key when there are many, so that a flood of them costs only a
+ * small part of one core. The delay is back pressure: a connection whose answer waits sends no further request. Clients
+ * with a valid key never wait.
  */
 final class RefusalThrottle {
     private static final int ANSWERS_PER_SECOND = 1_000;

@@ -8,8 +8,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Declares what each route needs. A permission is needed for the bucket that the path names, and for all buckets if it
- * names none.
+ * The table of all HTTP paths, with the permission that each method of a path needs. {@link AccessFilter} enforces it,
+ * so a new resource needs a line here; without one, only administrators can reach it.
+ *
+ * <p>A permission is needed for the bucket that the path names, or for all buckets if it names none.
  */
 public final class Routes {
     /** DynamoDB's API with the credentials of the REST API, because the console's user has no AWS secret. */

@@ -16,8 +16,8 @@
  * secret or a token takes precedence over a certificate. So a client can switch from certificates to secrets and back,
  * and a forgotten certificate never widens what a secret allows.
  *
- * <p>Responses to a flood of wrong secrets are throttled ({@link RefusalThrottle}), so that refusing them costs little CPU
- * time.
+ * <p>Responses to a flood of wrong secrets are throttled ({@link RefusalThrottle}), so that refusing them costs little
+ * CPU time.
  */
 @NullMarked
 package dev.gramme.http.access;

@@ -20,9 +20,10 @@ import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves the console's files, and leads {@code /console} to its page. Compressed, a third of their bytes goes over the
- * wire. Quarkus would compress all answers or none, but values must stay as they are. It would also need a directory
- * for temporary files, which some containers lack.
+ * Serves the static files of the web console, with gzip, and redirects {@code /console} to {@code /console/}.
+ *
+ * <p>Quarkus's own handler is not used because it compresses either all answers or none, and stored values must be sent
+ * as they are. It also needs a directory for temporary files, which some containers lack.
  */
 @ApplicationScoped
 public class ConsoleFiles {

@@ -42,8 +42,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * BatchGetItem and BatchWriteItem. Their items are carried out each alone, and at once unless they are large. Those
- * that fail, or for which the memory has no room, come back as unprocessed.
+ * DynamoDB's BatchGetItem and BatchWriteItem. A batch is not atomic: each item is read or written by itself, through
+ * {@link ItemStore}.
+ *
+ * <p>Both operations first validate the whole request and turn each item into a {@link Part}. An {@link Execution} then
+ * runs the parts in rounds. Items that fail, or for which there is no memory, are returned as unprocessed, and the
+ * client sends them again.
  */
 @Singleton
 class BatchOperations implements Operations {
@@ -63,7 +67,9 @@ class BatchOperations implements Operations {
      * @param postpone puts the item among the unprocessed ones
      */
     private record Part<T>(int bytes, Uni<T> task, Predicate<T> record, Runnable postpone) {
-        /** Never fails. The result must be run in the order of the request. */
+        /**
+         * Never fails. Returns the action that enters the result, so that results are entered in the request's order.
+         */
         Uni<Runnable> run(Execution execution) {
             return task.onItemOrFailure().transform((result, failure) -> () -> {
                 if (failure == null && record.test(result)) {
@@ -87,6 +93,8 @@ class BatchOperations implements Operations {
         private final long beganNanos = System.nanoTime();
         private final List<Refusal> refusals = new ArrayList<>();
         private boolean isAnyDone;
+
+        /** Whether the answer has no more room or the node is overloaded, so that no further round begins. */
         private boolean isFull;
 
         Execution(List<Part<?>> parts, IntSupplier atOnce) {
@@ -94,7 +102,9 @@ class BatchOperations implements Operations {
             this.atOnce = atOnce;
         }
 
-        /** Fails if no part has succeeded, or if one would fail again. */
+        /**
+         * Fails if there was a refusal and no part has succeeded, or if a part is invalid, which no retry would cure.
+         */
         Uni<?> run() {
             return Uni.createFrom()
                     .deferred(this::round)
@@ -301,7 +311,10 @@ class BatchOperations implements Operations {
                         stored, new ItemWrite(stored.table(), item.get(), isDelete, null, null, shown), call));
     }
 
-    /** Checks all items before any table is looked for. Of a large batch it keeps only the first ones decoded. */
+    /**
+     * Validates all items before any table is looked up. To save memory, only the first items of a large batch stay
+     * decoded; the suppliers of the others decode them again.
+     */
     private static Map<String, List<Supplier<Item>>> writtenByTable(Map<String, Input.Member> asked) {
         Map<String, List<Supplier<Item>>> all = new LinkedHashMap<>();
         Set<Map.Entry<String, Item>> seen = new HashSet<>();

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.stream.Stream;
 
-/** Goes through several walks, one after the other. */
+/** Concatenates several walks. A PartiQL SELECT may name several partition keys, and each gets its own walk. */
 final class ChainedWalk implements Walk {
     private final Queue<Walk> left;
 

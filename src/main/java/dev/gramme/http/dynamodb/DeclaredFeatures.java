@@ -14,8 +14,10 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Encryption at rest and point-in-time recovery. Gramme provides neither by itself, so a table can have these settings
- * only if the operator has declared that something else does. Switching them off always succeeds.
+ * DynamoDB's settings for encryption at rest and point-in-time recovery, which infrastructure templates often switch
+ * on. Gramme provides neither by itself, so it accepts them only if the operator has declared that something else does,
+ * with {@code --encrypted-volumes} or {@code --scheduled-backups}. The settings are then stored and shown, and have no
+ * other effect. Switching them off always succeeds.
  */
 @Singleton
 class DeclaredFeatures implements Operations {

@@ -44,7 +44,14 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Takes the requests of DynamoDB's API, finds out who has sent them, and hands each to its operation. */
+/**
+ * The entry point of DynamoDB's API. All its requests are {@code POST /}, and the header {@code X-Amz-Target} names the
+ * operation.
+ *
+ * <p>The endpoint reads the body, verifies the {@link Signature} if the cluster has access keys, parses the JSON into a
+ * {@link Call}, and hands that to the {@link Operations} bean that offers the operation. Failures become errors in
+ * AWS's format. The web console reaches the same operations on a second route, with the credentials of the REST API.
+ */
 @ApplicationScoped
 public class Endpoint {
     private static final List<String> TARGETS = List.of("DynamoDB_20120810.", "DynamoDBStreams_20120810.");
@@ -206,7 +213,7 @@ public class Endpoint {
                         http));
     }
 
-    /** All retries of an SDK's call get the same key. The checksum protects other writes of a client that reuses ids. */
+    /** All retries of an SDK's call get the same key. The checksum keeps writes apart if a client reuses ids. */
     private static Bytes idempotencyKeyOf(String invocation, String operation, Bytes body) {
         Bytes hash = Bytes.utf8(invocation + operation + Replies.checksum(body.array()))
                 .sha256();

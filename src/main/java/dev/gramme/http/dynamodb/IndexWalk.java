@@ -22,7 +22,14 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Goes through the entries of an index, and returns the items that still have them. */
+/**
+ * Reads items in the order of a secondary index, for an eventually consistent Query or Scan.
+ *
+ * <p>An index holds no copies of the items, only <i>entries</i>: hidden records that point to them. So the walk
+ * alternates between listing some entries and reading their items. Indexes are updated asynchronously, and an item that
+ * no longer matches its entry is skipped. In the other direction, {@link RecentEntries} supplies entries that may not
+ * have arrived yet.
+ */
 final class IndexWalk implements Walk {
     private static final int READS_AT_ONCE = 16;
 
@@ -32,12 +39,12 @@ final class IndexWalk implements Walk {
     private final Condition asked;
     private final ReadWindow window = new ReadWindow();
 
-    /** In the order of listings. */
+    /** The entries that were listed but whose items are still to be read, in the order of the listing. */
     private final NavigableSet<Key> unread;
 
     private ListPosition position;
 
-    /** @param asked of the items. The texts 1 and 1.0 share the key of their entries */
+    /** @param asked is checked on each item again, because values such as the texts 1 and 1.0 share an entry's key */
     IndexWalk(ItemStore items, StoredTable stored, TableIndex index, ListPosition from, Condition asked) {
         this.asked = asked;
         this.items = items;
@@ -71,7 +78,7 @@ final class IndexWalk implements Walk {
         return Uni.join().all(reads).andFailFast().map(found -> take(found, memory));
     }
 
-    /** @param found for the first unread entries; empty where there was no room. The next step begins there */
+    /** @param found the items of the first unread entries; empty where memory ran out, so the next step begins there */
     private Stream<Item> take(List<Optional<Bytes>> found, Reservation memory) {
         Map<Key, Bytes> byEntry = new LinkedHashMap<>();
         found.stream().flatMap(Optional::stream).forEach(json -> window.ended(json.size()));

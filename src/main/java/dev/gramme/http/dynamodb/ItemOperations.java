@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** GetItem, PutItem, UpdateItem and DeleteItem. */
+/**
+ * DynamoDB's GetItem, PutItem, UpdateItem and DeleteItem. This class checks parameters and permissions and builds the
+ * answers; {@link ItemStore} does the reads and writes. PartiQL statements about one item end up here too.
+ */
 @Singleton
 class ItemOperations implements Operations {
 
@@ -109,8 +112,8 @@ class ItemOperations implements Operations {
     }
 
     /**
-     * Only tables with local indexes have them. They warn of a limit that Gramme does not have, so they name the least
-     * size.
+     * Returns the ItemCollectionMetrics, which only tables with local indexes have. They warn of a size limit that
+     * Gramme does not have, so they always report the smallest range.
      */
     static Optional<ObjectNode> collectionMetrics(Table table, Item item) {
         if (table.indexes().stream().allMatch(TableIndex::isGlobal)) {

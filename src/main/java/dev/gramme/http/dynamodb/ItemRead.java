@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A read of one item.
+ * A parsed request for one item, from GetItem, TransactGetItems or a PartiQL SELECT.
  *
- * @param conditions of a SELECT, without which the item is not shown
+ * @param conditions the rest of a SELECT's WHERE clause; the item is shown only if they hold
  */
 record ItemRead(StoredTable stored, Item key, Projection projection, List<Condition> conditions) {
     void checkAgainstTable() {

@@ -30,7 +30,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Reads and writes single items, in tables of either kind. */
+/**
+ * Reads, lists and writes the items of tables through the node's coordinator, for all operations of DynamoDB's API
+ * except transactions.
+ *
+ * <p>A table is either strong, or <i>always writable</i>, in which case its items are documents that merge. A read of
+ * an always-writable table that need not be consistent falls back to any node that answers. A write may take several
+ * gets and puts: {@link ItemCall} decides them, and this class executes each {@link ItemStep}.
+ */
 @Singleton
 class ItemStore {
 
@@ -83,7 +90,7 @@ class ItemStore {
         return ItemRouting.inSite(options, ring.view());
     }
 
-    /** Reads a page of a listing. One of an always-writable table asks a single owner if it must. */
+    /** Reads a page of a listing, with the same fallback as a read. */
     Uni<KeyListing> list(StoredTable stored, ListPosition from, boolean isConsistent, Reservation memory) {
         if (isConsistent || !stored.table().isAlwaysWritable()) {
             return new KeyListing(coordinator, from.with(consistent(stored)), memory).read();
@@ -94,7 +101,7 @@ class ItemStore {
                 .recoverWithUni(() -> new KeyListing(coordinator, from.with(MergedItemWrite.ANY_NODE), memory).read());
     }
 
-    /** Carries out a client's write. One who may not read learns nothing of the stored item but whether it failed. */
+    /** Carries out a client's write. A client without the read permission learns only whether it has failed. */
     Uni<ItemResult> write(StoredTable stored, ItemWrite write, Call call) {
         BodyMemory.Share memory = call.memory();
         AtomicBoolean isCounted = new AtomicBoolean();
@@ -138,6 +145,7 @@ class ItemStore {
                 .invoke(result -> noteEntries(stored, result));
     }
 
+    /** Remembers the index entries of a written item, so that queries at this node find it at once. */
     void noteEntries(StoredTable stored, ItemResult result) {
         if (!result.indexed().attributes().isEmpty()) {
             stored.entriesOf(result.indexed(), stored.bucket().indexes().all()).forEach(recentEntries::add);

@@ -13,7 +13,10 @@ import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the keys in a bucket that a key condition stands for. */
+/**
+ * Translates the key condition of a Query into the range of stored keys to list: either records in the table's bucket,
+ * or entries in the hidden bucket of an index.
+ */
 final class KeyRanges {
     /** The sort keys of a table's items. */
     private static final KeyCondition.Order OF_ITEMS = new KeyCondition.Order() {

@@ -7,7 +7,10 @@ import io.smallrye.mutiny.Uni;
 import java.util.Map;
 import java.util.function.Function;
 
-/** A bean with some operations of the API. Each answers an object, or fails with a {@link Refusal}. */
+/**
+ * A group of operations of DynamoDB's API. {@link Endpoint} collects all beans of this type, and dispatches each
+ * request by its operation's name. An operation returns the JSON of its answer, or fails with a {@link Refusal}.
+ */
 interface Operations {
     Map<String, Function<Call, Uni<ObjectNode>>> byName();
 }

@@ -21,8 +21,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the answer to a query or a scan. It ends after the client's limit, or 1 MiB, both counted before the filter.
- * It ends earlier if the filter is very costly, or if the memory has no room for more.
+ * Builds the answer to one Query or Scan: takes items from a {@link Walk}, applies the filter and the projection, and
+ * counts the consumed capacity.
+ *
+ * <p>As in DynamoDB, a page ends at the client's limit or at 1 MiB, both counted before the filter. It ends earlier if
+ * the filter is very costly, or if memory runs out. The client continues from the LastEvaluatedKey.
  */
 final class Page {
     /** The most items that one step of a walk is asked for. */

@@ -30,7 +30,16 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Query and Scan. */
+/**
+ * DynamoDB's Query and Scan. This class validates a request and chooses the {@link Walk} that yields its items, from
+ * which a {@link Page} builds the answer:
+ *
+ * <ul>
+ *   <li>{@link TableWalk} for the table itself, and for a consistent scan of a local index;
+ *   <li>{@link SortingWalk} for a consistent query of a local index;
+ *   <li>{@link IndexWalk} for all other reads of an index.
+ * </ul>
+ */
 @Singleton
 class PageOperations implements Operations {
     private static final int MAX_SEGMENTS = 1_000_000;
@@ -97,6 +106,7 @@ class PageOperations implements Operations {
         return page.read().map(answer -> isOnlyItem ? answer.without("LastEvaluatedKey") : answer);
     }
 
+    /** Walks the items that a condition selects in an index. */
     private Walk entries(
             StoredTable stored,
             TableIndex index,
@@ -131,6 +141,7 @@ class PageOperations implements Operations {
                 });
     }
 
+    /** Yields the one item that a partition key has in a table without sort keys. */
     private Walk only(StoredTable stored, KeyCondition condition, boolean isConsistent) {
         Key key = new Key(stored.bucket().bucket(), Table.nameOf(condition.hash()));
         return new Walk() {
@@ -146,6 +157,7 @@ class PageOperations implements Operations {
         };
     }
 
+    /** Walks the items of one partition key, which DynamoDB calls an item collection. */
     private Walk collection(
             StoredTable stored, KeyCondition condition, @Nullable Item start, boolean backwards, boolean isConsistent) {
         if (stored.table().key().range() == null) {

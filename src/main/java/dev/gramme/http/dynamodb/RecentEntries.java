@@ -10,8 +10,9 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The index entries of this node's last writes. Queries merge them with those in the index, so a program sees its
- * own writes at once, as it does with emulators, although the index lags. Thread-safe.
+ * Remembers the index entries of the items that this node has written in the last two seconds. {@link IndexWalk} merges
+ * them with those in the index, which is updated asynchronously. So a program that talks to one node finds its own
+ * writes at once, as it does with DynamoDB emulators. Thread-safe.
  */
 final class RecentEntries {
     private static final int MAX_ENTRIES = 4_096;

@@ -19,9 +19,12 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * BatchExecuteStatement. A statement that fails has its error at its position. But a missing permission refuses the
- * whole batch before anything is written, and so does an unknown outcome afterwards: only the SDK's retry of the same
- * call is certain not to write twice.
+ * DynamoDB's BatchExecuteStatement: several PartiQL statements, each about one item, which {@link ItemOperations}
+ * carries out independently.
+ *
+ * <p>A statement that fails has its error at its position in the answer, with two exceptions. A missing permission
+ * refuses the whole batch before anything is written. A write with an unknown outcome fails the whole batch too, so
+ * that the SDK retries the same call: only such a retry is certain not to write twice.
  */
 @Singleton
 class StatementBatches implements Operations {

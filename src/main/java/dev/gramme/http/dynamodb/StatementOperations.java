@@ -25,7 +25,11 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** ExecuteStatement and ExecuteTransaction. The classic operations do the work, with their permissions and retries. */
+/**
+ * DynamoDB's ExecuteStatement and ExecuteTransaction, which take PartiQL, its dialect of SQL. Each statement is
+ * translated to the classic operation that means the same, such as Query or UpdateItem, and so gets that operation's
+ * permission checks and safe retries.
+ */
 @Singleton
 class StatementOperations implements Operations {
     private final Tables tables;

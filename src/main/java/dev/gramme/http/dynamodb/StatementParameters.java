@@ -20,11 +20,16 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One statement of a request, and the parameters of the classic operation that means the same. */
+/**
+ * One parsed PartiQL statement of a request. Its methods translate it to the parameters of the classic operation that
+ * means the same, such as GetItem or UpdateItem.
+ *
+ * @param showsOnFailure whether the error for a failed condition includes the stored item
+ */
 record StatementParameters(Statement statement, boolean isConsistent, boolean showsOnFailure) {
     private static final String NO_KEY = "Where clause does not contain a mandatory equality on all key attributes";
 
-    /** Notes the violated constraints, which refuse a whole batch. */
+    /** Records the violated constraints of a statement's parameters, for a later {@link Input#check}. */
     static void declare(Input input) {
         input.get("Statement").required().length(1, Statement.MAX_CHARACTERS);
         input.get("Parameters").length(1, Statement.MAX_CHARACTERS);

@@ -21,9 +21,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A table with the bucket in which it lies. */
+/**
+ * A table's definition together with the bucket that stores its items, as {@link Tables} finds it. It maps items to
+ * their keys in the store, and to their index entries.
+ *
+ * @param partitions Q, the number of partitions of the ring
+ */
 record StoredTable(Table table, BucketProperties bucket, int partitions) {
-    /** Decoding a smaller item takes too little memory to be worth a look at its JSON. */
+    /** Decoding a smaller item takes so little memory that it is not estimated. */
     private static final int UNWEIGHED_BYTES = 16 << 10;
 
     Key keyOf(Item item) {
@@ -44,6 +49,7 @@ record StoredTable(Table table, BucketProperties bucket, int partitions) {
                         .orElse(0));
     }
 
+    /** Returns the bucket's index that implements an index of the table. */
     Index inBucket(TableIndex index) {
         Index known = bucket.indexes().named(index.inBucket().name());
         if (known == null) {

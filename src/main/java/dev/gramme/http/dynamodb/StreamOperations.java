@@ -37,7 +37,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The operations of DynamoDB Streams. A table's stream is the history of its bucket, and its shards never split. */
+/**
+ * The operations of DynamoDB Streams. A table's stream is its bucket's change stream of the type {@code history}, which
+ * has every change with the old and the new value. Unlike at AWS, shards never split.
+ *
+ * <p>The node keeps no state for readers: a shard iterator is the stream's ARN and a {@link Position}, joined by
+ * {@code |}, and is valid at every node.
+ */
 @Singleton
 class StreamOperations implements Operations {
     private static final int MAX_LISTED = 100;
@@ -241,7 +247,10 @@ class StreamOperations implements Operations {
         };
     }
 
-    /** The StartingSequenceNumber is that of the first record only if its page has no stamp. Otherwise it is lower. */
+    /**
+     * Returns the position behind a sequence number. A shard's StartingSequenceNumber may be lower than that of its
+     * first record, and then names no record to skip.
+     */
     private Uni<Position> after(Position at, Reservation memory) {
         Uni<Position> next = checked(new Position(at.shard(), at.page(), at.index() + 1, at.stamp()), memory);
         return at.equals(Position.first(at.shard()))

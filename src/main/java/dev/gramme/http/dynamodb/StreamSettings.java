@@ -10,7 +10,10 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
-/** The stream of a table, in its definition and in its description. */
+/**
+ * Handles a table's StreamSpecification for CreateTable and UpdateTable, and derives the label and the ARN by which
+ * clients name a stream.
+ */
 final class StreamSettings {
     static final String VIEW = "StreamViewType";
 

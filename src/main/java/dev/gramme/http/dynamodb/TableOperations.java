@@ -26,8 +26,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates, describes, lists, updates and deletes tables. Each change is complete when it is answered, but for the build
- * of an index.
+ * DynamoDB's CreateTable, DescribeTable, ListTables, UpdateTable and DeleteTable. This class builds and shows the JSON
+ * definitions of tables, and {@link Tables} stores them.
+ *
+ * <p>Unlike at AWS, a change is complete when it is answered, even if the answer says CREATING or UPDATING. Only a new
+ * index is built in the background.
  */
 @Singleton
 class TableOperations implements Operations {
@@ -35,7 +38,7 @@ class TableOperations implements Operations {
     private static final int MAX_REMEMBERED_DELETES = 1_024;
     private static final String CHANGED = "TableDescription";
 
-    /** The answers to this node's last deletes, by the ids of their calls. A deleted table has no room for an id. */
+    /** The answers to this node's last deletes by call id, for retries. Other changes store that id in the table. */
     private final SequencedMap<String, ObjectNode> deletes = new LinkedHashMap<>();
 
     private final Tables tables;

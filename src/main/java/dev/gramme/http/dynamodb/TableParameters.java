@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Reads the parts of CreateTable and UpdateTable, each as it stands in a table's description. */
+/**
+ * Parses the parameters that CreateTable and UpdateTable share, such as key schemas, indexes and throughput. Most
+ * methods return JSON in the form that DescribeTable shows, which is also how it is stored.
+ */
 final class TableParameters {
     static final String ON_DEMAND = "PAY_PER_REQUEST";
     static final String THROUGHPUT = "ProvisionedThroughput";
@@ -102,7 +105,7 @@ final class TableParameters {
         return index;
     }
 
-    /** Takes over the units of a table or an index that are only shown again. */
+    /** Copies the on-demand and warm throughput of a table or an index. Both are shown again, but limit nothing. */
     static void copyUnits(Input given, ObjectNode into) {
         copyUnits(given, into, ON_DEMAND_THROUGHPUT, -1, "MaxReadRequestUnits", "MaxWriteRequestUnits");
         copyUnits(given, into, WARM_THROUGHPUT, 1, "ReadUnitsPerSecond", "WriteUnitsPerSecond");
@@ -135,7 +138,9 @@ final class TableParameters {
                         .flag(description.path("DeletionProtectionEnabled").asBoolean()));
     }
 
-    /** A client that asks for these relies on them. */
+    /**
+     * Refuses the parameters of features that Gramme lacks. Ignoring them would mislead a client that relies on them.
+     */
     static void refuseWhatIsNotThere(Input given) {
 
         MISSING.forEach((parameter, feature) -> {

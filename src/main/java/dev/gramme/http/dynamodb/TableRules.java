@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Checks that the parts of a table's description go together. Each check throws a {@link Refusal}. */
+/**
+ * Validates a table's definition as a whole after CreateTable or UpdateTable has built it: keys, attribute definitions,
+ * indexes and billing mode must fit together. Each check throws a {@link Refusal} in AWS's wording.
+ */
 final class TableRules {
     private static final int MAX_LOCAL_INDEXES = 5;
     private static final int MAX_GLOBAL_INDEXES = 20;

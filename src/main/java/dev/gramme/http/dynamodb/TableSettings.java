@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The operations on a table's tags and its time to live, and those that describe fixed settings. */
+/**
+ * The operations of DynamoDB's API on a table's tags and its time to live, and DescribeEndpoints and DescribeLimits.
+ * Some messages have spelling mistakes, because they repeat AWS's.
+ */
 @Singleton
 class TableSettings implements Operations {
 

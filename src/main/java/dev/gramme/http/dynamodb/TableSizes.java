@@ -13,7 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jboss.logging.Logger;
 
 /**
- * Estimates the sizes of tables. That asks all partitions, so it happens in the background, when somebody has asked.
+ * Caches the item counts and sizes that DescribeTable shows. An estimate has to ask all partitions, so a request never
+ * waits for one: it gets the last result, and triggers a refresh in the background at most once a minute.
  */
 @Singleton
 class TableSizes {

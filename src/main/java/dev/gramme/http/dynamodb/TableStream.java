@@ -8,9 +8,9 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 /**
- * A stream of a table that can be read.
+ * A current or ended change stream of a table, as {@link StreamOperations} offers it to clients.
  *
- * @param table as it was at the stream's end, if that has come
+ * @param table its definition; for an ended stream, as it was at the end
  */
 record TableStream(String bucket, Table table, ChangeStream stream, boolean hasEnded) {
     String label() {

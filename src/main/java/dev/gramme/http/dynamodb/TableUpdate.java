@@ -15,7 +15,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The changes that an UpdateTable asks for. */
+/**
+ * One UpdateTable request. The constructor parses it and checks all that does not depend on the table. {@link #applyTo}
+ * then edits a copy of the table's definition, when {@link Tables#update} asks for it.
+ */
 final class TableUpdate {
     private static final String MODE = "BillingMode";
     private static final String INDEX_UPDATES = "GlobalSecondaryIndexUpdates";

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Goes through items in the order of the table. */
+/** Reads items straight from the table's bucket, with one page of a listing for each step. */
 final class TableWalk implements Walk {
     private final ItemStore items;
     private final StoredTable stored;

@@ -35,7 +35,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Finds tables among the buckets, and stores their definitions. */
+/**
+ * The catalogue of DynamoDB tables. Each table is a bucket, named by {@link TableBuckets}, and its definition is JSON
+ * among that bucket's properties. Every node has the properties of all buckets, so finding a table needs no request to
+ * another node.
+ *
+ * <p>Creating, updating and deleting a table needs the nodes' agreement, through {@link TableChanges}.
+ */
 @Singleton
 class Tables {
     private static final String LAST_CHANGE = "LastChange";
@@ -47,6 +53,7 @@ class Tables {
     /** By the name of the bucket, so that no request parses a definition. */
     private final Map<String, StoredTable> parsed = new ConcurrentHashMap<>();
 
+    /** The size of {@link #parsed} after outdated entries were last removed. */
     private volatile int parsedAndCurrent;
 
     Tables(Buckets buckets, AccessKeys keys, AuditLog auditLog) {

@@ -41,7 +41,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** TransactWriteItems and TransactGetItems. */
+/**
+ * DynamoDB's TransactWriteItems and TransactGetItems, on which PartiQL's ExecuteTransaction builds too. A request
+ * becomes one {@link Transaction}, the same that the REST API runs, so all its tables must be strong.
+ *
+ * <p>The ClientRequestToken, or else the call's idempotency key, names a writing transaction. A retry therefore finds
+ * the earlier outcome, and a digest of the request reveals a token that is reused with other parameters. If the
+ * transaction is refused, the client gets a cancellation reason for each part.
+ */
 @Singleton
 class TransactOperations implements Operations {
     private static final int MAX_BYTES = 4 << 20;

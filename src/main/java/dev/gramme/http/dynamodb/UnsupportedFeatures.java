@@ -11,7 +11,9 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * Answers questions about features that Gramme lacks as AWS does where they are unused, and lets them be switched off.
+ * Stubs for the DynamoDB features that Gramme lacks, such as global tables, exports and Kinesis destinations.
+ * Provisioning tools ask about them even if nobody uses them. So each operation answers as AWS does where the feature
+ * is unused: with an empty list, "not found" or "disabled".
  */
 @Singleton
 class UnsupportedFeatures implements Operations {

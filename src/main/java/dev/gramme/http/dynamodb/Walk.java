@@ -5,7 +5,10 @@ import dev.gramme.model.table.Item;
 import io.smallrye.mutiny.Uni;
 import java.util.stream.Stream;
 
-/** Goes through the items of a query or a scan, in their order. */
+/**
+ * An asynchronous iterator over the items of a Query or Scan, in the order of the result. {@link PageOperations}
+ * chooses the implementation, and a {@link Page} calls {@link #next} until it is full or the walk is over.
+ */
 interface Walk {
     /**
      * Returns the next items, about {@code wanted} or fewer; maybe none, although the walk is not over. The stream may

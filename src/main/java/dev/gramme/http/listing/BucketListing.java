@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Lists the first buckets after a name, and sums their sizes over all partitions. */
+/**
+ * Collects one page of the list of buckets, with their estimated sizes. Any partition may hold keys of any bucket, so
+ * it asks all partitions, a few at a time, and adds up their answers. An instance serves one call of {@link #read}.
+ */
 public final class BucketListing {
     private static final int MAX_BUCKETS = 1_000;
     /** Few, because clients' requests wait behind these on their loops. */

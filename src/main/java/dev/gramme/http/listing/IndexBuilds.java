@@ -16,7 +16,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Reports the progress of index builds. */
+/**
+ * Finds out whether a new secondary index is complete, so that queries can be refused until then.
+ *
+ * <p>An index is built partition by partition, and each finished partition stores a mark ({@link PassMarks}). This
+ * class reads the marks that it has not seen yet. Once it has found all, it records in the bucket's properties that the
+ * index is built.
+ */
 @ApplicationScoped
 public class IndexBuilds {
     private static final int READS_AT_ONCE = 32;

@@ -14,7 +14,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Collects one page of a bucket's keys, partition by partition. If partitions hold few keys, it reads several at once.
+ * Collects one page of a listing of keys or records, from a {@link ListPosition} on. An instance serves one call of
+ * {@link #read}.
+ *
+ * <p>Keys are spread by their hash, so a listing goes through the partitions one after the other, and is sorted only
+ * within each. It begins with one partition, and asks several at once if they turn out to hold few keys.
  */
 public final class KeyListing {
     private static final int MAX_PARTITIONS_AT_ONCE = 32;

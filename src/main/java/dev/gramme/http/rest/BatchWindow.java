@@ -13,8 +13,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Bounds the stored values that the operations of one batch hold at once. A value counts until its outcome is handed
- * over, and the batch reserves what it keeps. Thread-safe.
+ * Bounds the memory for the stored values that the operations of one batch read at the same time. Thread-safe.
+ *
+ * <p>The size of a value is unknown until it is read. So each get or put first runs within a <i>window</i>, a
+ * reservation of a few MiB that all of them share. One that finds the window full is repeated outside it, two at a
+ * time. If the node has no memory for that either, later gets fail without being tried.
+ *
+ * <p>A value counts here only until its outcome is handed over. The batch reserves separately what it keeps.
  */
 final class BatchWindow {
     /** A write holds the old and the new state, until it is durable. */
@@ -56,7 +61,7 @@ final class BatchWindow {
                                         : Uni.createFrom().item(PutOutcome.NO_MEMORY)));
     }
 
-    /** Repeats the requests beyond the window in turns, so a batch never fails because of its own size. */
+    /** Repeats a request outside the window if that is full, so a batch never fails because of its own size. */
     private <T> Uni<T> run(Function<Reservation, Uni<T>> request, Reservation window, T refusal) {
         return BodyMemory.during(window, request)
                 .chain(outcome -> refusal.equals(outcome)

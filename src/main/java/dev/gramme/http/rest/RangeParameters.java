@@ -14,7 +14,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parameters of a query that say which keys or records it is about, apart from all others. Names may be any bytes.
+ * Picks the named parameters out of a raw query string, such as {@code prefix}, {@code from} and {@code to}, and keeps
+ * the others for {@link RequestOptionsParser}. It does its own percent-decoding, because keys may hold bytes that are
+ * not UTF-8.
  */
 public final class RangeParameters {
     private final Map<String, String> own = new LinkedHashMap<>();

@@ -15,7 +15,10 @@ import io.smallrye.mutiny.Uni;
 import java.util.List;
 import java.util.function.Function;
 
-/** The coordinator for one request, which charges the request's memory for the values that it finds. */
+/**
+ * Wraps the node's coordinator for one HTTP request, and attaches that request's memory reservation to each get and
+ * put. The code that issues them then needs to know nothing about memory limits.
+ */
 public final class ReservingCoordinator implements RequestCoordinator {
     private final RequestCoordinator coordinator;
     private final Function<GetCommand, Uni<GetOutcome>> gets;

@@ -23,7 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request, with its sender.
+ * One request of DynamoDB's API, as the endpoint hands it to an operation. Besides the parameters, it offers the
+ * permission checks for its sender and the reservation of memory for its answer.
  *
  * @param client null if the cluster asks for no keys
  * @param authentication finds the client again, by the access keys that the node knows now
@@ -99,7 +100,12 @@ public record Call(
         return arn.matches() ? arn.group(1) : given;
     }
 
-    /** Access keys name tables as they name buckets. A prefix of keys concerns partition keys that are texts. */
+    /**
+     * Checks a permission. Access keys name tables as they name buckets, and a permission that is limited to a key
+     * prefix applies to partition keys of the type string.
+     *
+     * @param partitionKey null for the whole table
+     */
     public void require(Right right, String table, @Nullable Value partitionKey) {
         if (client != null) {
             client.require(right, forAccess(table), beginning(partitionKey));
@@ -124,7 +130,9 @@ public record Call(
         return partitionKey instanceof Value.Text text ? text.ordered() : Bytes.EMPTY;
     }
 
-    /** A table that is named like the bucket of another one must not be taken for that. */
+    /**
+     * Returns the name for permission checks. A table named like another table's bucket must not get its permissions.
+     */
     private static String forAccess(String table) {
         return TableBuckets.tableOf(table, Stream::empty).equals(table) ? table : TableBuckets.prefix(table);
     }

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the capacity that DynamoDB would charge for a request to one table. Nothing is limited by it. */
+/**
+ * Computes the ConsumedCapacity that DynamoDB would report for one request to one table. Operations add each read and
+ * write, and finally put the sum into their answer. Gramme only reports these units; it limits nothing by them.
+ */
 public final class Capacity {
     private static final int READ_UNIT_BYTES = 4_096;
     private static final int WRITE_UNIT_BYTES = 1_024;

@@ -17,7 +17,9 @@ import java.util.stream.Stream;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** Compresses large answers for clients that ask for it. */
+/**
+ * Builds the reply to a successful call, compressed with gzip or deflate if it is large and the client accepts that.
+ */
 public final class Compression {
     private static final int LEAST_BYTES = 4_096;
     private static final Pattern ACCEPTED = Pattern.compile("(gzip|deflate)(;q=(?!0\\.?0*$)[0-9.]+)?");

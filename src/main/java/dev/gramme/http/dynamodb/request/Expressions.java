@@ -17,8 +17,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The conditions, updates and projections of a request, whether it gives them as expressions or as the older
- * parameters.
+ * Parses the conditions, updates and projections of one request. A client may give them as expressions, with
+ * placeholders such as {@code #name} and {@code :value}, or as {@link LegacyParameters}, but may not mix the two.
+ *
+ * <p>An operation asks for each expression that it supports, and then calls {@link #checkAllUsed}, because AWS refuses
+ * unused placeholders.
  */
 public final class Expressions {
     public static final String CONDITION = "ConditionExpression";

@@ -13,8 +13,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * An object within a request. Its members are read with their constraints, and {@link #check} then reports all that do
- * not hold at once, as AWS does. JSON of the wrong type is refused at once.
+ * Reads and validates the parameters of a request, or of an object within it. For example,
+ * {@code input.get("Limit").number(1, 100, 100)} returns a number and notes a violation if it is out of range.
+ *
+ * <p>AWS reports all violated constraints in one error. So a violation does not throw: it is collected, and the
+ * operation calls {@link #check} before it uses the values. Only JSON of the wrong type is refused at once.
  */
 public final class Input {
     private static final int MAX_VIOLATIONS = 100;
@@ -67,10 +70,7 @@ public final class Input {
         }
     }
 
-    /**
-     * A member of an object, or an element of a list or a map. A missing one keeps every constraint but {@link
-     * #required}.
-     */
+    /** A member of an object, or an element of a list or a map. A missing one violates only {@link #required}. */
     public final class Member {
         private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9_.-]+");
 

@@ -18,7 +18,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the parameters from before expressions, and says the same with the parts of those. */
+/**
+ * Translates the parameters that DynamoDB had before expressions, such as {@code Expected} and
+ * {@code AttributeUpdates}, into the same conditions, updates and projections. {@link Expressions} falls back to them.
+ */
 public final class LegacyParameters {
     public static final String ATTRIBUTES = "AttributesToGet";
     static final String EXPECTED = "Expected";

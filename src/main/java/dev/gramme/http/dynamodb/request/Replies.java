@@ -17,7 +17,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.zip.CRC32;
 import org.jboss.logging.Logger;
 
-/** Makes the answers of the API, and words Gramme's failures as errors that SDKs know whether to retry. */
+/**
+ * Builds the HTTP answers of DynamoDB's API, and translates Gramme's failures into AWS's error types, by which the SDKs
+ * decide whether to retry.
+ */
 public final class Replies {
     private static final Logger LOG = Logger.getLogger(Replies.class);
     private static final String TYPE = "application/x-amz-json-1.0";

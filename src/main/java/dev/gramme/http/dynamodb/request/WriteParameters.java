@@ -15,10 +15,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parameters of PutItem, UpdateItem and DeleteItem.
+ * The parsed parameters of PutItem, UpdateItem or DeleteItem, or of such a write in a transaction or a PartiQL
+ * statement. {@link #of} checks their form, and {@link #checkAgainst} checks them against the table.
  *
  * @param item the new item of a put; otherwise the key
- * @param update null unless this is one
+ * @param update null for a put or a delete
+ * @param showsOnFailure whether the error for a failed condition includes the stored item
  */
 public record WriteParameters(
         Item item,
@@ -76,6 +78,7 @@ public record WriteParameters(
         table.checkIndexKeys(onlyEmpty(update == null ? item : update.literals()), update != null);
     }
 
+    /** Returns only those attributes that are empty strings or binaries, which no key may be. */
     public static Item onlyEmpty(Item all) {
         Map<String, Value> empty = new LinkedHashMap<>(all.attributes());
         empty.values().removeIf(value -> !(value instanceof Value.Scalar) || value.sizeBytes() > 0);

@@ -102,7 +102,7 @@ public final class BucketJson {
         }
         int r = quorum("r", all);
         int w = quorum("w", all);
-        // Only older members use these in a strong bucket, for listings, which must meet every write.
+        // In a strong bucket only older members use R and W, for listings, whose quorums must overlap with all writes.
         int majority = Ring.majorityOf(buckets.replicas());
         return current.toBuilder()
                 .policy(policy)

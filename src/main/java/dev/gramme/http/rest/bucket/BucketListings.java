@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Answers listings of the buckets, with an estimate of what each holds. */
+/** Answers {@code GET /v1/buckets} for {@link BucketResource}, with one page of a {@link BucketListing}. */
 @Singleton
 public final class BucketListings {
     private static final String PATH = "/v1/buckets";

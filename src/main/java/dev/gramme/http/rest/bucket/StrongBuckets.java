@@ -23,8 +23,11 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Makes buckets strong, and begins their streams. That needs all members: one that has not heard of it would still take
- * plain writes, or tell no stream of them.
+ * Carries out the two changes of a bucket that every member must know of: making it strong, and beginning a change
+ * stream. A member that missed the change would still take plain writes, or leave writes out of the stream.
+ *
+ * <p>So all members must answer before the change, or it is refused. They must also confirm it afterwards, or its
+ * outcome is reported as indeterminate.
  */
 @Singleton
 public final class StrongBuckets {
@@ -113,7 +116,8 @@ public final class StrongBuckets {
     }
 
     /**
-     * Tells all members that are up of the buckets, and returns the others. They compare them with their access keys.
+     * Brings all reachable members up to date on the buckets, and returns those that did not confirm it. The comparison
+     * of access keys does that, because it covers the buckets' properties too.
      */
     Uni<List<NodeId>> announceToMembers() {
         return accessKeys.compare(/* toAll= */ true).map(KeyComparison::others);

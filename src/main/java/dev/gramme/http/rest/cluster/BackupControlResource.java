@@ -20,7 +20,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/** Takes the requests of {@code gramme backup} that change something at this node. */
+/**
+ * The two requests of {@code gramme backup} that change a node's state: one carries out a step of the snapshot that
+ * keeps transactions whole in a backup ({@link SnapshotStep}), and the other reports a completed backup. The data
+ * itself is read through {@link BackupResource}.
+ */
 @Path("/v1/backups")
 @Produces(MediaType.WILDCARD)
 public class BackupControlResource {

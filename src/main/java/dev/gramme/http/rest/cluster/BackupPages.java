@@ -33,7 +33,11 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the requests of a backup for pages, alone or several together. */
+/**
+ * Parses and answers the requests for backup pages, for {@link BackupResource}. A page is a piece of one section of a
+ * partition ({@link BackupSection}), such as its states or the leaves of its Merkle tree. One request may ask for
+ * several pages, to save round trips.
+ */
 final class BackupPages {
     /** The most pages that one request may ask for. */
     static final int MOST_TOGETHER = 64;

@@ -32,7 +32,13 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Reads this node's data page by page, for {@code gramme backup}. */
+/**
+ * Serves this node's data to {@code gramme backup}: first an overview of the ring and the buckets, and then each
+ * partition page by page ({@link BackupPages}).
+ *
+ * <p>Pages carry <i>fences</i>, the numbers that order the tombstone purges of a partition. By them,
+ * {@link RestoreResource} can tell later whether a page may hold values whose tombstones have been purged since.
+ */
 @Path("/v1/backup")
 @Produces(MediaType.WILDCARD)
 public class BackupResource {

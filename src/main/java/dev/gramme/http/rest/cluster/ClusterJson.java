@@ -22,7 +22,10 @@ import java.util.Locale;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 
-/** Shows the members and the ring to clients, as this node knows them. */
+/**
+ * Builds the JSON of the cluster's status and members. An instance takes this node's view of the cluster when it is
+ * created, and serves one request.
+ */
 final class ClusterJson {
     private static final int MIN_PARTITIONS_FOR_ESTIMATE = 8;
 

@@ -34,7 +34,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** Diagnoses the cluster, and collects the facts for a bug report. */
+/**
+ * Serves {@code gramme doctor}. It gathers {@link Evidence} from all members, and lets each {@link Rule} look for
+ * problems in it. The support bundle adds each node's settings, metrics and log, for a bug report.
+ */
 @Path("/v1/cluster/doctor")
 @Produces(MediaType.WILDCARD)
 public class DoctorResource {

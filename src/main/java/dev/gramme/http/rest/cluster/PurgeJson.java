@@ -6,7 +6,7 @@ import dev.gramme.protocol.core.PurgeReport;
 import dev.gramme.runtime.metrics.PurgeStatistics;
 import java.time.Instant;
 
-/** Shows the tombstone purges that this node leads to clients. */
+/** Builds the JSON about the tombstone purges that this node has led, for the status and the list of repairs. */
 final class PurgeJson {
     private PurgeJson() {}
 

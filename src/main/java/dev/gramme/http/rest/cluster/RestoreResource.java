@@ -39,8 +39,11 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /**
- * Takes the pages of a backup back, from {@code gramme restore}. If anything on a page is wrong, nothing of it is
- * restored.
+ * Takes the pages of a backup from {@code gramme restore}, one for each request. If any record on a page is invalid,
+ * none is restored.
+ *
+ * <p>Each page comes with its fence (see {@link BackupResource}). A page that is older than a tombstone purge is
+ * refused, because it could bring deleted values back.
  */
 @Path(RestoreResource.PATH)
 @Produces(MediaType.WILDCARD)
@@ -93,8 +96,8 @@ public class RestoreResource {
     }
 
     /**
-     * The page's fence: the lowest that the backup's pages of the partition had. The parameter's name, {@code stamp},
-     * is released. Without it the page may be older than any purge, so its fence is 0.
+     * Parses the page's fence from the parameter {@code stamp}: the lowest fence among the backup's pages of the
+     * partition. Without the parameter, the page may be older than any purge, so its fence is 0.
      */
     private static long fence(RoutingContext http) {
         for (String name : http.queryParams().names()) {

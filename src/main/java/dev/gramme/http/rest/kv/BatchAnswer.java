@@ -13,7 +13,10 @@ import java.util.Base64;
 import java.util.Locale;
 import java.util.Map;
 
-/** Turns the answer to one operation of a batch into JSON. */
+/**
+ * Turns the {@link Reply} to one operation of a batch or a transaction into a JSON object. The status and the headers
+ * become fields, and the body becomes {@code json}, {@code text}, {@code base64} or {@code problem}.
+ */
 final class BatchAnswer {
     /** Headers that become fields; those of the connection and of caches do not. */
     private static final Map<String, String> FIELDS = Map.of(

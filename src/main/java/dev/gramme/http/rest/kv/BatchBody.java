@@ -18,9 +18,10 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The operations of a batch: a JSON array, or one object a line. The answers come in the same form.
+ * The parsed body of a batch or a transaction: a JSON array of operations, or one operation on each line. The answers
+ * are sent in the same form.
  *
- * @param operations the field {@code json} of each is a text with compact JSON. A tree could be 30 times as large
+ * @param operations the field {@code json} of each is kept as compact text, because a tree could be 30 times as large
  * @param isLines whether each operation had a line
  */
 record BatchBody(List<JsonObject> operations, boolean isLines) {
@@ -139,7 +140,7 @@ record BatchBody(List<JsonObject> operations, boolean isLines) {
             return object;
         }
 
-        /** Returns null for all that no field can be. */
+        /** Returns a string, a number or an object, and null for any other type, which no field may have. */
         private @Nullable Object field(JsonParser parser, boolean mayBeObject) throws IOException {
             if (mayBeObject && parser.isExpectedStartObjectToken()) {
                 return object(parser, false);

@@ -37,7 +37,12 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Translates the requests that begin, show and cancel background deletes, and their answers. */
+/**
+ * Handles the requests that begin, show and cancel a background delete: the removal of a whole bucket, of all keys with
+ * a prefix, or of a range of records, which the cluster carries out after it has answered 202.
+ *
+ * <p>{@link KvResource} and {@link BulkDeleteResource} have the routes, and both call this class.
+ */
 @Singleton
 public final class BulkDeleteRequests {
     /** A link adds the bucket and the id. */

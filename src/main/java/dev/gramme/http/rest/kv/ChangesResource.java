@@ -43,7 +43,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** Reads the stream of changes of a bucket, by long polls or as server-sent events. */
+/**
+ * {@code GET /v1/changes/BUCKET}: reads one shard of a bucket's change stream from a position on.
+ *
+ * <p>By default, the request is a long poll that returns one page of events and the next position. With {@code Accept:
+ * text/event-stream}, the response stays open and carries server-sent events, whose ids are positions. The node
+ * remembers nothing about a reader between requests, so a client can resume at any node.
+ */
 @Path("/v1/changes/{bucket}")
 @Produces(MediaType.WILDCARD)
 public class ChangesResource {

@@ -18,9 +18,11 @@ import io.smallrye.mutiny.Uni;
 import java.util.function.Function;
 
 /**
- * A write that may depend on what the key holds. The node then reads the key first and checks the conditions. This is
- * best effort, because other clients can write between the read and the write. In a strong bucket the owners check them
- * instead.
+ * One write that depends on what the key holds: it has {@link Conditions}, or it replaces what a read finds. The node
+ * reads the key, checks the conditions, and then writes.
+ *
+ * <p>This is best effort, because other clients can write between the read and the write. In a strong bucket, the
+ * owners check the conditions atomically instead ({@link #putIfHolds}).
  */
 final class ConditionalWrite {
     private final RequestCoordinator coordinator;
@@ -97,8 +99,8 @@ final class ConditionalWrite {
     }
 
     /**
-     * Its coordinator finds an earlier attempt by itself. The conditions held at that time, so they are not checked
-     * again.
+     * Skips the conditions for a retry that the document remembers: they held for the first attempt, and the
+     * coordinator recognises the retry by itself.
      */
     private Uni<Reply> checkDocument(PutCommand command, GetOutcome.Read read, Function<PutCommand, Uni<Reply>> write) {
         if (!conditions.isEmpty() && !DocumentState.remembers(read.replicaState(), command.action())) {

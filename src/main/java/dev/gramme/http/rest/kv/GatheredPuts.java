@@ -21,9 +21,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * The coordinator for those operations of a batch that are about the records of one key. It holds their puts back until
- * each record has come to a put or is done, and then sends them together. So a condition or a read before one of the
- * puts does not part it from the others.
+ * Makes the writes of a batch to the records of one key travel together. {@link BatchRun} gives it to these operations
+ * in place of the node's coordinator.
+ *
+ * <p>It holds each put back until every record has either reached a put or finished, and then sends all of them in one
+ * call. So a put that needs a read first, for a condition, is still stored with the others. All other requests pass
+ * straight through.
  */
 final class GatheredPuts implements RequestCoordinator {
     /** A batch has reserved more than this for each of its operations. */

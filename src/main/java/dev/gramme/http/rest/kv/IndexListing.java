@@ -25,7 +25,14 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Collects one page of the values that an index finds. */
+/**
+ * Collects one page of the values that a query of a secondary index finds. An instance serves one call of
+ * {@link #read}.
+ *
+ * <p>An index consists of <i>entries</i>, hidden records that point to values. The listing alternates between listing
+ * entries, as its {@link IndexCursor} directs, and reading their values where that is needed. Indexes are updated
+ * asynchronously, so a value that was read and no longer matches its entry is left out.
+ */
 final class IndexListing {
     private static final int READS_AT_ONCE = 16;
 

@@ -37,7 +37,10 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers listings of a bucket's keys, of a key's records, and by an index. No node keeps anything between two pages.
+ * Answers the listings of {@link KvResource}: of a bucket's keys, of a key's records, and by an index. It parses the
+ * query, lets a {@link KeyListing} or an {@link IndexListing} collect the page, and writes the JSON.
+ *
+ * <p>The link to the next page holds the whole position, so no node keeps anything between two pages.
  */
 @Singleton
 public final class KeyListings {
@@ -83,7 +86,7 @@ public final class KeyListings {
     }
 
     private Uni<Reply> listByIndex(RoutingContext http, String bucket) {
-        // An index finds any key, and a link tells of the last one that was looked at.
+        // An index can find any key, and the next link reveals one, so a permission for a prefix is not enough.
         Client.check(http, bucket, Bytes.EMPTY, Right.READ);
         IndexParameters asked = IndexParameters.parse(
                 String.valueOf(http.request().query()),

@@ -13,7 +13,10 @@ import dev.gramme.runtime.beans.VectorClocks;
 import io.smallrye.mutiny.Uni;
 import jakarta.inject.Singleton;
 
-/** Carries out reads, with their headers and conditions. */
+/**
+ * Carries out the read of one key, for {@link KvResource} and for batches: parses its parameters and conditions, asks
+ * the coordinator, and lets {@link KvReplies} build the answer.
+ */
 @Singleton
 public final class KvReads {
     private final RequestCoordinator coordinator;

@@ -27,7 +27,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Turns the outcomes of reads and writes into answers. */
+/**
+ * Turns the coordinator's outcome of a read or a write into an HTTP answer: status, context, ETag and body.
+ *
+ * <p>A read answers 200 with the value, 300 with siblings, 304 or 404. The methods for writes take the answer for a
+ * success, {@code done}, and add the outcome's headers to it. Several methods hide details from a client that may write
+ * but not read.
+ */
 final class KvReplies {
     static final String SIBLINGS = "Gramme-Siblings";
     static final String ETAG = "ETag";
@@ -230,10 +236,7 @@ final class KvReplies {
         };
     }
 
-    /**
-     * Leaves out what a write has met, for a client that may not read. Its context covers only what it has written
-     * itself.
-     */
+    /** Hides the other siblings from a client that may not read. Its new context adds only its own write. */
     static PutOutcome withoutOthers(PutOutcome outcome, PutCommand command) {
         return outcome instanceof PutOutcome.Written w
                 ? new PutOutcome.Written(

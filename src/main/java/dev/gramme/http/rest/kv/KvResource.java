@@ -28,8 +28,12 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.MediaType;
 
 /**
- * Reads, writes, renews and deletes the values of keys and records. Lists or deletes the keys of a bucket, and the
- * records of a key.
+ * The core of the REST API, {@code /v1/kv}: reads, writes, renews and deletes the values of keys and records, and lists
+ * or deletes many of them.
+ *
+ * <p>The methods only dispatch, to {@link KvReads}, {@link KvWrites}, {@link DocumentWrites}, {@link KeyListings} and
+ * {@link BulkDeleteRequests}. They take the bucket and the key from {@link KeyPathFilter} and not from path parameters,
+ * because a key may hold any bytes.
  */
 @Path("/v1/kv/{bucket}")
 @Produces(MediaType.WILDCARD)

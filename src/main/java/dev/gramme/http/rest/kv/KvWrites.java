@@ -34,7 +34,13 @@ import jakarta.inject.Singleton;
 import java.util.Collections;
 import java.util.function.Supplier;
 
-/** Carries out puts, deletes and renewals, with their headers and conditions. */
+/**
+ * Carries out the put, delete or renewal of one key, for {@link KvResource} and for batches. It turns the request's
+ * headers into a command for the coordinator.
+ *
+ * <p>A plain put goes straight to the coordinator. A write that must read the key first goes through
+ * {@link ConditionalWrite}, and changes of JSON documents are the business of {@link DocumentWrites}.
+ */
 @Singleton
 public final class KvWrites {
     private final RequestCoordinator coordinator;
@@ -99,7 +105,7 @@ public final class KvWrites {
                 .withTtlSeconds(
                         request.expiresMillis() == 0
                                 ? ContentHeaders.ttl(headers)
-                                // For members that know no other way to say it.
+                                // Older members understand only a time to live.
                                 : TimeToLive.secondsUntil(request.expiresMillis(), System.currentTimeMillis()));
         String type = ContentHeaders.type(headers);
         var metadata = ContentHeaders.metadata(headers, limits.metadataBytes());

@@ -14,7 +14,10 @@ import dev.gramme.model.table.WireItems;
 import dev.gramme.model.version.Bytes;
 import dev.gramme.runtime.beans.Buckets;
 
-/** Keeps writes over REST from damaging a table: they may only put and delete whole items, as an import does. */
+/**
+ * Keeps writes over REST from damaging a DynamoDB table, whose bucket they can reach like any other. They may only put
+ * and delete whole, valid items, as an import does.
+ */
 final class TableBucketGuard {
     private TableBucketGuard() {}
 

@@ -34,7 +34,10 @@ import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** One operation of a transaction: that of a batch, or a check. */
+/**
+ * One operation of a REST transaction, both as the client sent it and as the coordinator runs it. It has the syntax of
+ * a {@link BatchOperation}, with one more kind: a {@code check} tests a condition and writes nothing.
+ */
 record TransactionOperation(KvRequest request, Transaction.Operation operation) {
     private static final List<String> KINDS = List.of("get", "put", "patch", "delete", "check");
 

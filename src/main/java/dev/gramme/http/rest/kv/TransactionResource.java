@@ -40,7 +40,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Carries out all operations of a request, or none. Its body and its answer are those of a batch. */
+/**
+ * {@code POST /v1/transactions}: carries out all operations of a request or none, on keys of strong buckets. The body
+ * and the answer have the form of a batch ({@link BatchBody}).
+ *
+ * <p>The client's name and the idempotency key together name a writing transaction, so a retry gets the outcome of the
+ * first attempt. If an operation is refused, the answer is a 412 with the result of each one.
+ */
 @Path("/v1/transactions")
 @Produces(MediaType.WILDCARD)
 public class TransactionResource {
@@ -125,7 +131,7 @@ public class TransactionResource {
         }
         List<Transaction.Operation> operations =
                 all.stream().map(TransactionOperation::operation).toList();
-        // One that writes nothing simply runs again.
+        // A read-only transaction gets a new name, so a retry simply runs it again.
         Transaction transaction = operations.stream().anyMatch(Transaction.Operation::writes)
                 ? new Transaction(name, Transaction.hash(json), operations, timeoutMillis, REMEMBERED_MILLIS)
                 : new Transaction(
