@@ -25,11 +25,7 @@ import io.smallrye.mutiny.subscription.UniEmitter;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -41,8 +37,14 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a data plane on a serial loop: passes events to the plane, carries out its effects, and returns answers to the
- * callers.
+ * Runs one {@link DataPlane} on a {@link SerialLoop}. The plane is a pure state machine for the keys of some
+ * partitions: it takes an event and returns effects. This class queues the events, and carries out the effects: it
+ * sends messages, writes to the commit log, starts disk reads, and answers clients ({@link PendingAnswers}).
+ *
+ * <p>Any thread may add an event, in one of three ways, which differ in what happens when the queue is full. {@link
+ * #ask} is for a client's request, which is then refused as overloaded. {@link #offer} is for a message from another
+ * node, which is then dropped. {@link #execute} is for an event that must never be lost, such as the news that a write
+ * is durable, and ignores the limit.
  */
 public final class DataLoop implements AutoCloseable {
     /**
@@ -54,7 +56,7 @@ public final class DataLoop implements AutoCloseable {
     private static final String OVERLOADED =
             "more than " + MAX_QUEUED_TASKS + " events already wait for the loop of this key";
     private static final String WAITED_TOO_LONG = "the request waited for the loop of this key until its time was over";
-    /** Smaller values that wait are limited by their number. */
+    /** Queued messages of at least this size also count against a limit in bytes, which all loops share. */
     private static final int LARGE_BYTES = 4 << 10;
 
     private final int number;
@@ -63,15 +65,12 @@ public final class DataLoop implements AutoCloseable {
     private final LoopEnvironment environment;
     private final SerialLoop loop;
     private final LoopTraffic traffic;
-    private final WaitObserver waits;
-    /** By request, what receives the answer. */
-    private final Map<Long, Consumer<?>> clients = new HashMap<>();
+    private final PendingAnswers pending;
 
     private final AtomicLong lastRequest = new AtomicLong();
     private volatile boolean refusesClients;
     private volatile long caughtUpEpoch;
     private volatile long changesLagMillis;
-    private @Nullable Runnable onIdle;
 
     public DataLoop(int number, DataPlane plane, NodeStorage storage, LoopEnvironment environment) {
         this.number = number;
@@ -79,7 +78,7 @@ public final class DataLoop implements AutoCloseable {
         this.storage = storage;
         this.environment = environment;
         this.traffic = environment.traffic().addLoop();
-        this.waits = new WaitObserver(plane, clients, System.nanoTime());
+        this.pending = new PendingAnswers(plane);
         this.loop = new SerialLoop(
                 "gramme-loop-" + number,
                 MAX_QUEUED_TASKS,
@@ -132,16 +131,13 @@ public final class DataLoop implements AutoCloseable {
         @Override
         public void run() {
             if (client != null) {
-                clients.put(request, client);
-                if (event instanceof Event.PutTogether batch) {
-                    collect(batch, request);
-                }
+                pending.add(request, event, client);
             }
             Now now = LoopClient.now();
             if (client instanceof TracedRequest<?> traced) {
                 traced.waited(Wait.QUEUE, now.nanos());
             }
-            waits.eventBegins(event, queuedNanos, now.nanos());
+            pending.eventBegins(event, queuedNanos, now.nanos());
             List<Effect> effects = plane.handle(event, now);
             for (int i = 0; i < effects.size(); i++) {
                 carryOut(effects.get(i));
@@ -222,20 +218,6 @@ public final class DataLoop implements AutoCloseable {
                 (failure, detail) -> Collections.nCopies(size, new PutOutcome.Failed(failure, detail)));
     }
 
-    /** Answers {@code request} when all puts of the batch have ended. */
-    private void collect(Event.PutTogether batch, long request) {
-        SortedMap<Long, PutOutcome> outcomes = new TreeMap<>();
-        for (Event.Put put : batch.puts()) {
-            Consumer<PutOutcome> client = outcome -> {
-                outcomes.put(put.request(), outcome);
-                if (outcomes.size() == batch.puts().size()) {
-                    answer(request, List.copyOf(outcomes.values()));
-                }
-            };
-            clients.put(put.request(), client);
-        }
-    }
-
     /** Takes an event that may be lost without harm, such as a message from another node. */
     public void offer(Event event) {
         int bytes = valueBytes(event);
@@ -263,21 +245,6 @@ public final class DataLoop implements AutoCloseable {
         };
     }
 
-    /** A task whose memory counts against a limit while it waits. */
-    private record CountedTask(EventTask task, Runnable release) implements SerialLoop.Task {
-
-        @Override
-        public boolean mayWait() {
-            return task.mayWait();
-        }
-
-        @Override
-        public void run() {
-            release.run();
-            task.run();
-        }
-    }
-
     /** Takes an event that must not be lost. */
     void execute(Event event) {
         loop.execute(new EventTask(event));
@@ -291,7 +258,7 @@ public final class DataLoop implements AutoCloseable {
         });
     }
 
-    /** An epoch of the topology. The loop has finished all requests that it began under an earlier one. */
+    /** The latest topology epoch for which this loop has finished all requests that it began under earlier ones. */
     long caughtUpEpoch() {
         return caughtUpEpoch;
     }
@@ -319,20 +286,11 @@ public final class DataLoop implements AutoCloseable {
      */
     void awaitIdle(long deadlineNanos) {
         CountDownLatch idle = new CountDownLatch(1);
-        loop.execute(() -> {
-            onIdle = idle::countDown;
-            notifyIfIdle();
-        });
+        loop.execute(() -> pending.whenIdle(idle::countDown));
         try {
             idle.await(Math.max(0, deadlineNanos - System.nanoTime()), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    private void notifyIfIdle() {
-        if (clients.isEmpty() && onIdle != null) {
-            onIdle.run();
         }
     }
 
@@ -345,13 +303,13 @@ public final class DataLoop implements AutoCloseable {
             }
             case Effect.Read read -> read(read.read());
             case Effect.Resume resume -> execute(new Event.Resumed(resume.id()));
-            case Effect.PutDone done -> answer(done.request(), done.outcome());
-            case Effect.GetDone done -> answer(done.request(), done.outcome());
-            case Effect.ListDone done -> answer(done.request(), done.outcome());
-            case Effect.ExplainDone done -> answer(done.request(), done.explanation());
-            case Effect.SnapshotDone done -> answer(done.request(), done.answer());
-            case Effect.BackedUp done -> answer(done.request(), done.answer());
-            case Effect.RestoreDone done -> answer(done.request(), done.outcome());
+            case Effect.PutDone done -> pending.answer(done.request(), done.outcome());
+            case Effect.GetDone done -> pending.answer(done.request(), done.outcome());
+            case Effect.ListDone done -> pending.answer(done.request(), done.outcome());
+            case Effect.ExplainDone done -> pending.answer(done.request(), done.explanation());
+            case Effect.SnapshotDone done -> pending.answer(done.request(), done.answer());
+            case Effect.BackedUp done -> pending.answer(done.request(), done.answer());
+            case Effect.RestoreDone done -> pending.answer(done.request(), done.outcome());
             case Effect.Observed observed -> environment.observed(observed.metricEvent(), observed.amount());
             case Effect.CaughtUp caught -> {
                 caughtUpEpoch = caught.epoch();
@@ -384,19 +342,6 @@ public final class DataLoop implements AutoCloseable {
                     case FULL -> new Event.PersistFailed(token, true);
                     case BROKEN -> new Event.PersistFailed(token, false);
                 });
-    }
-
-    private void answer(long request, Object outcome) {
-        // The plane answers each kind of event with the outcome that its client expects.
-        @SuppressWarnings("unchecked")
-        Consumer<Object> client = (Consumer<Object>) clients.remove(request);
-        if (client instanceof TracedRequest<?> traced) {
-            waits.answered(traced, outcome);
-        }
-        if (client != null) {
-            client.accept(outcome);
-            notifyIfIdle();
-        }
     }
 
     @Override

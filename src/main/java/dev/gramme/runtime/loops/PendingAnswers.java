@@ -1,0 +1,84 @@
+package dev.gramme.runtime.loops;
+
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.protocol.node.DataPlane;
+import dev.gramme.protocol.node.Event;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The clients that wait for an answer from one {@link DataLoop}. The data plane knows a request only by its number;
+ * this class maps that number back to the caller. It also keeps the {@link WaitObserver} informed, which finds out what
+ * slow requests are waiting for.
+ *
+ * <p>Not thread-safe: only tasks of the loop use it.
+ */
+final class PendingAnswers {
+    /** The callback for each unanswered request, by the request's number. */
+    private final Map<Long, Consumer<?>> clients = new HashMap<>();
+
+    private final WaitObserver waits;
+    private @Nullable Runnable onIdle;
+
+    PendingAnswers(DataPlane plane) {
+        this.waits = new WaitObserver(plane, clients, System.nanoTime());
+    }
+
+    /** Registers the client of a request that the plane is about to handle. */
+    void add(long request, Event event, Consumer<?> client) {
+        clients.put(request, client);
+        if (event instanceof Event.PutTogether batch) {
+            collect(batch, request);
+        }
+    }
+
+    /** Answers {@code request} when all puts of the batch have ended. */
+    private void collect(Event.PutTogether batch, long request) {
+        SortedMap<Long, PutOutcome> outcomes = new TreeMap<>();
+        for (Event.Put put : batch.puts()) {
+            Consumer<PutOutcome> client = outcome -> {
+                outcomes.put(put.request(), outcome);
+                if (outcomes.size() == batch.puts().size()) {
+                    answer(request, List.copyOf(outcomes.values()));
+                }
+            };
+            clients.put(put.request(), client);
+        }
+    }
+
+    /** Must be called before the plane handles any event, because that event may end the wait of a request. */
+    void eventBegins(Event event, long queuedNanos, long nowNanos) {
+        waits.eventBegins(event, queuedNanos, nowNanos);
+    }
+
+    /** Passes the outcome to the client of the request, if it has one. */
+    void answer(long request, Object outcome) {
+        // The plane answers each kind of event with the outcome that its client expects.
+        @SuppressWarnings("unchecked")
+        Consumer<Object> client = (Consumer<Object>) clients.remove(request);
+        if (client instanceof TracedRequest<?> traced) {
+            waits.answered(traced, outcome);
+        }
+        if (client != null) {
+            client.accept(outcome);
+            notifyIfIdle();
+        }
+    }
+
+    /** Runs {@code action} whenever no client waits any more, and at once if none waits now. */
+    void whenIdle(Runnable action) {
+        onIdle = action;
+        notifyIfIdle();
+    }
+
+    private void notifyIfIdle() {
+        if (clients.isEmpty() && onIdle != null) {
+            onIdle.run();
+        }
+    }
+}
