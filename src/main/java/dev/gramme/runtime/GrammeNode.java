@@ -87,10 +87,10 @@ public class GrammeNode implements LocalNode {
         String http = httpAddress();
         RunningNode started = RunningNode.start(
                 ServerSettings.of(config, http), http, certificates, vertx, metrics, loadMeters, this::stopBecause);
-        started.reports.provide(
+        started.parts.reports.provide(
                 LocalDetails.TOPIC, () -> LocalDetails.of(started.id(), config, metrics.registry(), recentLog));
         certificates.watch(vertx, metrics, started::certificatesChanged);
-        started.tables.startUpkeep();
+        started.parts.tables.startUpkeep();
         started.startFollowing(followedChanges::fire);
         onStarted(started);
         LOG.infof(
@@ -102,8 +102,15 @@ public class GrammeNode implements LocalNode {
     /** Waits until the started node takes requests. Returns false if it stops before that. */
     boolean awaitReady() {
         while (!draining && stopReason.isEmpty()) {
-            boolean hasRing =
-                    running().control.cluster().ring().topology().settled().version() > 0;
+            boolean hasRing = running()
+                            .parts
+                            .control
+                            .cluster()
+                            .ring()
+                            .topology()
+                            .settled()
+                            .version()
+                    > 0;
             if (hasRing && state().recovered()) {
                 return true;
             }
@@ -257,6 +264,6 @@ public class GrammeNode implements LocalNode {
 
     @Override
     public long changesLagMillis() {
-        return running().loops.changesLagMillis();
+        return running().parts.loops.changesLagMillis();
     }
 }

@@ -48,14 +48,14 @@ final class NodeBeans {
     @ApplicationScoped
     @Named("coordinator")
     RequestCoordinator coordinator() {
-        return node.running().loops;
+        return node.running().parts.loops;
     }
 
     @Produces
     @ApplicationScoped
     @Named("ring")
     RingAdmin ring() {
-        return node.running().control;
+        return node.running().parts.control;
     }
 
     @Produces
@@ -81,19 +81,19 @@ final class NodeBeans {
     @ApplicationScoped
     @Named("antiEntropy")
     AntiEntropy antiEntropy() {
-        return node.running().antiEntropy;
+        return node.running().parts.antiEntropy;
     }
 
     @Produces
     @ApplicationScoped
     BulkDeletes bulkDeletes() {
-        return node.running().bulkDeletes;
+        return node.running().parts.bulkDeletes;
     }
 
     @Produces
     @ApplicationScoped
     Changes changes() {
-        return node.running().changes;
+        return node.running().parts.changes;
     }
 
     @Produces
@@ -105,13 +105,13 @@ final class NodeBeans {
     @Produces
     @ApplicationScoped
     ClusterLoad load() {
-        return node.running().reports;
+        return node.running().parts.reports;
     }
 
     @Produces
     @ApplicationScoped
     ClusterReports reports() {
-        return node.running().reports;
+        return node.running().parts.reports;
     }
 
     @Produces

@@ -8,11 +8,11 @@
  * for the node's name and state. Their results are delivered on the caller's Vert.x context. {@link NodeBeans} produces
  * these beans from the parts of the running node.
  *
- * <p>{@link GrammeNode} starts and stops the node with the application. {@link RunningNode} holds its parts and shows
- * how they fit together: the storage, one control loop, K data loops, and the bridge to the other nodes.
- * {@link MessageRouter} picks the loop for each message. A message about a key goes to the loop that owns the key's
- * partition. An answer goes to the loop whose number is part of the answer's id. All other messages go to the control
- * loop.
+ * <p>{@link GrammeNode} starts and stops the node with the application. {@link RunningNode} is its life cycle. {@link
+ * NodeParts} holds its parts and shows how they fit together: the storage, one control loop, K data loops, and the
+ * bridge to the other nodes. {@link MessageRouter} picks the loop for each message. A message about a key goes to the
+ * loop that owns the key's partition. An answer goes to the loop whose number is part of the answer's id. All other
+ * messages go to the control loop.
  *
  * <p>A {@link SerialLoop} runs tasks in order, on the event loops that bring them or, if they may wait for the disk, on
  * a worker thread. It also ticks when its plane asks for that: every few milliseconds while a request waits for

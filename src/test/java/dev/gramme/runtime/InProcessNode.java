@@ -72,19 +72,19 @@ public final class InProcessNode implements LocalNode, AutoCloseable {
                 .pollInSameThread()
                 .pollInterval(Duration.ofMillis(5))
                 .atMost(Duration.ofMinutes(1))
-                .until(() -> state().recovered() && node.antiEntropy.partitionsIncomplete() == 0);
+                .until(() -> state().recovered() && node.parts.antiEntropy.partitionsIncomplete() == 0);
     }
 
     public RequestCoordinator coordinator() {
-        return node.loops;
+        return node.parts.loops;
     }
 
     public ClusterTraffic traffic() {
-        return new ClusterTop(node.reports);
+        return new ClusterTop(node.parts.reports);
     }
 
     public RingAdmin ring() {
-        return node.control;
+        return node.parts.control;
     }
 
     public Buckets buckets() {
@@ -109,11 +109,11 @@ public final class InProcessNode implements LocalNode, AutoCloseable {
 
     /** No timer runs the upkeep of tables in this node. */
     public Uni<?> runTableUpkeep() {
-        return node.tables.runUpkeepOnce();
+        return node.parts.tables.runUpkeepOnce();
     }
 
     public BulkDeletes bulkDeletes() {
-        return node.bulkDeletes;
+        return node.parts.bulkDeletes;
     }
 
     @Override
@@ -160,10 +160,10 @@ public final class InProcessNode implements LocalNode, AutoCloseable {
 
     @Override
     public long changesLagMillis() {
-        return node.loops.changesLagMillis();
+        return node.parts.loops.changesLagMillis();
     }
 
     public Changes changes() {
-        return node.changes;
+        return node.parts.changes;
     }
 }

@@ -1,0 +1,275 @@
+package dev.gramme.runtime;
+
+import dev.gramme.model.access.AccessKeyTable;
+import dev.gramme.model.access.StoredAccessKeys;
+import dev.gramme.protocol.core.BackgroundWork;
+import dev.gramme.protocol.node.ControlPlane;
+import dev.gramme.protocol.node.ControlSettings;
+import dev.gramme.protocol.node.DataPlane;
+import dev.gramme.protocol.node.DataPlaneSettings;
+import dev.gramme.protocol.node.Effect;
+import dev.gramme.protocol.node.Event;
+import dev.gramme.protocol.node.background.BackgroundController;
+import dev.gramme.protocol.node.follow.FollowTimings;
+import dev.gramme.protocol.node.transition.PersistedTopology;
+import dev.gramme.runtime.beans.AntiEntropy;
+import dev.gramme.runtime.doctor.NodeFacts;
+import dev.gramme.runtime.follow.FollowLoop;
+import dev.gramme.runtime.follow.PodObserver;
+import dev.gramme.runtime.loops.BulkDeleteLoop;
+import dev.gramme.runtime.loops.ChangesLoop;
+import dev.gramme.runtime.loops.ControlLoop;
+import dev.gramme.runtime.loops.DataLoop;
+import dev.gramme.runtime.loops.DataLoops;
+import dev.gramme.runtime.loops.MemberReports;
+import dev.gramme.runtime.loops.MessageRouter;
+import dev.gramme.runtime.loops.TableLoop;
+import dev.gramme.runtime.loops.TransactionLoop;
+import dev.gramme.runtime.metrics.DiskMetrics;
+import dev.gramme.runtime.metrics.LoadMeters;
+import dev.gramme.runtime.metrics.NodeMetrics;
+import dev.gramme.runtime.metrics.ProcessMetrics;
+import dev.gramme.runtime.security.NewKeyFile;
+import dev.gramme.runtime.security.NewKeyWatch;
+import dev.gramme.runtime.security.NodeCertificates;
+import dev.gramme.runtime.security.OpenAccess;
+import dev.gramme.runtime.security.PlainTraffic;
+import dev.gramme.runtime.traffic.ClusterTop;
+import dev.gramme.runtime.traffic.TrafficTimer;
+import dev.gramme.storage.NodeStorage;
+import dev.gramme.transport.HostAndPort;
+import io.vertx.core.Vertx;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jboss.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of a node and their wiring: the storage, the control loop, the data loops, the bridge to the other nodes,
+ * and the timers and background jobs around them. Read the constructor to see which part depends on which.
+ *
+ * <p>{@link RunningNode} creates the parts, calls {@link #start} once, and calls {@link #close} after it has drained
+ * the node. The order within all three matters. For example, the loops must be connected to the bridge before they
+ * start, and must stop before the storage closes.
+ */
+final class NodeParts {
+    private static final Logger LOG = Logger.getLogger("gramme");
+
+    final ControlLoop control;
+    final DataLoops loops;
+    final AntiEntropy antiEntropy;
+    final BulkDeleteLoop bulkDeletes;
+    final TableLoop tables;
+    final ChangesLoop changes;
+    final MemberReports reports;
+    final ServerSettings settings;
+    final NodeStorage storage;
+    final @Nullable PersistedTopology persistedTopology;
+    final NodeEnvironment environment;
+    final ProblemSources problemSources;
+    final PeerBridge peerBridge;
+    final Optional<FollowLoop> following;
+    final StorageWatch storageWatch;
+    final BackupAge backupAge;
+
+    private final SharedBackgroundController background;
+    private final PlainTraffic plainTraffic;
+    private final SeedResolver seeds;
+    private final SettingsWatch settingsWatch;
+    private final TrafficTimer trafficTimer;
+    private final NewKeyWatch newKeyWatch;
+    private final OpenAccess openAccess;
+
+    /**
+     * Creates the parts, from the disk to the network. The bridge already listens when this returns, but the loops only
+     * queue its messages until {@link #start}.
+     */
+    NodeParts(
+            ServerSettings settings,
+            String http,
+            NodeStorage storage,
+            NodeCertificates certificates,
+            Vertx vertx,
+            NodeMetrics metrics,
+            LoadMeters loadMeters,
+            BiConsumer<String, @Nullable Throwable> onStop) {
+        this.settings = settings;
+        this.storage = storage;
+        plainTraffic = new PlainTraffic(List.of(HostAndPort.parse(http), settings.bind()), certificates);
+        background = new SharedBackgroundController(new BackgroundController(settings.backgroundPace()));
+
+        // The planes begin with the ring, the buckets and the access keys that the last run has saved.
+        persistedTopology = TopologyWriter.load(storage);
+        settings.initialMembership().checkReachable(persistedTopology);
+        ControlSettings controlSettings = settings.controlSettings();
+        NewKeyFile newKeys = new NewKeyFile(settings.storage().directory());
+        StoredAccessKeys accessKeys = storedAccessKeys(newKeys, controlSettings.runId());
+        PersistedBuckets persistedBuckets = new PersistedBuckets(storage);
+        ControlPlane controlPlane =
+                new ControlPlane(controlSettings, persistedBuckets.load(), accessKeys, persistedTopology);
+        environment = new NodeEnvironment(
+                settings,
+                storage,
+                persistedBuckets,
+                metrics,
+                controlPlane.view(),
+                accessKeys.isSaved() ? accessKeys.table() : null,
+                onStop);
+        if (settings.followed() != null) {
+            controlPlane.follow(FollowTimings.DEFAULT);
+        }
+        control = new ControlLoop(controlPlane, environment);
+        loops = dataLoops();
+
+        // All receivers of messages must exist before the bridge opens.
+        Path dataDirectory = settings.storage().directory();
+        reports = memberReports(loadMeters, dataDirectory, vertx);
+        reports.provide(ClusterTop.TOPIC, environment.traffic()::report);
+        trafficTimer = new TrafficTimer(environment.traffic(), vertx);
+        settingsWatch = new SettingsWatch(settings.announced(), control, reports, vertx);
+        changes = new ChangesLoop(settings.self(), loops, control, environment, vertx);
+        TransactionLoop transactions = new TransactionLoop(settings.self(), loops, environment, vertx);
+        peerBridge = PeerBridge.open(
+                settings, certificates, vertx, new MessageRouter(loops, control, reports, changes, transactions));
+        openAccess = new OpenAccess(http, settings.storage().directory().toString(), environment::accessKeys);
+        environment.connect(loops, control, peerBridge, openAccess, transactions);
+
+        // Timers and background jobs.
+        seeds = new SeedResolver(
+                settings.initialMembership().seeds(), addresses -> control.execute(new Event.SeedsResolved(addresses)));
+        antiEntropy = new LocalAntiEntropy(settings.self(), control, loops, storage, environment.reports());
+        backupAge = new BackupAge(dataDirectory, vertx);
+        storageWatch = new StorageWatch(dataDirectory, storage, antiEntropy, metrics, vertx);
+        environment.onNewView(storageWatch::lookAtRebuild);
+        following = Optional.ofNullable(settings.followed())
+                .map(source -> new FollowLoop(
+                        source,
+                        new PodObserver(settings.self(), dataDirectory, storage, control, loops, antiEntropy),
+                        control));
+        newKeyWatch = new NewKeyWatch(newKeys, control, vertx);
+        bulkDeletes = new BulkDeleteLoop(
+                settings.self(),
+                settings.partitions(),
+                loops,
+                background.of(BackgroundWork.DELETES),
+                vertx,
+                environment.stopOnFailureOf("a background delete or the upkeep of tables"));
+        tables = bulkDeletes.tables(settings.self(), control, environment);
+        problemSources = new ProblemSources(
+                control,
+                storage,
+                antiEntropy,
+                seeds,
+                settingsWatch,
+                following,
+                certificates,
+                environment,
+                openAccess,
+                plainTraffic);
+    }
+
+    /** The keys that the last run has saved, and those that the operator has put on this machine. */
+    private StoredAccessKeys storedAccessKeys(NewKeyFile newKeys, long runId) {
+        boolean mayLack = persistedTopology == null
+                || IntStream.range(0, settings.partitions()).anyMatch(storage.incompletePartitions()::isIncomplete);
+        StoredAccessKeys saved = PersistedAccessKeys.load(storage, mayLack, runId);
+        AccessKeyTable all = newKeys.addTo(saved.table());
+        return saved.withTable(settings.firstKey() == null ? all : all.installed(settings.firstKey()));
+    }
+
+    private MemberReports memberReports(LoadMeters loadMeters, Path dataDirectory, Vertx vertx) {
+        return new MemberReports(
+                settings.self(),
+                () -> loadMeters.read(dataDirectory),
+                task -> vertx.executeBlocking(Executors.callable(task), false),
+                () -> control.cluster().members().stream()
+                        .map(member -> member.id())
+                        .toList(),
+                (to, message) -> environment.bridge().transport().send(to, message));
+    }
+
+    private DataLoops dataLoops() {
+        DataPlaneSettings planeSettings = settings.planeSettings(storage.maxQueuedBytes());
+        List<DataLoop> made = new ArrayList<>();
+        for (int loop = 0; loop < settings.loops(); loop++) {
+            DataPlane plane = new DataPlane(
+                    planeSettings,
+                    loop,
+                    environment.view(),
+                    storage.store(),
+                    storage.merkleTrees(),
+                    storage.hints(),
+                    storage.outboxStore(),
+                    storage.dots(),
+                    storage.incompletePartitions(),
+                    background);
+            made.add(new DataLoop(loop, plane, storage, environment));
+        }
+        return new DataLoops(made, settings.partitions());
+    }
+
+    /**
+     * Starts the loops, and then the timers and background jobs.
+     *
+     * @param facts makes this node's report for {@code gramme doctor}
+     * @param onStorageChange called on any thread when the disk fills up, recovers, fails or turns out to be damaged
+     */
+    void start(Supplier<NodeFacts> facts, Runnable onStorageChange) {
+        peerBridge.setPeers(new Effect.PublishPeers(settings.initialMembership().bridges()));
+        loops.start();
+        control.start();
+        seeds.start(environment.stopOnFailureOf("looking up the seeds"));
+        storageWatch.start();
+        reports.provide(NodeFacts.TOPIC, facts);
+        settingsWatch.start();
+        newKeyWatch.start();
+        bulkDeletes.start();
+        changes.start();
+        trafficTimer.start();
+        plainTraffic.warning().ifPresent(LOG::warn);
+        storage.onStatusChange(onStorageChange);
+        storage.scrub().setBudget(background.of(BackgroundWork.SCRUB));
+        storage.scrub().setIntervalMillis(settings.scrubMillis());
+        storage.setBackgroundBudgets(background);
+    }
+
+    void registerMetrics(NodeMetrics metrics) {
+        new StorageMetrics(storage, antiEntropy, metrics).register();
+        DiskMetrics.register(metrics, storageWatch::space, storage.fsyncTimes());
+        ProcessMetrics.register(metrics, settings.self(), ServerSettings.version());
+        new BridgeMetrics(peerBridge.transport().counts(), metrics).register();
+        plainTraffic.register(metrics);
+        new RingMetrics(settings.self(), control, loops, metrics).register();
+        antiEntropy.repairs().register(metrics);
+        new BackgroundMetrics(background, metrics).register();
+        antiEntropy.purges().register(metrics);
+        openAccess.register(metrics);
+        backupAge.register(metrics);
+        following.ifPresent(loop -> loop.register(metrics));
+        metrics.gauge(
+                "gramme.changes.lag.seconds",
+                "Age of the oldest change on this node that is not yet in its change stream",
+                () -> loops.changesLagMillis() / 1e3);
+    }
+
+    /** Stops the timers and background jobs, then the loops, the bridge, and last the storage. */
+    void close() {
+        seeds.close();
+        following.ifPresent(FollowLoop::close);
+        storageWatch.close();
+        settingsWatch.close();
+        newKeyWatch.close();
+        trafficTimer.close();
+        control.close();
+        loops.close();
+        environment.close();
+        peerBridge.close();
+        storage.close();
+    }
+}
