@@ -8,20 +8,15 @@ import dev.gramme.storage.directory.LogSalt;
 import dev.gramme.storage.directory.StoreFailure;
 import dev.gramme.storage.record.UnavailableFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Writes frames to the log's segments. Only the log's thread uses it, except for the methods that say otherwise.
- *
- * <p>Where a small frame would make the file grow, the writer adds zeros behind it, as room for the next frames. So
- * most fsyncs change only contents, not the file's size (on ext4 an fsync then takes 150 µs instead of 290 µs, median).
- * Recovery tells these zeros from a torn write.
+ * Commits frames to the log, and knows whether the log can take more. {@link CommitLog} calls it for each group of
+ * mutations, and {@link OpenSegment} does the writing. This class also lists the finished segments until a checkpoint
+ * takes them. Only the log's thread uses it, except for the methods that say otherwise.
  *
  * <p>If there is no room for a frame, the writer cuts off what was written of it, and the log is <em>full</em> until a
  * probe finds room again. The same happens if the system refuses to create a new segment. After any other failure, and
@@ -29,48 +24,19 @@ import org.jspecify.annotations.Nullable;
  * the disk (Rebello et al. 2020, "Can Applications Recover from fsync Failures?").
  */
 public final class LogWriter {
-    private static final int AHEAD_BYTES = 1 << 20;
-    /** Larger frames make the file grow: to write them twice, first as zeros, would take longer than it saves. */
-    private static final int LARGE_FRAME_BYTES = 16 << 10;
-
-    private static final int BLOCK_BYTES = 4 << 10;
-
     private final Path directory;
-    private final long maxSegmentBytes;
-    private final LogSalt salt;
-    private final LogEndMark endMark;
     private final UnavailableFiles unavailableFiles;
     private final LogSpace space;
     private final SpareSegments spares;
     private final NextSegment nextSegment;
+    private final OpenSegment open;
     private final FsyncTimes fsyncTimes = new FsyncTimes();
 
     /** The segments that get no more frames, oldest first. */
     private final List<LogRecovery.Segment> segments;
 
-    private final ByteBuffer zeros = ByteBuffer.allocateDirect(AHEAD_BYTES);
-    private Disk.@Nullable LogFile file;
-    /** Whether the open file was created ahead. */
-    private boolean isPrepared;
-    /** Where the next frame goes; 0 if the open file has none. */
-    private long position;
-
-    private long segmentSalt;
-
-    /** The open file's size, with the zeros behind the last frame. */
-    private long allocated;
-
-    private long frame;
-    /** Of the open segment. */
-    private long firstFrame;
-
-    private long forcedFrame;
     private long firstUnforcedNanos;
-    private volatile long segment;
     private volatile long forces;
-    private volatile long openBytes;
-    private volatile long loggedBytes;
-    private volatile long writtenBytes;
     private volatile String broken = "";
 
     public LogWriter(
@@ -82,18 +48,18 @@ public final class LogWriter {
             UnavailableFiles unavailableFiles,
             LogRecovery.Result recovered) {
         this.directory = directory;
-        this.maxSegmentBytes = settings.segmentBytes();
-        this.salt = salt;
-        this.endMark = endMark;
         this.unavailableFiles = unavailableFiles;
         this.space = new LogSpace(disk, directory, settings.minFreeBytes());
         this.segments = new CopyOnWriteArrayList<>(recovered.segments());
-        this.segment = recovered.nextSegment();
         this.spares = new SpareSegments(disk);
         this.nextSegment = new NextSegment(
-                spares, directory, endMark, (int) Math.min(AHEAD_BYTES, maxSegmentBytes), recovered.nextSegment());
-        this.frame = recovered.nextFrame();
-        this.forcedFrame = frame - 1;
+                spares,
+                directory,
+                endMark,
+                (int) Math.min(OpenSegment.AHEAD_BYTES, settings.segmentBytes()),
+                recovered.nextSegment());
+        this.open = new OpenSegment(
+                directory, settings.segmentBytes(), salt, endMark, unavailableFiles, spares, nextSegment, recovered);
     }
 
     /** Whether the disk has no room. From any thread. */
@@ -123,12 +89,12 @@ public final class LogWriter {
 
     /** Bytes of all frames in this run. From any thread. */
     public long loggedBytes() {
-        return loggedBytes;
+        return open.loggedBytes();
     }
 
     /** Bytes written to the disk in this run, in whole blocks, with the zeros. From any thread. */
     public long writtenBytes() {
-        return writtenBytes;
+        return open.writtenBytes();
     }
 
     /** Creates the next segment, so that the log's thread need not. From any thread. */
@@ -140,17 +106,17 @@ public final class LogWriter {
 
     /** The number of the segment that the next frame goes to. */
     long segment() {
-        return segment;
+        return open.number();
     }
 
     /** Bytes in all segments. From any thread. */
     public long bytes() {
-        return openBytes
+        return open.bytes()
                 + segments.stream().mapToLong(LogRecovery.Segment::bytes).sum();
     }
 
     boolean hasUnforced() {
-        return forcedFrame < frame - 1;
+        return open.hasUnforced();
     }
 
     long firstUnforcedNanos() {
@@ -173,11 +139,14 @@ public final class LogWriter {
         if (isFull() && !intoReserve) {
             return PersistCallback.Outcome.FULL;
         }
-        if (file != null && position + buffer.frameBytes() > maxSegmentBytes) {
+        if (open.wouldOverflow(buffer)) {
             roll();
         }
+        // Writing the frame changes the position of the buffer, from which its size is derived.
+        int frameBytes = buffer.frameBytes();
         try {
-            write(buffer);
+            open.write(buffer);
+            space.written(frameBytes);
         } catch (IOException failure) {
             return writeFailed(failure);
         }
@@ -187,119 +156,47 @@ public final class LogWriter {
         if (!hasUnforced()) {
             firstUnforcedNanos = System.nanoTime();
         }
-        frame++;
+        open.countFrame();
         return !force || force() ? PersistCallback.Outcome.DURABLE : PersistCallback.Outcome.BROKEN;
-    }
-
-    private void write(FrameBuffer buffer) throws IOException {
-        Disk.LogFile open = file;
-        boolean isNew = position == 0;
-        Disk.LogFile target = open == null ? create() : open;
-        firstFrame = isNew ? frame : firstFrame;
-        int frameBytes = buffer.frameBytes();
-        ByteBuffer sealed = isNew
-                ? buffer.sealFirst(segment, segmentSalt, frame)
-                : buffer.seal(segmentSalt, frame, forcedFrame < firstFrame ? 0 : forcedFrame);
-        long end = position + sealed.remaining();
-        target.write(sealed, position);
-        writtenBytes += (end + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES - position / BLOCK_BYTES * BLOCK_BYTES;
-        loggedBytes += frameBytes;
-        if (end > allocated) {
-            growTo(target, end, frameBytes);
-        }
-        if (isNew) {
-            if (!isPrepared) {
-                Disk.forceDirectory(directory);
-            }
-            if (endMark.lastSegment() < segment) {
-                endMark.write(segment);
-            }
-            unavailableFiles.used(directory);
-        }
-        position = end;
-        openBytes = end;
-        space.written(frameBytes);
-    }
-
-    private Disk.LogFile create() throws IOException {
-        SpareSegments.Blank ready = nextSegment.take(segment);
-        SpareSegments.Blank created = ready == null ? spares.open(LogFormat.file(directory, segment)) : ready;
-        file = created.file();
-        isPrepared = ready != null;
-        segmentSalt = salt.ofSegment(segment);
-        position = 0;
-        allocated = created.bytes();
-        writtenBytes += created.writtenBytes();
-        return created.file();
-    }
-
-    private void growTo(Disk.LogFile target, long end, int frameBytes) throws IOException {
-        long ahead = frameBytes >= LARGE_FRAME_BYTES ? 0 : Math.min(AHEAD_BYTES, maxSegmentBytes - end);
-        if (ahead > 0) {
-            target.write(zeros.duplicate().limit((int) ahead), end);
-            writtenBytes += ahead;
-        }
-        allocated = end + Math.max(0, ahead);
     }
 
     /** Fsyncs all frames. Returns whether that succeeded. */
     boolean force() {
-        Disk.LogFile open = file;
-        if (open == null || !broken.isEmpty()) {
+        if (!open.hasFile() || !broken.isEmpty()) {
             return broken.isEmpty();
         }
         fsyncTimes.begin(System.nanoTime());
         try {
             open.force();
         } catch (IOException failure) {
-            breakDown("fsync of " + LogFormat.file(directory, segment) + " failed: " + failure);
+            breakDown("fsync of " + open.path() + " failed: " + failure);
             return false;
         } finally {
             fsyncTimes.end(System.nanoTime());
         }
-        forcedFrame = frame - 1;
         forces++;
-        LogFormat.writeMark(open, position, segmentSalt, forcedFrame);
+        open.markForced();
         return true;
     }
 
     private PersistCallback.Outcome writeFailed(IOException failure) {
         // If the system refuses a new segment, nothing was written. It is tried again, as on a full disk.
-        boolean refused = position == 0 && StoreFailure.of(failure) == StoreFailure.UNAVAILABLE;
+        boolean refused = open.position() == 0 && StoreFailure.of(failure) == StoreFailure.UNAVAILABLE;
         if (refused) {
             unavailableFiles.report(directory, failure);
         } else if (!Disk.isFull(failure)) {
-            breakDown("writing " + LogFormat.file(directory, segment) + " at byte " + position + " failed: " + failure);
+            breakDown("writing " + open.path() + " at byte " + open.position() + " failed: " + failure);
             return PersistCallback.Outcome.BROKEN;
         }
         try {
-            cutOff();
+            open.cutOff();
         } catch (IOException cut) {
             cut.addSuppressed(failure);
-            breakDown("a partial write could not be truncated from " + LogFormat.file(directory, segment) + ": " + cut);
+            breakDown("a partial write could not be truncated from " + open.path() + ": " + cut);
             return PersistCallback.Outcome.BROKEN;
         }
         setFull();
         return PersistCallback.Outcome.FULL;
-    }
-
-    /** Removes what was written of a frame that found no room. */
-    private void cutOff() throws IOException {
-        Disk.LogFile open = file;
-        if (open != null && (position > 0 || isPrepared)) {
-            open.truncate(position);
-            allocated = position;
-            if (position > 0 && forcedFrame >= firstFrame) {
-                LogFormat.writeMark(open, position, segmentSalt, forcedFrame);
-            }
-            return;
-        }
-        if (open != null) {
-            open.close();
-            file = null;
-        }
-        Files.deleteIfExists(LogFormat.file(directory, segment));
-        nextSegment.giveBack(segment);
     }
 
     /** While the log is full, checks whether there is room again. */
@@ -329,29 +226,20 @@ public final class LogWriter {
 
     /** Finishes the open segment, if it has frames. The next frame begins a new one. */
     void roll() {
-        Disk.LogFile open = file;
-        if (open == null || position == 0) {
+        if (!open.hasFile() || open.position() == 0) {
             return;
         }
         if (hasUnforced() && !force()) {
             return;
         }
         try {
-            // Many short segments may have to stay while a partition's file can't be used. A reused file that has much
-            // room left keeps it for a later segment.
-            if (allocated - position <= AHEAD_BYTES) {
-                open.truncate(position + LogFormat.MARK_BYTES);
-            }
-            open.close();
+            open.finish();
         } catch (IOException failure) {
-            breakDown("closing " + LogFormat.file(directory, segment) + " failed: " + failure);
+            breakDown("closing " + open.path() + " failed: " + failure);
             return;
         }
-        openBytes = 0;
-        segments.add(new LogRecovery.Segment(segment, LogFormat.file(directory, segment), position));
-        file = null;
-        position = 0;
-        segment++;
+        segments.add(new LogRecovery.Segment(open.number(), open.path(), open.position()));
+        open.beginNext();
     }
 
     /** Removes the segments before {@code number} from the log, and returns them. Only checkpoints call this. */
@@ -381,10 +269,10 @@ public final class LogWriter {
     /** All segments with the bytes of their frames, the open one included. From any thread. */
     public List<LogRecovery.Segment> written() {
         List<LogRecovery.Segment> all = new ArrayList<>(segments);
-        long number = segment;
-        long bytes = openBytes;
+        long number = open.number();
+        long bytes = open.bytes();
         // If the number has changed, the open segment was finished meanwhile, and the bytes may be the next one's.
-        if (bytes > 0 && number == segment) {
+        if (bytes > 0 && number == open.number()) {
             all.add(new LogRecovery.Segment(number, LogFormat.file(directory, number), bytes));
         }
         return all;
@@ -396,7 +284,7 @@ public final class LogWriter {
         try {
             nextSegment.close();
         } catch (IOException failure) {
-            breakDown("deleting the empty log segment after " + segment + " failed: " + failure);
+            breakDown("deleting the empty log segment after " + open.number() + " failed: " + failure);
         }
     }
 }

@@ -1,0 +1,229 @@
+package dev.gramme.storage.log;
+
+import dev.gramme.storage.directory.Disk;
+import dev.gramme.storage.directory.LogEndMark;
+import dev.gramme.storage.directory.LogSalt;
+import dev.gramme.storage.record.UnavailableFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The end of the commit log: the segment file that frames are being appended to. It knows the position in that file,
+ * numbers the frames, and moves on to the next file. {@link LogWriter} decides when to write, fsync or begin a new
+ * segment, and what a failure means.
+ *
+ * <p>If a small frame would make the file grow, zeros are written behind it, as room for the next frames. So most
+ * fsyncs change only the file's contents and not its size, which on ext4 takes a median of 150 µs instead of 290 µs.
+ * Recovery tells these zeros from a torn write.
+ *
+ * <p>Only the log's thread changes it. Any thread may read the segment's number and the byte counts.
+ */
+final class OpenSegment {
+    /** How many zeros are written behind a frame that makes the file grow. */
+    static final int AHEAD_BYTES = 1 << 20;
+    /** Larger frames make the file grow: to write them twice, first as zeros, would take longer than it saves. */
+    private static final int LARGE_FRAME_BYTES = 16 << 10;
+
+    private static final int BLOCK_BYTES = 4 << 10;
+
+    private final Path directory;
+    private final long maxSegmentBytes;
+    private final LogSalt salt;
+    private final LogEndMark endMark;
+    private final UnavailableFiles unavailableFiles;
+    private final SpareSegments spares;
+    private final NextSegment nextSegment;
+    private final ByteBuffer zeros = ByteBuffer.allocateDirect(AHEAD_BYTES);
+
+    /** Null until the segment's first frame is written. */
+    private Disk.@Nullable LogFile file;
+    /** Whether the file came from {@link NextSegment}, so that its name is durable already. */
+    private boolean isPrepared;
+    /** Where the next frame goes; 0 if the file has none. */
+    private long position;
+    /** The file's size, with the zeros behind the last frame. */
+    private long allocated;
+
+    private long segmentSalt;
+    /** The number of the next frame. */
+    private long frame;
+    /** The number of this segment's first frame. */
+    private long firstFrame;
+    /** The number of the last frame that was fsynced. */
+    private long forcedFrame;
+
+    private volatile long segment;
+    private volatile long openBytes;
+    private volatile long loggedBytes;
+    private volatile long writtenBytes;
+
+    OpenSegment(
+            Path directory,
+            long maxSegmentBytes,
+            LogSalt salt,
+            LogEndMark endMark,
+            UnavailableFiles unavailableFiles,
+            SpareSegments spares,
+            NextSegment nextSegment,
+            LogRecovery.Result recovered) {
+        this.directory = directory;
+        this.maxSegmentBytes = maxSegmentBytes;
+        this.salt = salt;
+        this.endMark = endMark;
+        this.unavailableFiles = unavailableFiles;
+        this.spares = spares;
+        this.nextSegment = nextSegment;
+        this.segment = recovered.nextSegment();
+        this.frame = recovered.nextFrame();
+        this.forcedFrame = frame - 1;
+    }
+
+    long number() {
+        return segment;
+    }
+
+    Path path() {
+        return LogFormat.file(directory, segment);
+    }
+
+    /** Where the next frame goes; 0 if the segment has none. */
+    long position() {
+        return position;
+    }
+
+    /** The size of this segment's header and frames. */
+    long bytes() {
+        return openBytes;
+    }
+
+    /** The size of all frames since the node started. */
+    long loggedBytes() {
+        return loggedBytes;
+    }
+
+    /** The bytes written to the disk since the node started, in whole blocks and including the zeros. */
+    long writtenBytes() {
+        return writtenBytes;
+    }
+
+    boolean hasFile() {
+        return file != null;
+    }
+
+    boolean hasUnforced() {
+        return forcedFrame < frame - 1;
+    }
+
+    boolean wouldOverflow(FrameBuffer buffer) {
+        return file != null && position + buffer.frameBytes() > maxSegmentBytes;
+    }
+
+    /** Appends a frame, and creates the file if there is none. {@link #countFrame} must follow if this succeeds. */
+    void write(FrameBuffer buffer) throws IOException {
+        Disk.LogFile open = file;
+        boolean isNew = position == 0;
+        Disk.LogFile target = open == null ? create() : open;
+        firstFrame = isNew ? frame : firstFrame;
+        int frameBytes = buffer.frameBytes();
+        ByteBuffer sealed = isNew
+                ? buffer.sealFirst(segment, segmentSalt, frame)
+                : buffer.seal(segmentSalt, frame, forcedFrame < firstFrame ? 0 : forcedFrame);
+        long end = position + sealed.remaining();
+        target.write(sealed, position);
+        writtenBytes += (end + BLOCK_BYTES - 1) / BLOCK_BYTES * BLOCK_BYTES - position / BLOCK_BYTES * BLOCK_BYTES;
+        loggedBytes += frameBytes;
+        if (end > allocated) {
+            growTo(target, end, frameBytes);
+        }
+        if (isNew) {
+            if (!isPrepared) {
+                Disk.forceDirectory(directory);
+            }
+            if (endMark.lastSegment() < segment) {
+                endMark.write(segment);
+            }
+            unavailableFiles.used(directory);
+        }
+        position = end;
+        openBytes = end;
+    }
+
+    private Disk.LogFile create() throws IOException {
+        SpareSegments.Blank ready = nextSegment.take(segment);
+        SpareSegments.Blank created = ready == null ? spares.open(LogFormat.file(directory, segment)) : ready;
+        file = created.file();
+        isPrepared = ready != null;
+        segmentSalt = salt.ofSegment(segment);
+        position = 0;
+        allocated = created.bytes();
+        writtenBytes += created.writtenBytes();
+        return created.file();
+    }
+
+    private void growTo(Disk.LogFile target, long end, int frameBytes) throws IOException {
+        long ahead = frameBytes >= LARGE_FRAME_BYTES ? 0 : Math.min(AHEAD_BYTES, maxSegmentBytes - end);
+        if (ahead > 0) {
+            target.write(zeros.duplicate().limit((int) ahead), end);
+            writtenBytes += ahead;
+        }
+        allocated = end + Math.max(0, ahead);
+    }
+
+    /** Uses up the number of the frame that was just written. */
+    void countFrame() {
+        frame++;
+    }
+
+    /** Fsyncs the file, which must exist. {@link #markForced} must follow if this succeeds. */
+    void force() throws IOException {
+        Objects.requireNonNull(file).force();
+    }
+
+    /** Notes that all frames are durable, and writes the fsync mark that tells recovery so. */
+    void markForced() {
+        forcedFrame = frame - 1;
+        LogFormat.writeMark(Objects.requireNonNull(file), position, segmentSalt, forcedFrame);
+    }
+
+    /** Removes what was written of a frame that found no room. */
+    void cutOff() throws IOException {
+        Disk.LogFile open = file;
+        if (open != null && (position > 0 || isPrepared)) {
+            open.truncate(position);
+            allocated = position;
+            if (position > 0 && forcedFrame >= firstFrame) {
+                LogFormat.writeMark(open, position, segmentSalt, forcedFrame);
+            }
+            return;
+        }
+        if (open != null) {
+            open.close();
+            file = null;
+        }
+        Files.deleteIfExists(LogFormat.file(directory, segment));
+        nextSegment.giveBack(segment);
+    }
+
+    /** Closes the file, which must have frames. {@link #beginNext} must follow if this succeeds. */
+    void finish() throws IOException {
+        Disk.LogFile open = Objects.requireNonNull(file);
+        // Unused zeros are cut off, because many short segments may pile up while a partition's file is unavailable.
+        // A recycled file with much room left keeps it for a later segment.
+        if (allocated - position <= AHEAD_BYTES) {
+            open.truncate(position + LogFormat.MARK_BYTES);
+        }
+        open.close();
+        openBytes = 0;
+    }
+
+    /** Moves on to the next segment, whose file is opened by its first frame. */
+    void beginNext() {
+        file = null;
+        position = 0;
+        segment++;
+    }
+}
