@@ -10,6 +10,7 @@ import dev.gramme.storage.hint.StoredOutbox;
 import dev.gramme.storage.log.LogRecord;
 import dev.gramme.storage.partition.PartitionMemtable;
 import dev.gramme.storage.partition.StateStore;
+import dev.gramme.storage.partition.StateUpdater;
 import dev.gramme.storage.record.MemtableEntry;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -22,10 +23,12 @@ import java.util.Set;
  */
 final class MutationApplier {
     private final StateStore states;
+    private final StateUpdater updater;
     private final HintStore hints;
 
     MutationApplier(StateStore states, HintStore hints) {
         this.states = states;
+        this.updater = states.updater();
         this.hints = hints;
     }
 
@@ -45,20 +48,20 @@ final class MutationApplier {
         PartitionMemtable.Drop quarantined = null;
         for (Mutation mutation : mutations) {
             switch (mutation) {
-                case Mutation.SetState set -> states.set(set, encoded.next(), quarantined);
+                case Mutation.SetState set -> updater.set(set, encoded.next(), quarantined);
                 case Mutation.SetHint hint -> hints.set(hint.partition(), hint.key(), hint.owner(), hint.state());
                 case Mutation.DropHint drop -> hints.drop(drop.partition(), drop.key(), drop.owner());
                 case Mutation.SetPendingUpdate update -> new StoredOutbox(hints).set(update);
                 case Mutation.DropPendingUpdate update -> new StoredOutbox(hints).drop(update);
                 case Mutation.DropPartition drop ->
-                    callback = resolving(drop.partition(), states.drop(drop.partition()), callback);
+                    callback = resolving(drop.partition(), updater.drop(drop.partition()), callback);
                 case Mutation.QuarantinePartition quarantine -> {
-                    quarantined = states.quarantine(quarantine.partition(), quarantine.purgedFence());
+                    quarantined = updater.quarantine(quarantine.partition(), quarantine.purgedFence());
                     callback = resolving(quarantine.partition(), quarantined, callback);
                 }
                 case Mutation.PromiseFence promise -> callback = promise(promise, callback);
                 case Mutation.Barrier barrier -> {}
-                case Mutation.Purge purge -> states.purge(purge.partition(), purge.purgedFence(), purge.keys());
+                case Mutation.Purge purge -> updater.purge(purge.partition(), purge.purgedFence(), purge.keys());
             }
         }
         return callback;
@@ -115,7 +118,7 @@ final class MutationApplier {
 
     private PersistCallback resolving(int partition, PartitionMemtable.Drop drop, PersistCallback done) {
         return outcome -> {
-            states.resolve(partition, drop, outcome == PersistCallback.Outcome.DURABLE);
+            updater.resolve(partition, drop, outcome == PersistCallback.Outcome.DURABLE);
             done.persisted(outcome);
         };
     }

@@ -83,8 +83,11 @@ class StorageCostTest {
             StateStore states = new StateStore(files, settings, new Cells(), CheckpointMark.NONE, () -> true);
             for (int number = 0; number < 50 * MEGABYTE / valueBytes; number++) {
                 VersionSet state = Register.alone(node.version(node.noise(valueBytes)));
-                states.set(
-                        new Mutation.SetState(0, ModelledStorage.record(number), state), MemtableEntry.of(state), null);
+                states.updater()
+                        .set(
+                                new Mutation.SetState(0, ModelledStorage.record(number), state),
+                                MemtableEntry.of(state),
+                                null);
             }
             long before = heapBytes();
             AtomicInteger writes = new AtomicInteger();

@@ -5,8 +5,6 @@ import dev.gramme.model.request.KeyPage;
 import dev.gramme.model.request.KeyRange;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.core.Mutation;
-import dev.gramme.protocol.message.KeyDigest;
 import dev.gramme.protocol.replica.ReplicaStore;
 import dev.gramme.protocol.replica.ReplicaStore.Page;
 import dev.gramme.protocol.replica.StoreBrokenException;
@@ -15,40 +13,35 @@ import dev.gramme.storage.PromisedFences;
 import dev.gramme.storage.StorageSettings;
 import dev.gramme.storage.memory.Cells;
 import dev.gramme.storage.memory.PackedMap;
-import dev.gramme.storage.partition.PartitionMemtable.Drop;
 import dev.gramme.storage.partition.PartitionMemtable.Layer;
 import dev.gramme.storage.partition.StateCache.Decoded;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordKeys;
-import dev.gramme.storage.run.StateHeader;
 import java.util.Arrays;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The states of the keys that this node owns: memtables, a cache, and the partition files below them. */
+/**
+ * Reads the states of the keys that this node owns. This is the {@link ReplicaStore} that the data planes use; changes
+ * go through its {@link StateUpdater}.
+ *
+ * <p>A read of one key looks in the loop's cache, then in the partition's memtable, and last in the partition's file.
+ * Only the partition's loop may make such a read, because the cache has no lock. Scans, listings and the disk reads of
+ * other threads bypass the cache, and go through the {@link LayeredReader}.
+ */
 public final class StateStore implements ReplicaStore {
-    private static final System.Logger LOG = System.getLogger(StateStore.class.getName());
 
     private final PartitionFiles files;
     private final StorageSettings settings;
     private final PartitionMemtable[] memtables;
     private final LayeredReader reader;
-    private final StateCache[] caches;
-    /**
-     * By partition, how many losses and undone drops there were when its cached states were last forgotten. Each entry
-     * is used by its loop alone.
-     */
-    private final int[] forgottenAt;
-
-    /** By partition, how often it was dropped. */
-    private final AtomicIntegerArray drops;
+    private final LoopCaches caches;
 
     private final BooleanSupplier writable;
     private final StoredMerkleTrees trees;
+    private final StateUpdater updater;
     private final MemtableFlusher flusher;
     private final BulkFiles bulk;
     private final PromisedFences promisedFences;
@@ -74,14 +67,11 @@ public final class StateStore implements ReplicaStore {
                 partition -> new PartitionMemtable(memory, mark.purgedFences().getOrDefault(partition, 0L)));
         files.hasPurged(partition -> purgedFence(partition) > 0);
         this.reader = new LayeredReader(files, memtables);
-        this.caches = new StateCache[settings.loops()];
-        Arrays.setAll(
-                caches, loop -> new StateCache(settings.memory().stateCacheBytes() / caches.length, memtables.length));
-        this.forgottenAt = new int[settings.partitions()];
-        this.drops = new AtomicIntegerArray(settings.partitions());
+        this.caches = new LoopCaches(settings, files.known(), memtables);
         this.promisedFences = new PromisedFences(memtables.length, mark.promisedFences());
         this.restoreFences = new PromisedFences(memtables.length, mark.restoreFences());
-        this.trees = new StoredMerkleTrees(this, files, memtables, caches.length);
+        this.trees = new StoredMerkleTrees(this, files, memtables, settings.loops());
+        this.updater = new StateUpdater(this, files, memtables, caches, trees);
         this.flusher = new MemtableFlusher(files, memtables, mark.purgedFences());
         this.bulk = new BulkFiles(this, files);
     }
@@ -89,6 +79,10 @@ public final class StateStore implements ReplicaStore {
     @Override
     public BulkFiles bulk() {
         return bulk;
+    }
+
+    public StateUpdater updater() {
+        return updater;
     }
 
     public StoredMerkleTrees trees() {
@@ -103,7 +97,7 @@ public final class StateStore implements ReplicaStore {
         return promisedFences;
     }
 
-    /** The promises apart from those for internal purges. */
+    /** Like {@link #promisedFences}, but without the promises for purges that remove nothing that a client wrote. */
     public PromisedFences restoreFences() {
         return restoreFences;
     }
@@ -111,7 +105,7 @@ public final class StateStore implements ReplicaStore {
     @Override
     public VersionSet read(int partition, Key key) {
         // First the cache, which has what readers see.
-        StateCache cache = cache(partition);
+        StateCache cache = caches.of(partition);
         Decoded cached = cache.get(partition, key);
         if (cached != null) {
             return cached.digest() == 0 ? absent(partition) : cached.state();
@@ -138,29 +132,15 @@ public final class StateStore implements ReplicaStore {
         }
     }
 
-    /**
-     * The cache of the partition's loop. After a loss or an undone drop it forgets the partition's states first.
-     * Otherwise readers would see states that are not stored, and those would never be fetched from another owner.
-     */
-    private StateCache cache(int partition) {
-        StateCache cache = caches[partition % caches.length];
-        int now = files.known().losses(partition) + memtables[partition].undoneDrops();
-        if (now != forgottenAt[partition]) {
-            forgottenAt[partition] = now;
-            cache.forget(partition);
-        }
-        return cache;
-    }
-
     @Override
     public long digestOf(int partition, VersionSet state) {
-        return cache(partition).digestOf(state);
+        return caches.of(partition).digestOf(state);
     }
 
     /** Copies a state from the memtable to the cache, because a checkpoint may take it from there at any moment. */
     @Override
     public boolean isInMemory(int partition, Key key) {
-        StateCache cache = cache(partition);
+        StateCache cache = caches.of(partition);
         if (cache.contains(partition, key) || trees.showAbsent(partition, key)) {
             return true;
         }
@@ -183,7 +163,7 @@ public final class StateStore implements ReplicaStore {
 
     @Override
     public int generation(int partition) {
-        return files.known().losses(partition) + memtables[partition].undoneDrops() + drops.get(partition);
+        return files.known().losses(partition) + memtables[partition].undoneDrops() + updater.drops(partition);
     }
 
     @Override
@@ -199,7 +179,7 @@ public final class StateStore implements ReplicaStore {
         }
         return new Fetched(entry.bytes().length, () -> {
             // In this order, the cache also forgets the state if another thread finds damage just now.
-            StateCache cache = cache(partition);
+            StateCache cache = caches.of(partition);
             if (generation(partition) == generation) {
                 cache.putEncoded(partition, key, entry);
             }
@@ -217,8 +197,9 @@ public final class StateStore implements ReplicaStore {
     }
 
     /**
-     * The state of a new key. While a partition's file can't be used, each would take memory that no checkpoint
-     * frees, and in the end the whole node would have to refuse writes.
+     * Returns the empty state of a key that does not exist, or refuses the key. While a partition's file is
+     * unavailable, each new key takes memory that no checkpoint frees, and in the end the whole node would have to
+     * refuse writes.
      */
     private VersionSet absent(int partition) {
         if (!flusher.isAvailable(partition) && settings.mustRefuseNewKeys(flusher.stuckBytes())) {
@@ -234,7 +215,7 @@ public final class StateStore implements ReplicaStore {
      * @throws StoreBrokenException if the partition's file can't be read
      */
     public long digest(int partition, Key key) {
-        Decoded cached = cache(partition).get(partition, key);
+        Decoded cached = caches.of(partition).get(partition, key);
         if (cached != null) {
             return cached.digest();
         }
@@ -332,64 +313,6 @@ public final class StateStore implements ReplicaStore {
         return writable.getAsBoolean();
     }
 
-    /**
-     * Replaces the key's state. Readers see it when this returns.
-     *
-     * @param entry of that state
-     * @param drop in the same log record, if there is one: if it is undone, so is this
-     */
-    public void set(Mutation.SetState set, MemtableEntry entry, @Nullable Drop drop) {
-        int partition = set.partition();
-        Key key = set.key();
-        trees.beforeChange(partition, key, entry.digest());
-        if (drop == null) {
-            setInMemtable(partition, key, entry);
-        } else {
-            memtables[partition].set(drop, key, entry);
-        }
-        cache(partition).put(partition, key, set.state(), entry);
-    }
-
-    /** Tells the memtable which state the entry replaces, if the cache knows it. Then the flush need not read that. */
-    private void setInMemtable(int partition, Key key, MemtableEntry entry) {
-        Layer top = memtables[partition].top();
-        int revision = files.known().revision(partition);
-        memtables[partition].set(key, entry, top, revision, () -> {
-            Decoded cached = cache(partition).get(partition, key);
-            return cached == null ? null : StateHeader.ofSmall(cached.state(), cached.digest());
-        });
-    }
-
-    /**
-     * Removes those of {@code keys} whose state still has the digest, and raises the purged fence. A key that can't be
-     * read stays.
-     */
-    public void purge(int partition, long purgedFence, List<KeyDigest> keys) {
-        // The fence first: a file may forget a key only after the checkpoint's mark has the fence.
-        memtables[partition].raisePurgedFence(purgedFence);
-        for (KeyDigest purged : keys) {
-            if (isUnchanged(partition, purged)) {
-                Key key = purged.key();
-                trees.beforeChange(partition, key, 0);
-                setInMemtable(partition, key, MemtableEntry.of(null));
-                cache(partition).remove(partition, key);
-            }
-        }
-    }
-
-    private boolean isUnchanged(int partition, KeyDigest purged) {
-        try {
-            return digest(partition, purged.key()) == purged.digest();
-        } catch (StoreBrokenException broken) {
-            LOG.log(
-                    System.Logger.Level.WARNING,
-                    "a key of partition {0} is not purged: {1}",
-                    partition,
-                    broken.getMessage());
-            return false;
-        }
-    }
-
     @Override
     public long purgedFence(int partition) {
         return memtables[partition].top().purgedFence();
@@ -403,30 +326,5 @@ public final class StateStore implements ReplicaStore {
     @Override
     public long restoreFence(int partition) {
         return restoreFences.of(partition);
-    }
-
-    /** Hides everything in the partition from readers, to be deleted. {@link #resolve} must follow. */
-    public Drop drop(int partition) {
-        return dropped(partition, memtables[partition].drop());
-    }
-
-    /**
-     * Hides everything in the partition from readers, to be quarantined, and raises its purged fence to
-     * {@code purgedFence}. {@link #resolve} must follow.
-     */
-    public Drop quarantine(int partition, long purgedFence) {
-        return dropped(partition, memtables[partition].quarantine(purgedFence));
-    }
-
-    private Drop dropped(int partition, Drop drop) {
-        drops.incrementAndGet(partition);
-        trees.dropped(partition);
-        cache(partition).forget(partition);
-        return drop;
-    }
-
-    /** The log has answered whether {@code drop} is durable. If not, it is undone. */
-    public void resolve(int partition, Drop drop, boolean durable) {
-        memtables[partition].resolve(drop, durable);
     }
 }

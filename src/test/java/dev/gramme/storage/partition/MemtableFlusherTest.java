@@ -63,12 +63,12 @@ class MemtableFlusherTest {
     void the_file_is_deleted_by_no_checkpoint_that_began_before_the_drop_was_durable() throws IOException {
         set(1, key(1), state(1, "before"));
         assertTrue(states.flusher().flush(1));
-        PartitionMemtable.Drop drop = states.drop(1);
+        PartitionMemtable.Drop drop = states.updater().drop(1);
         set(1, key(9), state(2, "after"));
         assertTrue(states.flusher().awaitsLog());
         states.flusher().begin();
         assertFalse(states.flusher().flush(1));
-        states.resolve(1, drop, true);
+        states.updater().resolve(1, drop, true);
         assertFalse(states.flusher().awaitsLog());
         assertFalse(states.flusher().flush(1));
         assertTrue(Files.exists(open.partitionFile(1)));
@@ -84,7 +84,7 @@ class MemtableFlusherTest {
         set(1, key(1), state(1, "before"));
         assertTrue(states.flusher().flush(1));
 
-        states.purge(1, 7, List.of(new KeyDigest(key(1), StateDigest.of(state(1, "before")))));
+        states.updater().purge(1, 7, List.of(new KeyDigest(key(1), StateDigest.of(state(1, "before")))));
 
         assertEquals(VersionSet.EMPTY, states.read(1, key(1)));
         assertTrue(states.flusher().needsMark(1));
@@ -109,7 +109,7 @@ class MemtableFlusherTest {
     @Test
     void writes_after_a_drop_stay_visible_while_a_checkpoint_carries_it_out() throws Exception {
         for (int round = 1; round <= 60; round++) {
-            states.resolve(1, states.drop(1), true);
+            states.updater().resolve(1, states.updater().drop(1), true);
             set(1, key(9), state(round, "after"));
             states.flusher().begin();
             CompletableFuture<Boolean> flushed =
@@ -124,6 +124,6 @@ class MemtableFlusherTest {
     }
 
     private void set(int partition, Key key, VersionSet state) {
-        states.set(new Mutation.SetState(partition, key, state), MemtableEntry.of(state), null);
+        states.updater().set(new Mutation.SetState(partition, key, state), MemtableEntry.of(state), null);
     }
 }

@@ -1,0 +1,39 @@
+package dev.gramme.storage.partition;
+
+import dev.gramme.storage.StorageSettings;
+import java.util.Arrays;
+
+/**
+ * The {@link StateCache} of each data loop. A cache has no lock, so only a partition's own loop may ask for it.
+ *
+ * <p>Other threads can take states away from readers: they may find a file damaged, or undo a drop that the log
+ * refused. They can't touch the cache, so they only count such events, and the loop compares the counts before each
+ * use. Otherwise readers would see states that are not stored, and those would never be fetched from another owner.
+ */
+final class LoopCaches {
+    private final KnownFiles known;
+    private final PartitionMemtable[] memtables;
+    private final StateCache[] caches;
+    /** By partition, the number of losses and undone drops when its cached states were last forgotten. */
+    private final int[] forgottenAt;
+
+    LoopCaches(StorageSettings settings, KnownFiles known, PartitionMemtable[] memtables) {
+        this.known = known;
+        this.memtables = memtables;
+        this.caches = new StateCache[settings.loops()];
+        long bytesPerLoop = settings.memory().stateCacheBytes() / caches.length;
+        Arrays.setAll(caches, loop -> new StateCache(bytesPerLoop, memtables.length));
+        this.forgottenAt = new int[memtables.length];
+    }
+
+    /** Returns the cache of the partition's loop, after it has forgotten the partition if that may be stale. */
+    StateCache of(int partition) {
+        StateCache cache = caches[partition % caches.length];
+        int now = known.losses(partition) + memtables[partition].undoneDrops();
+        if (now != forgottenAt[partition]) {
+            forgottenAt[partition] = now;
+            cache.forget(partition);
+        }
+        return cache;
+    }
+}

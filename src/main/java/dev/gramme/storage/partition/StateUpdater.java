@@ -1,0 +1,135 @@
+package dev.gramme.storage.partition;
+
+import dev.gramme.model.ring.Key;
+import dev.gramme.protocol.core.Mutation;
+import dev.gramme.protocol.message.KeyDigest;
+import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.storage.partition.PartitionMemtable.Drop;
+import dev.gramme.storage.partition.PartitionMemtable.Layer;
+import dev.gramme.storage.partition.StateCache.Decoded;
+import dev.gramme.storage.record.MemtableEntry;
+import dev.gramme.storage.run.StateHeader;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The write side of the {@link StateStore}: sets and purges keys, and drops whole partitions. Each change goes to the
+ * memtable, the Merkle tree and the cache together, so readers see it at once. Nothing here makes a change durable; the
+ * caller also appends it to the commit log.
+ *
+ * <p>The changes of one partition must come one after the other, from its loop or from the replay of the log. Only
+ * {@link #resolve} is also called by the log's thread.
+ */
+public final class StateUpdater {
+    private static final System.Logger LOG = System.getLogger(StateStore.class.getName());
+
+    private final StateStore states;
+    private final PartitionFiles files;
+    private final PartitionMemtable[] memtables;
+    private final LoopCaches caches;
+    private final StoredMerkleTrees trees;
+    private final AtomicIntegerArray drops;
+
+    StateUpdater(
+            StateStore states,
+            PartitionFiles files,
+            PartitionMemtable[] memtables,
+            LoopCaches caches,
+            StoredMerkleTrees trees) {
+        this.states = states;
+        this.files = files;
+        this.memtables = memtables;
+        this.caches = caches;
+        this.trees = trees;
+        this.drops = new AtomicIntegerArray(memtables.length);
+    }
+
+    /** How often the partition was dropped or quarantined since the node started. */
+    int drops(int partition) {
+        return drops.get(partition);
+    }
+
+    /**
+     * Replaces the key's state. Readers see it when this returns.
+     *
+     * @param entry the encoded form of that state
+     * @param drop an earlier drop in the same log record, if there is one. If the drop is undone, so is this change
+     */
+    public void set(Mutation.SetState set, MemtableEntry entry, @Nullable Drop drop) {
+        int partition = set.partition();
+        Key key = set.key();
+        trees.beforeChange(partition, key, entry.digest());
+        if (drop == null) {
+            setInMemtable(partition, key, entry);
+        } else {
+            memtables[partition].set(drop, key, entry);
+        }
+        caches.of(partition).put(partition, key, set.state(), entry);
+    }
+
+    /** Tells the memtable which state the entry replaces, if the cache knows it. Then the flush need not read that. */
+    private void setInMemtable(int partition, Key key, MemtableEntry entry) {
+        Layer top = memtables[partition].top();
+        int revision = files.known().revision(partition);
+        memtables[partition].set(key, entry, top, revision, () -> {
+            Decoded cached = caches.of(partition).get(partition, key);
+            return cached == null ? null : StateHeader.ofSmall(cached.state(), cached.digest());
+        });
+    }
+
+    /**
+     * Removes those of {@code keys} whose state still has the digest, and raises the purged fence. A key that can't be
+     * read stays.
+     */
+    public void purge(int partition, long purgedFence, List<KeyDigest> keys) {
+        // The fence first: a file may forget a key only after the checkpoint's mark has the fence.
+        memtables[partition].raisePurgedFence(purgedFence);
+        for (KeyDigest purged : keys) {
+            if (isUnchanged(partition, purged)) {
+                Key key = purged.key();
+                trees.beforeChange(partition, key, 0);
+                setInMemtable(partition, key, MemtableEntry.of(null));
+                caches.of(partition).remove(partition, key);
+            }
+        }
+    }
+
+    private boolean isUnchanged(int partition, KeyDigest purged) {
+        try {
+            return states.digest(partition, purged.key()) == purged.digest();
+        } catch (StoreBrokenException broken) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "a key of partition {0} is not purged: {1}",
+                    partition,
+                    broken.getMessage());
+            return false;
+        }
+    }
+
+    /** Hides everything in the partition from readers, to be deleted. {@link #resolve} must follow. */
+    public Drop drop(int partition) {
+        return dropped(partition, memtables[partition].drop());
+    }
+
+    /**
+     * Hides everything in the partition from readers, to be quarantined, and raises its purged fence to
+     * {@code purgedFence}. {@link #resolve} must follow.
+     */
+    public Drop quarantine(int partition, long purgedFence) {
+        return dropped(partition, memtables[partition].quarantine(purgedFence));
+    }
+
+    private Drop dropped(int partition, Drop drop) {
+        drops.incrementAndGet(partition);
+        trees.dropped(partition);
+        caches.of(partition).forget(partition);
+        return drop;
+    }
+
+    /** The log has answered whether {@code drop} is durable. If not, it is undone. */
+    public void resolve(int partition, Drop drop, boolean durable) {
+        memtables[partition].resolve(drop, durable);
+    }
+}
