@@ -88,7 +88,7 @@ class DamagedRunsTest {
             throws IOException {
         try (ReadOnlyStoreFile bytes = ReadOnlyStoreFile.open(path, version)) {
             RunFile file = RunFile.openReadOnly(path, bytes, 1);
-            if (file == null || file.store().extent().isShorterThan(version)) {
+            if (file == null || file.extent().isShorterThan(version)) {
                 return true;
             }
             Snapshot snapshot = file.snapshot();

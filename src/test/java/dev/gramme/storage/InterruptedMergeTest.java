@@ -104,7 +104,7 @@ class InterruptedMergeTest {
             try (ReadOnlyStoreFile bytes = ReadOnlyStoreFile.open(
                     node.file(), Fixture.partitionFiles(node.storage).known().extent(0))) {
                 RunFile file = RunFile.openReadOnly(node.file(), bytes, 1);
-                assertThat(file.store().mapNames())
+                assertThat(file.mapNames())
                         .filteredOn(name -> name.startsWith("run-"))
                         .hasSize(file.shape().runs());
             }

@@ -114,7 +114,7 @@ public final class KnownFiles {
         FileShape shape = file.shape();
         shapes.set(partition, shape);
         setBytes(partition, shape.neededBytes());
-        fileBytes.set(partition, file.store().bytes());
+        fileBytes.set(partition, file.bytes());
         mostBytes.accumulateAndGet(partition, bytes(partition), Math::max);
     }
 

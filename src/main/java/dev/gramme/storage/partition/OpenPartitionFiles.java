@@ -108,7 +108,7 @@ final class OpenPartitionFiles {
     void endMerge(int partition) {
         merging = -1;
         RunFile file = files.get(partition);
-        if (file != null && file.store().writtenBytes() > maxBytes && !known.isExported(partition)) {
+        if (file != null && file.writtenBytes() > maxBytes && !known.isExported(partition)) {
             close(partition, file);
         }
         closeSurplus(partition);

@@ -5,6 +5,7 @@ import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.directory.DamageConfirmation;
 import dev.gramme.storage.directory.Disk;
 import dev.gramme.storage.directory.StoreFailure;
+import dev.gramme.storage.record.BrokenFileException;
 import dev.gramme.storage.record.RecordFile;
 import dev.gramme.storage.record.StoreCopy;
 import dev.gramme.storage.run.FileCopy;
@@ -226,11 +227,11 @@ public final class PartitionCompaction {
         }
     }
 
-    /** A failure of the copy says nothing about the original, whose reads fail with its own name. */
+    /** Whether the failure comes from the copy, and so says nothing about the original. */
     private boolean isOfCopy(Task task, RuntimeException failure) {
-        return task.isCopy
-                && !String.valueOf(failure.getMessage())
-                        .contains("the file " + context.partitionFile(task.partition) + " ");
+        boolean isOfOriginal =
+                failure instanceof BrokenFileException broken && broken.isOf(context.partitionFile(task.partition));
+        return task.isCopy && !isOfOriginal;
     }
 
     private void runOnce(Task task, RunFile file, Progress progress) throws IOException {
@@ -255,7 +256,7 @@ public final class PartitionCompaction {
         Path path = StoreCopy.of(context.partitionFile(partition));
         boolean rebuilds = needsRebuild(partition);
         try (FileCopy copy = new FileCopy(path, context)) {
-            RecordFile.Extent began = file.store().extent();
+            RecordFile.Extent began = file.extent();
             try (Snapshot original = file.snapshot()) {
                 if (rebuilds || original.isOld()) {
                     copy.catchUp(original, progress);
@@ -268,10 +269,10 @@ public final class PartitionCompaction {
             }
             synchronized (open.lock(partition)) {
                 if (open.get(partition) != file) {
-                    throw file.store().closed();
+                    throw file.closed();
                 }
                 catchUp(copy, file, Progress.unpaced());
-                RecordFile.Extent ended = file.store().extent();
+                RecordFile.Extent ended = file.extent();
                 RecordFile.Extent copied = copy.finish(ended);
                 files.writer().replace(partition, path, copied);
                 if (rebuilds) {

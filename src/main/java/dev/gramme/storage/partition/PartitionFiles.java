@@ -201,7 +201,7 @@ public final class PartitionFiles {
                 known.nameAdded();
             }
         }
-        if (least != null && !file.store().extent().equals(least)) {
+        if (least != null && !file.extent().equals(least)) {
             useOtherVersion(partition, file, least);
         }
         open.opened(partition, file);
@@ -229,7 +229,7 @@ public final class PartitionFiles {
     /** Continues with the version that the file has in place of {@code least}: a copy's, or an older one. */
     private void useOtherVersion(int partition, RunFile file, RecordFile.Extent least) {
         Path path = context.partitionFile(partition);
-        RecordFile.Extent found = file.store().extent();
+        RecordFile.Extent found = file.extent();
         if (found.isShorterThan(least)) {
             lostEnd(partition, path, file, least);
         }
@@ -242,8 +242,8 @@ public final class PartitionFiles {
      * since: other owners would take these back. If there are none, the rest is all that is left.
      */
     private void lostEnd(int partition, Path path, RunFile file, RecordFile.Extent least) {
-        String what = "the file " + path + " has lost its end: it has "
-                + file.store().extent() + ", and should have at least " + least;
+        String what = "the file " + path + " has lost its end: it has " + file.extent() + ", and should have at least "
+                + least;
         if (hasPurged.test(partition)
                 && SavedRing.hasOtherOwners(
                         context.directory(), partition, context.settings().replicas())) {
@@ -253,8 +253,7 @@ public final class PartitionFiles {
             throw broken;
         }
         try {
-            known.recordLoss(
-                    partition, () -> known.committed(partition, file.store().extent()));
+            known.recordLoss(partition, () -> known.committed(partition, file.extent()));
         } catch (StoreBrokenException notMarked) {
             file.abandon();
             throw notMarked;

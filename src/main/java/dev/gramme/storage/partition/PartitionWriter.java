@@ -64,12 +64,12 @@ public final class PartitionWriter {
     void commit(int partition, RunFile file, Runnable commit) {
         synchronized (open.lock(partition)) {
             if (open.get(partition) != file) {
-                throw file.store().closed();
+                throw file.closed();
             }
             closeOnFailure(partition, () -> {
-                context.marked().beforeCommit(partition, file.store());
+                file.protectMarkedVersion(context.marked(), partition);
                 commit.run();
-                known.committed(partition, file.store().extent());
+                known.committed(partition, file.extent());
                 open.opened(partition, file);
                 context.unavailableFiles().used(context.partitionFile(partition));
             });
@@ -141,7 +141,7 @@ public final class PartitionWriter {
     /** Fsyncs what is in the partition's file already. A failure is only reported, because the file can be read. */
     void force(int partition, RunFile file) {
         try {
-            file.store().force();
+            file.force();
         } catch (RuntimeException failure) {
             onFailedWrite.accept(context.partitionFile(partition) + " could not be fsynced: " + failure);
         }

@@ -45,7 +45,7 @@ final class RecordSalvage {
     RecordFile.@Nullable Extent newFile(int partition, Path damaged, long bytes, RecordFile.Extent least, Path copy) {
         try (ReadOnlyStoreFile source = ReadOnlyStoreFile.open(damaged, least)) {
             RunFile file = RunFile.openReadOnly(damaged, source, context.partitions());
-            if (file == null || file.store().extent().isShorterThan(least)) {
+            if (file == null || file.extent().isShorterThan(least)) {
                 throw new StoreBrokenException(
                         "it is at an older state, which may have values that were deleted since");
             }
@@ -57,7 +57,7 @@ final class RecordSalvage {
             try (Snapshot states = file.snapshot();
                     FileCopy intact = new FileCopy(copy, context)) {
                 copy(damaged, new IntactStates(states, partition, context.partitions()), intact);
-                return intact.finish(file.store().extent());
+                return intact.finish(file.extent());
             }
         } catch (IOException | RuntimeException failure) {
             LOG.log(

@@ -1,7 +1,6 @@
 package dev.gramme.storage.record;
 
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.replica.StoreBrokenException;
 import java.nio.file.Path;
 import java.util.function.BiFunction;
 import org.h2.mvstore.Cursor;
@@ -28,8 +27,7 @@ public final class RecordCursor {
         try {
             return records.hasNext() ? records.next() : null;
         } catch (RuntimeException damaged) {
-            throw new StoreBrokenException(
-                    "the file " + file + " can't be read any further: " + damaged.getMessage(), damaged);
+            throw new BrokenFileException(file, "can't be read any further: " + damaged.getMessage(), damaged);
         }
     }
 

@@ -117,7 +117,7 @@ public final class RecordFile {
             if (store != null) {
                 store.closeImmediately();
             }
-            throw new StoreBrokenException("the file " + file + " can't be opened: " + damaged.getMessage(), damaged);
+            throw new BrokenFileException(file, "can't be opened: " + damaged.getMessage(), damaged);
         }
     }
 
@@ -133,7 +133,7 @@ public final class RecordFile {
             MVStore store = bytes.openStore();
             return store.hasMap(map) ? new RecordFile(file, store, map, new WriteBuffers()) : null;
         } catch (RuntimeException damaged) {
-            throw new StoreBrokenException("the file " + file + " can't be opened: " + damaged.getMessage(), damaged);
+            throw new BrokenFileException(file, "can't be opened: " + damaged.getMessage(), damaged);
         }
     }
 
@@ -168,13 +168,13 @@ public final class RecordFile {
             // A store that is being closed fails in ways that look like damage.
             throw store.isClosed()
                     ? closed()
-                    : new StoreBrokenException("the file " + file + " can't be read: " + failure.getMessage(), failure);
+                    : new BrokenFileException(file, "can't be read: " + failure.getMessage(), failure);
         }
     }
 
     /** The failure for a thread whose file another thread has closed. */
     public StoreBrokenException closed() {
-        return new StoreBrokenException("the file " + file + " was closed", new ClosedChannelException());
+        return new BrokenFileException(file, "was closed", new ClosedChannelException());
     }
 
     /** Sets how long MVStore keeps pages that nothing needs any more. */

@@ -89,8 +89,7 @@ public final class RecordFormat {
 
     private static void checkFormat(Path file, byte[] key, byte[] record) {
         if (record.length < HEADER_BYTES || record[0] != FORMAT) {
-            throw new StoreBrokenException(
-                    "the file " + file + " has a record of an unknown format at key " + fingerprint(key));
+            throw new BrokenFileException(file, "has a record of an unknown format at key " + fingerprint(key));
         }
     }
 
@@ -107,8 +106,7 @@ public final class RecordFormat {
         int offset = large == null ? HEADER_BYTES : 0;
         int stored = new ByteReader(record, 2, 4).int32("a checksum");
         if (stored != crc(key, record, state, offset)) {
-            throw new StoreBrokenException(
-                    "the file " + file + " has a record that fails its checksum at key " + fingerprint(key));
+            throw new BrokenFileException(file, "has a record that fails its checksum at key " + fingerprint(key));
         }
         try {
             ByteReader in = new ByteReader(state, offset, state.length - offset);
@@ -116,9 +114,9 @@ public final class RecordFormat {
             in.end("a state");
             return decoded;
         } catch (MalformedException malformed) {
-            throw new StoreBrokenException(
-                    "the file " + file + " has a malformed state at key " + fingerprint(key) + ": "
-                            + malformed.getMessage(),
+            throw new BrokenFileException(
+                    file,
+                    "has a malformed state at key " + fingerprint(key) + ": " + malformed.getMessage(),
                     malformed);
         }
     }

@@ -52,10 +52,8 @@ final class RecordMap {
     }
 
     private StoreBrokenException unreadable(byte[] key, RuntimeException damaged) {
-        return new StoreBrokenException(
-                "the file " + file + " can't be read at key " + RecordFormat.fingerprint(key) + ": "
-                        + damaged.getMessage(),
-                damaged);
+        return new BrokenFileException(
+                file, "can't be read at key " + RecordFormat.fingerprint(key) + ": " + damaged.getMessage(), damaged);
     }
 
     /** Replaces the key's state, or removes the key if {@code entry} has none. */

@@ -1,5 +1,6 @@
 package dev.gramme.storage.run;
 
+import dev.gramme.model.version.Invariants;
 import dev.gramme.storage.StorageContext;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordFile;
@@ -42,7 +43,10 @@ public final class FileCopy implements AutoCloseable {
     public void merge(Snapshot original, Progress progress) {
         Manifest manifest = original.manifest();
         original.values().copy(manifest.nextValueId(), copy, progress);
-        Merge.write(manifest.runs(), List.of(), copy, progress).finish((empty, run) -> manifest.withRuns(run));
+        Merge.write(manifest.runs(), List.of(), copy, progress).finish((empty, run) -> {
+            Invariants.check(empty.runs().isEmpty(), "only an empty copy takes the merged runs, so none is lost");
+            return manifest.withRuns(run);
+        });
         copiedRuns = original.runs();
     }
 

@@ -2,6 +2,8 @@ package dev.gramme.storage.run;
 
 import dev.gramme.protocol.replica.StoreBrokenException;
 import dev.gramme.storage.StorageContext;
+import dev.gramme.storage.record.BrokenFileException;
+import dev.gramme.storage.record.MarkedVersions;
 import dev.gramme.storage.record.ReadOnlyStoreFile;
 import dev.gramme.storage.record.RecordFile;
 import dev.gramme.storage.record.RecordKeys;
@@ -86,14 +88,51 @@ public final class RunFile {
             store.abandon();
             throw damaged instanceof StoreBrokenException broken
                     ? broken
-                    : new StoreBrokenException(
-                            "the file " + store.file() + " can't be opened: " + damaged.getMessage(), damaged);
+                    : new BrokenFileException(store.file(), "can't be opened: " + damaged.getMessage(), damaged);
         }
     }
 
-    /** The underlying file, for its size and its version. */
-    public RecordFile store() {
+    /**
+     * The underlying file. It stays within this package, because a direct write would bypass the Merkle leaves and the
+     * key index, which {@link Flush} keeps in step with the states.
+     */
+    RecordFile store() {
         return store;
+    }
+
+    /** The version of the last commit. */
+    public RecordFile.Extent extent() {
+        return store.extent();
+    }
+
+    /** The size of the file, including obsolete pages. */
+    public long bytes() {
+        return store.bytes();
+    }
+
+    /** How many bytes were written to the file since it was opened. */
+    public long writtenBytes() {
+        return store.writtenBytes();
+    }
+
+    /** The names of all maps in the file, including those of unfinished runs. */
+    public Set<String> mapNames() {
+        return store.mapNames();
+    }
+
+    /** See {@link RecordFile#force}. */
+    public void force() {
+        store.force();
+    }
+
+    /** See {@link RecordFile#closed}. */
+    public StoreBrokenException closed() {
+        return store.closed();
+    }
+
+    /** Keeps the next commit from overwriting the version that a start after a crash would open. */
+    public void protectMarkedVersion(MarkedVersions marked, int partition) {
+        marked.beforeCommit(partition, store);
     }
 
     int partitions() {

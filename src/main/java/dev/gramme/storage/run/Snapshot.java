@@ -7,6 +7,7 @@ import dev.gramme.model.version.VersionSet;
 import dev.gramme.protocol.antientropy.MerkleTree;
 import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.replica.StoreBrokenException;
+import dev.gramme.storage.record.BrokenFileException;
 import dev.gramme.storage.record.MemtableEntry;
 import dev.gramme.storage.record.RecordFile;
 import dev.gramme.storage.record.RecordFormat;
@@ -148,8 +149,8 @@ public final class Snapshot implements AutoCloseable {
         byte[] record = entry.name();
         RunEntry whole = find(Section.keyOfState(record), record);
         if (whole == null || whole.digest() != entry.digest()) {
-            throw new StoreBrokenException(
-                    "the file " + store.file() + " lacks the state of the key " + RecordFormat.fingerprint(record));
+            throw new BrokenFileException(
+                    store.file(), "lacks the state of the key " + RecordFormat.fingerprint(record));
         }
         return whole;
     }
@@ -179,8 +180,8 @@ public final class Snapshot implements AutoCloseable {
             cursors.add(() -> {
                 RunEntry next = entries.next();
                 if (next != null && !run.mayContain(next.token())) {
-                    throw new StoreBrokenException("the file " + store.file() + " has a filter that hides the key "
-                            + RecordFormat.fingerprint(next.name()));
+                    throw new BrokenFileException(
+                            store.file(), "has a filter that hides the key " + RecordFormat.fingerprint(next.name()));
                 }
                 return next;
             });

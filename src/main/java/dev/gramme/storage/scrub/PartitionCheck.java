@@ -103,9 +103,9 @@ final class PartitionCheck implements ScrubTask {
 
     private ScrubSlice read(ReadOnlyStoreFile bytes, RecordFile.@Nullable Extent least) {
         RunFile file = RunFile.openReadOnly(path, bytes, partitions);
-        if (least != null && (file == null || file.store().extent().isShorterThan(least))) {
-            throw broken("has lost its end: it has "
-                    + (file == null ? "nothing" : file.store().extent()) + ", and should have at least " + least);
+        if (least != null && (file == null || file.extent().isShorterThan(least))) {
+            throw broken("has lost its end: it has " + (file == null ? "nothing" : file.extent())
+                    + ", and should have at least " + least);
         }
         if (file == null) {
             return ScrubSlice.sound(0, bytes.bytesRead(), false);

@@ -45,7 +45,7 @@ public final class FileContents {
             if (file == null) {
                 return "nothing";
             }
-            said.append(file.store().extent());
+            said.append(file.extent());
             try (Snapshot snapshot = file.snapshot()) {
                 for (Section section : Section.values()) {
                     describe(snapshot, section, said);
