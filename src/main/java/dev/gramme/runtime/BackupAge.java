@@ -13,7 +13,11 @@ import java.time.Instant;
 import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers when the last complete backup ended, in a file of the data directory. Thread-safe. */
+/**
+ * Remembers when the last complete backup ended, so that the metrics and {@code gramme doctor} can warn when the next
+ * one is overdue. Backups are run from outside the node, which only hears that one has completed. The time is kept in
+ * the file {@code last-backup} of the data directory. Thread-safe.
+ */
 final class BackupAge {
     private static final System.Logger LOG = System.getLogger(BackupAge.class.getName());
 

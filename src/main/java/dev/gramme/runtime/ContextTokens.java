@@ -6,7 +6,11 @@ import dev.gramme.protocol.codec.ContextToken;
 import dev.gramme.runtime.beans.RingAdmin;
 import dev.gramme.runtime.beans.VectorClocks;
 
-/** Encodes causal contexts so that every member understands them, because clients may send them to any. */
+/**
+ * The {@link VectorClocks} bean: turns a causal context into the opaque, signed token that clients carry, and back. It
+ * uses the newest format that all members understand, because a client may send the token to any of them during a
+ * rolling upgrade.
+ */
 final class ContextTokens implements VectorClocks {
     private final ContextToken token;
     private final RingAdmin ring;

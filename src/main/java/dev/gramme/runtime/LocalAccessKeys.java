@@ -10,7 +10,10 @@ import dev.gramme.runtime.loops.ControlLoop;
 import dev.gramme.runtime.loops.LoopRequest;
 import io.smallrye.mutiny.Uni;
 
-/** The access keys as the control plane published them last. */
+/**
+ * The {@link AccessKeys} bean. It reads the table that the control plane published last, without waiting, and sends
+ * changes to the control loop.
+ */
 final class LocalAccessKeys implements AccessKeys {
     private final ControlLoop control;
     private final NodeEnvironment environment;

@@ -18,7 +18,10 @@ import dev.gramme.storage.scrub.ScrubStatus;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** The repairs, purges and scrubs of this node. */
+/**
+ * The {@link AntiEntropy} bean. The repairs and purges themselves run in the data loops, and the scrub in the storage;
+ * this class only passes an operator's requests on to them, and gathers their progress.
+ */
 final class LocalAntiEntropy implements AntiEntropy {
     private final NodeId self;
     private final RingAdmin ring;

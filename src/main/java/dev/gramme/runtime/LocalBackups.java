@@ -37,7 +37,7 @@ final class LocalBackups implements Backups {
      */
     static final long MAX_WAITING_HINTS = 50_000;
 
-    /** A snapshot may take one in so many bytes of the heap. */
+    /** A snapshot may use an eighth of the heap, divided among the loops. */
     private static final int HEAP_PER_SNAPSHOT = 8;
 
     private final int partitions;
@@ -137,7 +137,9 @@ final class LocalBackups implements Backups {
         return Uni.join().all(asked).andFailFast().map(LocalBackups::worst);
     }
 
-    /** An answer that says that states are too old comes before any other failure. */
+    /**
+     * Combines the outcomes of all loops. Any failure wins, and the failure that states are outdated wins over others.
+     */
     private static RestoreOutcome worst(List<RestoreOutcome> outcomes) {
         RestoreOutcome worst = RestoreOutcome.restored(
                 outcomes.stream().flatMap(outcome -> outcome.kept().stream()).toList());

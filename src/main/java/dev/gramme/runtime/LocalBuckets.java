@@ -16,7 +16,10 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.LongFunction;
 
-/** The buckets' properties as the control plane published them last. */
+/**
+ * The {@link Buckets} bean. It reads the properties that the control plane published last, without waiting. It sends
+ * changes of buckets to the control loop, and changes of DynamoDB tables to the {@link TableLoop}.
+ */
 final class LocalBuckets implements Buckets {
     private final int partitions;
     private final ControlLoop control;

@@ -36,8 +36,12 @@ import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out what the planes ask for: sends messages, saves what the control plane knows, hands views to all data
- * loops, and counts events. All methods may be called from any loop, and none of them blocks.
+ * Connects the loops with the rest of the node. The control plane and the data planes are pure state machines, and
+ * their loops call this class for the effects that reach beyond the loop: to send a message, to save the ring, the
+ * buckets or the access keys, to hand a new view to all data loops, or to count an event.
+ *
+ * <p>It also holds the latest view, buckets and access keys, which requests read from any thread. All methods may be
+ * called from any loop, and none of them blocks.
  */
 final class NodeEnvironment implements LoopEnvironment, AutoCloseable {
     private static final Logger LOG = Logger.getLogger("gramme");

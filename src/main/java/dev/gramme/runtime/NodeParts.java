@@ -146,7 +146,7 @@ final class NodeParts {
         antiEntropy = new LocalAntiEntropy(settings.self(), control, loops, storage, environment.reports());
         backupAge = new BackupAge(dataDirectory, vertx);
         storageWatch = new StorageWatch(dataDirectory, storage, antiEntropy, metrics, vertx);
-        environment.onNewView(storageWatch::lookAtRebuild);
+        environment.onNewView(storageWatch::logRebuild);
         following = Optional.ofNullable(settings.followed())
                 .map(source -> new FollowLoop(
                         source,

@@ -21,7 +21,10 @@ import java.util.concurrent.TimeoutException;
 import org.jboss.logging.Logger;
 import org.jspecify.annotations.Nullable;
 
-/** The open connection point for messages between this node and the others. */
+/**
+ * Connects the loops to the {@link PeerTransport}, which carries messages between nodes. Incoming messages go to the
+ * {@link MessageRouter}. A message that this node sends to itself goes there directly, without the network.
+ */
 final class PeerBridge implements Bridge, AutoCloseable {
     private static final long OPEN_TIMEOUT_SECONDS = 30;
 
@@ -93,14 +96,14 @@ final class PeerBridge implements Bridge, AutoCloseable {
 
     @Override
     public void setPeers(Effect.PublishPeers published) {
-        SortedMap<NodeId, HostAndPort> setPeers = new TreeMap<>();
+        SortedMap<NodeId, HostAndPort> addresses = new TreeMap<>();
         published.bridges().forEach((id, bridge) -> {
             HostAndPort parsed = parse(bridge);
             if (parsed != null) {
-                setPeers.put(id, parsed);
+                addresses.put(id, parsed);
             }
         });
-        transport.peers(setPeers);
+        transport.peers(addresses);
         published.formats().forEach(transport::setPeerFormat);
     }
 

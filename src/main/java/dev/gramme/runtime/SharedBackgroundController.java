@@ -8,8 +8,9 @@ import dev.gramme.protocol.node.background.BackgroundStatistics;
 import dev.gramme.protocol.node.background.LatencySignal;
 
 /**
- * Shares one controller of background work between all threads of a node. A lock is enough, because each call takes
- * less than a microsecond.
+ * Makes the node's one {@link BackgroundController} thread-safe. That controller decides how fast background work, such
+ * as repairs, merges and the scrub, may run without slowing clients down. It is pure and so has no lock, but all loops
+ * and storage threads share it. A plain lock is enough, because each call takes less than a microsecond.
  */
 public final class SharedBackgroundController implements BackgroundAdmission {
     private final BackgroundController controller;

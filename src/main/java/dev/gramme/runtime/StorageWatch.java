@@ -13,7 +13,11 @@ import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Looks at the disk and at rebuilds every few seconds, and logs their changes. */
+/**
+ * A timer that checks the disk's free space, its speed and the progress of a rebuild every few seconds, and logs what
+ * has changed. It keeps the last reading of the free space for the metrics, which must not wait for a file system that
+ * hangs.
+ */
 final class StorageWatch implements AutoCloseable {
     private static final long INTERVAL_MILLIS = 5_000;
 
@@ -46,7 +50,7 @@ final class StorageWatch implements AutoCloseable {
     }
 
     void start() {
-        timer = vertx.setPeriodic(1, INTERVAL_MILLIS, ignored -> look());
+        timer = vertx.setPeriodic(1, INTERVAL_MILLIS, ignored -> poll());
     }
 
     void statusChanged(StorageStatus status) {
@@ -54,7 +58,7 @@ final class StorageWatch implements AutoCloseable {
     }
 
     /** Also call this with each new view: a node with an empty disk starts to rebuild when it learns the ring. */
-    synchronized void lookAtRebuild() {
+    synchronized void logRebuild() {
         rebuildLog.update(
                 antiEntropy.rebuild(),
                 antiEntropy.partitionsIncomplete(),
@@ -62,8 +66,8 @@ final class StorageWatch implements AutoCloseable {
                 System.nanoTime());
     }
 
-    private void look() {
-        lookAtRebuild();
+    private void poll() {
+        logRebuild();
         diskLog.update(DiskSpeed.of(storage.fsyncTimes()));
         if (isAskingDisk.compareAndSet(false, true)) {
             vertx.executeBlocking(() -> DiskSpace.of(directory), false)

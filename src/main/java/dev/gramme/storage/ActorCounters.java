@@ -15,9 +15,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Gives each write of this node a dot from one of its two actors. The file {@code identity} reserves counters in
- * blocks, so that a crash never leads to the same dot twice. When half a block is used, the next one is reserved in the
- * background, so that no write waits for it.
+ * Mints the dots that identify this node's writes. A dot is an actor and a counter, and must never be used twice. The
+ * node has two actors: one for the keys that it owns, and one for the writes that it takes as a fallback and keeps as
+ * hints.
+ *
+ * <p>An fsync for each dot would be too slow, so the file {@code identity} reserves counters in blocks. When half a
+ * block is used, the next one is reserved in the background, so that no write waits for it.
  */
 final class ActorCounters implements DotSource {
     static final long BLOCK = 1_000_000;

@@ -18,8 +18,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Brings the files up to date with the log, and drops the log's old segments. A key that was written a hundred times
- * since the last checkpoint is written to its file only once.
+ * Carries out a checkpoint when the {@link Checkpointer} asks for one: brings the files up to date with the log, and
+ * deletes the log's old segments. A key that was written a hundred times since the last checkpoint is written to its
+ * file only once. The file {@code checkpoint} that records the result is called the {@linkplain CheckpointMark mark}.
  *
  * <ol>
  * <li>The log begins a new segment.
@@ -98,7 +99,7 @@ final class Checkpoint {
     boolean run(boolean all, boolean paced) {
         long nextSegment;
         Map<Integer, Long> rebuilt = stores.incomplete().rebuilt();
-        SortedMap<Integer, Integer> refusedHints = stores.hints().returning().beforeCheckpoint();
+        SortedMap<Integer, Integer> refusedHints = stores.hints().reappearing().beforeCheckpoint();
         writer.prepareSegment();
         try {
             // A merge must not write a mark in between: that would omit a file whose drop is not fsynced yet.
@@ -134,7 +135,7 @@ final class Checkpoint {
         writer.prepareSegment();
         if (everything && flushed == Flushed.ALL) {
             stores.incomplete().checkpointed(rebuilt);
-            stores.hints().returning().checkpointed(refusedHints);
+            stores.hints().reappearing().checkpointed(refusedHints);
         }
         return flushed == Flushed.ALL;
     }

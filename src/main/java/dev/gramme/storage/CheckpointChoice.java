@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
  * log limits the delay: files that need its oldest segments are written too.
  */
 final class CheckpointChoice {
+    /** A checkpoint writes at least 1/SHARE of all pending bytes. */
     private static final int SHARE = 4;
 
     /**

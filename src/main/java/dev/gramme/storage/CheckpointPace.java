@@ -8,8 +8,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Throttles checkpoints and compactions by pausing between files and parts, which leaves the disk to client requests.
- * It doesn't pause while the memtables or the log are too large.
+ * Slows checkpoints and the compaction of hints down, so that clients' requests find the disk free. It pauses after
+ * each file or part, until the {@link BackgroundBudget} allows more work. It does not pause while the memtables or the
+ * log are too large, because writes would then have to wait.
  */
 final class CheckpointPace {
     /** The longest wait for the budget, however busy clients are. */
@@ -31,7 +32,7 @@ final class CheckpointPace {
         this.log = log;
     }
 
-    void follow(BackgroundBudget given) {
+    void setBudget(BackgroundBudget given) {
         budget = given;
     }
 

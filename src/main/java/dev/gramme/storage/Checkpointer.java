@@ -27,14 +27,17 @@ public final class Checkpointer implements Runnable {
 
     private static final int POLL_MILLIS = 250;
 
-    /** The same while much waits in memory. A rebuild can fill the memtables faster than the longer pause ends. */
+    /** The pause while the memtables are large. A rebuild could fill them within {@link #POLL_MILLIS}. */
     private static final int BUSY_POLL_MILLIS = 20;
     /** How long the thread sleeps while nothing waits for a checkpoint. {@link #wake} ends it. */
     static final int SLEEP_MILLIS = 5_000;
 
     private static final int RETRY_MILLIS = 1_000;
 
-    /** Deltas hardly lengthen the log, but a replay rebuilds each of their states. This bounds its time. */
+    /**
+     * A delta takes little room in the log, but a replay must rebuild the whole state from it. A checkpoint is
+     * requested when these states add up to this size, which bounds the time of a replay.
+     */
     private static final long MAX_REBUILT_BYTES = 2L << 30;
 
     private final AtomicLong rebuiltBytes = new AtomicLong();
@@ -79,7 +82,7 @@ public final class Checkpointer implements Runnable {
 
     /** Pauses between files as this budget says, from now on. */
     void pacedBy(BackgroundBudget budget) {
-        pace.follow(budget);
+        pace.setBudget(budget);
     }
 
     void stop() {
@@ -98,7 +101,7 @@ public final class Checkpointer implements Runnable {
         wake();
     }
 
-    /** The log gets deltas for states of this size. */
+    /** Notes that states of this total size are being logged as deltas. */
     void deltasLogged(long stateBytes) {
         if (rebuiltBytes.addAndGet(stateBytes) > MAX_REBUILT_BYTES) {
             request();
@@ -207,10 +210,11 @@ public final class Checkpointer implements Runnable {
         return stores.unflushedBytes() > 0 || isAwaited();
     }
 
+    /** Whether something other than the size of the memtables needs a checkpoint in order to proceed. */
     private boolean isAwaited() {
         return stores.states().flusher().hasDrops()
                 || stores.incomplete().awaitsCheckpoint()
-                || stores.hints().returning().needCheckpoint()
+                || stores.hints().reappearing().needCheckpoint()
                 || (writer.isFull() && stores.unflushedBytes() > 0);
     }
 

@@ -22,10 +22,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Applies the log to the memtables after a start, and finds the deltas whose base is lost.
+ * Applies the mutations that {@link LogRecovery} reads after a crash to the memtables, and skips those that a file
+ * already has.
  *
- * <p>Most deltas that don't apply are harmless. A checkpoint writes the newest states while the log goes on, so a file
- * may be ahead of the replay: it may have a later vote, or lack a key that was purged or dropped afterwards.
+ * <p>For a large key of a strong bucket, the log may hold only a <em>delta</em>: the difference from the key's previous
+ * state, its <em>base</em>. If the base is lost, the delta can't be applied, and this class reports the partition so
+ * that it is rebuilt. But most deltas that don't apply are harmless. A checkpoint writes the newest states while the
+ * log goes on, so a file may be ahead of the replay: it may have a later vote, or lack a key that was purged or dropped
+ * afterwards.
  */
 final class LogReplay implements LogRecovery.Replay {
     private final StateStore states;

@@ -7,11 +7,12 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Balances merges against clients. While merges keep up, they give way. When they fall behind they stop pausing, and
- * then they hold the log back for a growing share of the time, so that writers slow down gradually.
+ * Balances the {@link Merger} against clients, in three stages. While merges keep up, they pause whenever clients need
+ * the disk. When they fall behind, they stop pausing. When they fall further behind, the commit log pauses for a
+ * growing share of the time, so that writers slow down gradually.
  *
- * <p>The measure is the most runs that any file has waiting for one merge, at any one token. So the runs of a
- * transfer, which lie side by side, do not slow clients down.
+ * <p>The backlog is measured as the number of overlapping runs that wait for a merge, in the worst file. The runs that
+ * a transfer writes cover different tokens and don't overlap, so they do not slow clients down.
  */
 final class MergePace {
     private static final int HURRY_RUNS = MergePolicy.TIER_RUNS * 3 / 2;
@@ -26,7 +27,7 @@ final class MergePace {
     private volatile @Nullable BackgroundBudget budget;
     private volatile int waitingRuns;
 
-    void follow(BackgroundBudget given) {
+    void setBudget(BackgroundBudget given) {
         budget = given;
     }
 

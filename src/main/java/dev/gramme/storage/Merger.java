@@ -67,7 +67,7 @@ final class Merger {
 
     /** Gives way to clients as this budget says, from now on. */
     void pacedBy(BackgroundBudget budget) {
-        pace.follow(budget);
+        pace.setBudget(budget);
     }
 
     /** Whether the log must pause for a moment, because merges have fallen behind. */

@@ -43,7 +43,7 @@ final class MutationApplier {
         List<Mutation> mutations = record.mutations();
         boolean hasHints =
                 record.states().size() < mutations.size() && mutations.stream().anyMatch(ReappearingHints::isOfHint);
-        PersistCallback callback = hasHints ? hints.returning().follow(mutations, done) : done;
+        PersistCallback callback = hasHints ? hints.reappearing().follow(mutations, done) : done;
         Iterator<MemtableEntry> encoded = record.states().iterator();
         PartitionMemtable.Drop quarantined = null;
         for (Mutation mutation : mutations) {

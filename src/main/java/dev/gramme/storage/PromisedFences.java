@@ -5,11 +5,13 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * The promised fence of each partition ({@link dev.gramme.protocol.core.Mutation.PromiseFence}).
+ * The promised fence of each partition. Before tombstones are purged, every node promises that it keeps no hint that is
+ * older than the purge, because such a hint could bring a deleted value back. The <em>fence</em> is the number that
+ * orders the purges of a partition: see {@link dev.gramme.protocol.core.Mutation.PromiseFence}.
  *
- * <p>A promise says that hints were dropped, and the log has these drops before the promise. So the checkpoint's mark
- * may hold a promise only when the log is fsynced as far; otherwise a crash could leave the promise and bring back the
- * hints. The log fsyncs promises whatever durability is configured.
+ * <p>A promise says that hints were dropped, and the log has these drops before the promise. So the {@link
+ * CheckpointMark} may hold a promise only once the log is fsynced that far; otherwise a crash could keep the promise
+ * and bring back the hints. The log fsyncs promises whatever durability is configured.
  */
 public final class PromisedFences {
     /** Includes promises that the log has not fsynced yet. */

@@ -3,7 +3,10 @@ package dev.gramme.storage;
 import dev.gramme.storage.log.LogWriter;
 import java.util.concurrent.TimeUnit;
 
-/** Measures for how long clients have written next to nothing. Ask it regularly, from one thread. */
+/**
+ * Measures for how long the commit log has hardly grown. Checkpoints and merges use such quiet times for work that
+ * would disturb clients. Ask it regularly, from one thread.
+ */
 final class QuietTime {
     /** Clients count as quiet while they write less than this. */
     private static final int QUIET_BYTES = 256 << 10;

@@ -32,10 +32,10 @@ public record StorageMemory(long stateCacheBytes, long openFileBytes, long unflu
     /** @param heapBytes the largest possible heap, as {@link Runtime#maxMemory} says it */
     public static StorageMemory ofHeap(long heapBytes) {
         return new StorageMemory(
-                heapBytes / 8,
-                heapBytes / 8,
-                Math.max(1, heapBytes * 3 / 16),
-                Math.clamp(heapBytes / 16, 1, MAX_QUEUED_BYTES));
+                /* stateCacheBytes= */ heapBytes / 8,
+                /* openFileBytes= */ heapBytes / 8,
+                /* unflushedBytes= */ Math.max(1, heapBytes * 3 / 16),
+                /* queuedBytes= */ Math.clamp(heapBytes / 16, 1, MAX_QUEUED_BYTES));
     }
 
     /**

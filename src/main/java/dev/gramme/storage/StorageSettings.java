@@ -54,12 +54,12 @@ public record StorageSettings(
                 partitions,
                 replicas,
                 Durability.SYNC,
-                50,
+                /* intervalMillis= */ 50,
                 loops,
                 StorageMemory.ofHeap(heapBytes),
                 StorageMemory.segmentBytes(heapBytes),
-                32_768,
-                64L << 20);
+                /* maxQueuedMutations= */ 32_768,
+                /* minFreeBytes= */ 64L << 20);
     }
 
     public StorageSettings withDurability(Durability durability, int intervalMillis) {

@@ -46,7 +46,9 @@ final class Link {
     private static final int MAX_ANSWER_BYTES = 64 << 10;
 
     private static final int MAX_REASON_CHARS = 300;
-    /** After each such part of the window, a ping asks how far the peer has read. Other pings are sent by time. */
+    /**
+     * How many pings ask how far the peer has read while one window of bytes is written. A timer sends further ones.
+     */
     private static final int PINGS_PER_WINDOW = 4;
 
     /** The answer to a ping shows that the peer has read all that was written before it. */

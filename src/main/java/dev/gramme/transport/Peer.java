@@ -69,7 +69,10 @@ final class Peer implements Link.Owner, Dialer.Target {
     private volatile boolean open;
     private volatile int peerFormat = MessageCodec.RELEASED_FORMAT;
 
-    /** Set from a message of the peer that finds no connection until the next attempt to connect has ended. */
+    /**
+     * Whether replies are queued although there is no connection. It is set when a message from the peer arrives, and
+     * cleared when the next attempt to connect has ended: see {@link #messageReceived}.
+     */
     private volatile boolean holdsReplies;
 
     private volatile String lastError = "";

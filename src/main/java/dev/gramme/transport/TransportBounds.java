@@ -52,17 +52,17 @@ public record TransportBounds(
     public static final TransportBounds DEFAULT = new TransportBounds(
             LARGEST_FRAME_BYTES,
             BATCH_BYTES,
-            16 << 20,
-            1 << 20,
-            1_024,
-            64,
-            10_000,
-            256,
-            2_000,
-            1_000,
-            5_000,
-            50,
-            2_000);
+            /* maxQueuedBytes= */ 16 << 20,
+            /* maxUnansweredBytes= */ 1 << 20,
+            /* maxInboundConnections= */ 1_024,
+            /* maxContacts= */ 64,
+            /* contactIdleMillis= */ 10_000,
+            /* maxConnecting= */ 256,
+            /* connectTimeoutMillis= */ 2_000,
+            /* pingMillis= */ 1_000,
+            /* silentMillis= */ 5_000,
+            /* reconnectMinMillis= */ 50,
+            /* reconnectMaxMillis= */ 2_000);
 
     public TransportBounds {
         if (maxFrameBytes < 1_024 || maxFrameBytes > LARGEST_FRAME_BYTES) {

@@ -7,8 +7,12 @@ import dev.gramme.runtime.metrics.PurgeStatistics;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows how this node keeps its copies whole, and starts repairs and scrubs on demand: exchanges compare them with the
- * other owners', purges forget tombstones, and the scrub looks for damage on the disk.
+ * Anti-entropy, as in section 4.7 of the Dynamo paper: the background work that keeps this node's replicas in step with
+ * the others. This bean shows its progress, and starts it on demand. It covers three kinds of work.
+ *
+ * <p>A <em>repair</em> consists of exchanges, in each of which two owners compare their Merkle trees of a partition and
+ * merge the keys that differ. A <em>purge</em> removes tombstones that no replica needs any more. The <em>scrub</em>
+ * reads this node's disk to find corruption.
  */
 public interface AntiEntropy {
     /** The results of the exchanges that this node began. */

@@ -21,14 +21,21 @@ public interface Backups {
     /** Restores states, or reads them back. They are restored once they are durable and on their way to all owners. */
     Uni<RestoreOutcome> restore(RestoreOptions options, List<Message.KeyState> records);
 
-    /** The promised fences that are not 0, by partition. */
+    /**
+     * By partition, the fence that this node has promised for purges of tombstones: it keeps no hint that is older.
+     * Partitions without a promise are left out.
+     */
     SortedMap<Integer, Long> promisedFences();
 
-    /** The same without the promises for internal purges. The node restores nothing that is older. */
+    /**
+     * Like {@link #promisedFences}, but without the purges that remove nothing that a client wrote. The node restores
+     * no state that is older, because that could bring back a deleted value.
+     */
     SortedMap<Integer, Long> restoreFences();
 
     /**
-     * For how long no transaction in this node's partitions has been partly written, at least; null if none ever was.
+     * A lower bound on the time since a transaction in this node's partitions was last only partly written; null if
+     * none ever was.
      */
     @Nullable
     Long millisSinceTransaction();

@@ -18,7 +18,7 @@ public interface Buckets {
     /** The cluster as this node sees it, from which the quorums of buckets follow. */
     ClusterView view();
 
-    /** Q, on which the keys of records depend. */
+    /** Q, the number of partitions. It is needed to build the key of a record. */
     int partitions();
 
     /** Whether zones are far apart, so that requests should keep to their site. */
@@ -33,7 +33,7 @@ public interface Buckets {
     /** The properties of all buckets that have their own, by name. */
     SortedMap<String, BucketProperties> all();
 
-    /** The same, for searches that must not pass over all buckets. */
+    /** The buckets of {@link #all}, as a catalogue that can be searched without going through all of them. */
     default Catalogue catalogue() {
         return Catalogue.of(all());
     }

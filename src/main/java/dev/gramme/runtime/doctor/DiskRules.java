@@ -6,7 +6,10 @@ import dev.gramme.runtime.metrics.DiskSpace;
 import java.util.List;
 import java.util.Optional;
 
-/** The rules about disks and the data on them. */
+/**
+ * The checks of {@code gramme doctor} for disks: full, nearly full, slow, behind with merges, or being rebuilt. Each
+ * method implements one {@link Rule}.
+ */
 final class DiskRules {
     private static final double MAX_THROTTLE = 0.25;
     private static final String MAKE_ROOM = "Enlarge the disk, add a node, or lower this node's weight.";

@@ -10,7 +10,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that the rules judge.
+ * The input of every {@link Rule}: the status of the cluster and the reports of its members, gathered for one run of
+ * {@code gramme doctor}.
  *
  * @param status as the asked node sees it
  * @param askingMillis how long it took to get the loads. The members read their clocks at some time in between

@@ -5,7 +5,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The rules about how clients use keys. */
+/**
+ * The checks of {@code gramme doctor} for how clients use keys: hot keys, and keys with many siblings. Each check
+ * implements one {@link Rule}.
+ */
 final class KeyRules {
     /** Well above the share of the first key in a Zipf distribution over a thousand keys, 13%. */
     private static final double HOT_SHARE = 0.3;

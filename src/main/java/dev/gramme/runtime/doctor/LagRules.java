@@ -15,7 +15,10 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The rules about background work that has fallen behind. */
+/**
+ * The checks of {@code gramme doctor} for background work that has fallen behind: change streams, backups, replication
+ * to other sites, and tombstone purges. Each check implements one {@link Rule}.
+ */
 final class LagRules {
     /** Longer than another node needs to take over from a publisher that has died. */
     private static final long MAX_STREAM_LAG_MILLIS = 15_000;

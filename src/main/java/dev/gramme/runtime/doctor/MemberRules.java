@@ -11,7 +11,10 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** The rules about members: whether they answer, their clocks and their versions. */
+/**
+ * The checks of {@code gramme doctor} for members: whether they answer, and whether their clocks and versions agree.
+ * Each check implements one {@link Rule}.
+ */
 final class MemberRules {
     private static final long MAX_RESTART_MILLIS = TimeUnit.MINUTES.toMillis(5);
     /** A busy machine is suspected for a moment now and then. */

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The rules about the ring and its changes. */
+/**
+ * The checks of {@code gramme doctor} for the ring: too few members, and changes that are staged, in progress or
+ * blocked. Each check implements one {@link Rule}.
+ */
 final class RingRules {
     private RingRules() {}
 

@@ -20,7 +20,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
-/** Reads the size on a thread of its own, hands it to the control plane, and carries out the decisions. */
+/**
+ * Scales the ring automatically, for a node started with {@code --follow}. If a StatefulSet grows from three pods to
+ * five, for example, the two new nodes join without an operator.
+ *
+ * <p>A thread of its own polls the wanted number of nodes from the {@link SizeSource}, and hands it to the control
+ * plane. The control plane answers with a {@link FollowDecision}, which this class carries out: it commits the ring
+ * change, if there is one, and tells a node that has received SIGTERM when it {@link #mayStop}.
+ */
 public final class FollowLoop implements AutoCloseable {
     private static final Logger LOG = Logger.getLogger("gramme");
 

@@ -12,7 +12,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jboss.logging.Logger;
 
-/** Finds out what the control plane does not know about this node. */
+/**
+ * Collects the facts about this node that automatic scaling needs and the control plane does not have: whether the node
+ * has all of its data, whether it has handed everything off, and how much disk space is free. {@link FollowLoop} asks
+ * for them each time that it has read the wanted size.
+ */
 public final class PodObserver {
     private static final Logger LOG = Logger.getLogger("gramme");
 

@@ -12,7 +12,10 @@ import io.smallrye.mutiny.Uni;
 import io.vertx.core.Vertx;
 import java.util.function.Consumer;
 
-/** Runs the background deletes of this node on an event loop. */
+/**
+ * The {@link BulkDeletes} bean, which deletes whole ranges of keys in the background. The logic is in the pure {@link
+ * BackgroundDeletes}; this class runs it on a {@link LoopClient}, and brings the answers back to the callers.
+ */
 public final class BulkDeleteLoop implements BulkDeletes {
     private final LoopClient loop;
     private final BackgroundDeletes deletes;

@@ -17,7 +17,10 @@ import io.vertx.core.Vertx;
 import java.util.UUID;
 import java.util.function.Consumer;
 
-/** Runs the publishers and readers of this node's streams of changes on an event loop. */
+/**
+ * The {@link Changes} bean, which publishes and reads the change streams of buckets. The logic is in the pure {@link
+ * ChangeStreams}; this class runs it on a {@link LoopClient}, and gives it the clock and the network.
+ */
 public final class ChangesLoop implements Changes {
     private final LoopClient loop;
     private final ChangeStreams streams;
@@ -59,7 +62,7 @@ public final class ChangesLoop implements Changes {
             return environment.buckets();
         }
 
-        /** Buckets and access keys share one digest. */
+        /** Compares the access keys, which covers the buckets too, because both share one digest. */
         @Override
         public void compareBuckets(Consumer<Boolean> then) {
             control.compareAccessKeys(false, compared -> loop.run(() -> then.accept(compared.isMajority())));

@@ -8,7 +8,11 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Computes new rings on a thread of its own, which ends when it has nothing to do. */
+/**
+ * Runs the claim algorithm, which assigns the partitions of a new ring to members. For a large ring that takes seconds,
+ * and other members would take a silent {@link ControlLoop} for a failed node, so it gets a thread of its own. The
+ * thread ends when it has nothing to do.
+ */
 final class ClaimWorker implements AutoCloseable {
     /** Requests that may wait for the thread. */
     private static final int MAX_WAITING = 16;

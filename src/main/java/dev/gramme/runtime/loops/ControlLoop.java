@@ -27,21 +27,26 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
 /**
- * Runs the control plane on a serial loop.
+ * Runs the {@link ControlPlane} on a {@link SerialLoop}. The control plane is the pure state machine for membership,
+ * the ring, bucket properties and access keys. This class feeds it gossip, ticks and operators' commands, and carries
+ * out its effects. It is also the {@link RingAdmin} bean.
  *
- * <p>Other threads see the cluster as a snapshot. The loop makes a new one several times a second and after each
- * operator's command.
+ * <p>Other threads never touch the plane, but read a snapshot of the cluster. The loop makes a new one after each
+ * operator's command, several times a second while members change, and less often otherwise.
  */
 public final class ControlLoop implements RingAdmin, AutoCloseable {
     private static final int MAX_QUEUED_TASKS = 4_096;
 
-    /** The size of the messages that may wait. Their senders notice by the digests what was dropped. */
+    /**
+     * The total size of the messages that may wait. Further ones are dropped, which is safe because gossip compares
+     * digests and sends again what is missing.
+     */
     private static final int MAX_QUEUED_BYTES = 8 << 20;
     /** The least time between two snapshots while the members change. */
     private static final long SNAPSHOT_NANOS = 75_000_000L;
     /** The least time between two snapshots while only the times since the members were last heard change. */
     private static final long IDLE_SNAPSHOT_NANOS = 1_000_000_000L;
-    /** The same for a node that knows no other, so that it sleeps while it is idle. */
+    /** The least time between two snapshots on a node that knows no other, so that it sleeps while it is idle. */
     private static final long LONE_SNAPSHOT_NANOS = 5_000_000_000L;
 
     private static final long STORED_BYTES_INTERVAL_NANOS = 1_000_000_000L;

@@ -17,7 +17,11 @@ import dev.gramme.runtime.traffic.RequestTrace;
 import io.smallrye.mutiny.Uni;
 import java.util.List;
 
-/** The K data loops of this node. Hands each request to the loop that owns the key's partition. */
+/**
+ * All data loops of this node, and the {@link RequestCoordinator} bean. Each partition belongs to one {@link DataLoop},
+ * and this class hands each request to the loop of its key's partition. So all work on a key is serial, and needs no
+ * locks.
+ */
 public final class DataLoops implements RequestCoordinator {
     private final List<DataLoop> loops;
     private final int partitions;

@@ -12,14 +12,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The threads that read from the disk for all data loops. A read keeps its place in its lane until its loop has taken
- * the result, so the width of the lanes also bounds the memory. The planes bound the reads that wait for a place.
+ * The thread pools that read from the disk for all data loops, so that a loop can serve other keys meanwhile.
+ *
+ * <p>Each kind of read ({@link ReadLane}) has its own pool, and a fixed number of permits. A read holds its permit
+ * until its loop has taken the result, so the permits also bound the memory that results take. The data planes bound
+ * the number of reads that wait for a permit.
  */
 public final class DiskReaders implements AutoCloseable {
     /** A cloud volume needs about this many reads in flight to reach its throughput. */
     static final int SMALL_READS = 64;
 
-    /** The other lanes get a place for each such part of the heap. A read may hold two copies of the largest state. */
+    /** Each of the other lanes gets one permit per this much heap. A read may hold two copies of the largest state. */
     private static final long HEAP_BYTES_PER_LARGE_READ = 128 << 20;
 
     private static final int MIN_LARGE_READS = 2;
@@ -27,7 +30,7 @@ public final class DiskReaders implements AutoCloseable {
     private static final int IDLE_SECONDS = 30;
     private static final int CLOSE_SECONDS = 5;
 
-    private record Lane(ThreadPoolExecutor threads, Semaphore places) {}
+    private record Lane(ThreadPoolExecutor threads, Semaphore permits) {}
 
     private final Map<ReadLane, Lane> lanes = new EnumMap<>(ReadLane.class);
     private final Consumer<Throwable> onFailure;
@@ -52,13 +55,13 @@ public final class DiskReaders implements AutoCloseable {
         }
     }
 
-    /** Runs a read when its lane has a place. {@link #release} must follow. */
+    /** Runs a read as soon as its lane has a permit. {@link #release} must follow. */
     void submit(ReadLane lane, Runnable read) {
         Lane chosen = Objects.requireNonNull(lanes.get(lane));
         chosen.threads.execute(() -> {
-            chosen.places.acquireUninterruptibly();
+            chosen.permits.acquireUninterruptibly();
             if (isClosed) {
-                chosen.places.release();
+                chosen.permits.release();
                 return;
             }
             try {
@@ -70,7 +73,7 @@ public final class DiskReaders implements AutoCloseable {
     }
 
     void release(ReadLane lane) {
-        Objects.requireNonNull(lanes.get(lane)).places.release();
+        Objects.requireNonNull(lanes.get(lane)).permits.release();
     }
 
     /** Waits for the reads that have begun. They are not interrupted, because that would close their files. */
@@ -78,7 +81,7 @@ public final class DiskReaders implements AutoCloseable {
     public void close() {
         isClosed = true;
         for (Lane lane : lanes.values()) {
-            lane.places.release();
+            lane.permits.release();
             lane.threads.shutdown();
         }
         try {

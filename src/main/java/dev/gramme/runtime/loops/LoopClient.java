@@ -20,8 +20,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Runs a state machine on an event loop of its own. Its requests go the same way as those of clients, so they fail when
- * the node stops. If a task throws, no later one runs, because the state may be half changed.
+ * Hosts a state machine that uses the store as a client does, such as transactions, change streams or background
+ * deletes. It gives the machine a Vert.x event-loop context, on which all of its tasks, timers and callbacks run one at
+ * a time.
+ *
+ * <p>The machine's gets and puts go through the {@link RequestCoordinator} like those of clients, so they fail when the
+ * node stops. If a task throws, no later one runs, because the machine's state may be half changed.
  */
 final class LoopClient implements LocalClient {
     private final RequestCoordinator coordinator;

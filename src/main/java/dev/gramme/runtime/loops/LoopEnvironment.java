@@ -40,7 +40,7 @@ public interface LoopEnvironment {
     /** Shows the latest view in the metrics and the log. Call this on the control loop. */
     void updateMembers(ClusterSnapshot cluster);
 
-    /** Runs {@code task} when everything that was published before is on the disk. */
+    /** Runs {@code task} once the topology, buckets and access keys published so far have been written to the disk. */
     void afterWrites(Runnable task);
 
     void publishBuckets(Catalogue published, List<BucketProperties> changed);

@@ -25,7 +25,11 @@ import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
-/** Asks all members for their load or another report, and answers them. */
+/**
+ * Gathers a report from every member, for commands that show the whole cluster, such as {@code gramme top} and {@code
+ * gramme doctor}. It sends a request to all members including this node, and waits until each has answered or timed
+ * out. It also answers such requests from other nodes. Thread-safe.
+ */
 public final class MemberReports implements ClusterLoad, ClusterReports {
     private static final Logger LOG = Logger.getLogger("gramme");
     private static final long LOAD_TIMEOUT_MILLIS = 1_000;

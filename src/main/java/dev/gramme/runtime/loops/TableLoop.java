@@ -20,7 +20,11 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Runs this node's changes of tables, and their upkeep, on an event loop. */
+/**
+ * Creates, updates and deletes the tables of the DynamoDB API ({@link TableAgreement}), and runs their periodic
+ * maintenance ({@link TableUpkeep}). Both are pure state machines, which share the {@link LoopClient} of the {@link
+ * BulkDeleteLoop}.
+ */
 public final class TableLoop {
     private static final int RETRY_MILLIS = 100;
 

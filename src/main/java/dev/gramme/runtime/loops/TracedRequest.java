@@ -14,7 +14,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One request to a loop on behalf of an HTTP request. It reports its waits, and is counted when it is answered. */
+/**
+ * The callback of one request to a {@link DataLoop}, wrapped so that the request is measured. While the request is in
+ * flight, the {@link WaitObserver} tells it what it is waiting for, and it adds that to the {@link RequestTrace} of its
+ * HTTP request. When the answer comes, it counts the operation for {@code gramme top}.
+ */
 final class TracedRequest<T> implements Consumer<T> {
     private final RequestTrace trace;
     private final Event request;

@@ -13,7 +13,10 @@ import dev.gramme.runtime.traffic.RequestTrace;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Sends the commands of one transaction, so that their waits count for its HTTP request. Not thread-safe. */
+/**
+ * The client through which one transaction sends its commands. It attaches the {@link RequestTrace} of the HTTP request
+ * to each put, so that the slow log shows where the transaction has waited. Not thread-safe.
+ */
 final class TracedTransaction implements LocalClient {
     private final LoopClient client;
     private final DataLoops loops;

@@ -19,7 +19,11 @@ import java.security.SecureRandom;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the transactions of this node on an event loop. */
+/**
+ * The {@link TransactionCoordinator} bean. The protocol is in the pure {@link Transactions}; this class runs it on a
+ * {@link LoopClient}, and gives it the clock and the network. The data loops also report overdue locks here, so that
+ * abandoned transactions are committed or aborted.
+ */
 public final class TransactionLoop implements TransactionCoordinator {
     private final LoopEnvironment environment;
     private final DataLoops loops;

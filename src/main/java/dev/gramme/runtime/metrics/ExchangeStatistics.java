@@ -15,7 +15,11 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
 
-/** Collects the results of the exchanges that this node began since it started. Thread-safe. */
+/**
+ * Adds up the anti-entropy exchanges that this node has begun since it started, for {@code gramme repair} and the
+ * metrics. In an exchange, two owners compare their Merkle trees of one partition, and repair the keys that differ.
+ * Thread-safe.
+ */
 public final class ExchangeStatistics {
     private record Place(int partition, NodeId peer) {}
 

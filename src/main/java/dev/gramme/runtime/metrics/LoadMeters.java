@@ -14,7 +14,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** Reads this node's load from its metrics. */
+/**
+ * Builds this node's {@link NodeLoad}, the summary of request latencies, hints, repairs and disk space that it sends
+ * when a member asks for it. The figures are read back from the Micrometer registry, so they agree with {@code
+ * /q/metrics}.
+ */
 @Singleton
 public final class LoadMeters {
     /** The operations on single keys. */

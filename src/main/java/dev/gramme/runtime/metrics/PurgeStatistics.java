@@ -6,7 +6,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
-/** Collects the results of the purge rounds that this node led since it started. Thread-safe. */
+/**
+ * Adds up the tombstone purges that this node has led since it started, and remembers the partitions in which they
+ * fail. A purge needs the agreement of all members, so one that is down holds it up. Thread-safe.
+ */
 public final class PurgeStatistics {
     private final SortedMap<Integer, PurgeReport> last = new TreeMap<>();
     /** The partitions whose last round was given up, with the wall-clock time of the first failure in a row. */

@@ -27,7 +27,7 @@ public final class NewKeyWatch implements AutoCloseable {
     }
 
     public void start() {
-        timer = vertx.setPeriodic(1, INTERVAL_MILLIS, ignored -> runBlocking(this::look));
+        timer = vertx.setPeriodic(1, INTERVAL_MILLIS, ignored -> runBlocking(this::poll));
     }
 
     private void runBlocking(Runnable task) {
@@ -36,7 +36,7 @@ public final class NewKeyWatch implements AutoCloseable {
                         LOG.error("can't install the access key that gramme key init left in the data directory", e));
     }
 
-    private synchronized void look() {
+    private synchronized void poll() {
         try {
             if (!isInstalling) {
                 file.changes().forEach(this::install);

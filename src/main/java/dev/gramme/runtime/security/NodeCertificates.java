@@ -27,10 +27,10 @@ import org.jboss.logging.Logger;
 /** The certificates of this node: one for the other nodes, and one for clients, which may be the same. */
 @Singleton
 public class NodeCertificates {
-    /** An operator is told this long before a certificate expires. */
     private static final Logger LOG = Logger.getLogger("gramme");
 
-    private static final Duration NOTICE = Duration.ofDays(14);
+    /** Operators are warned this long before a certificate expires. */
+    private static final Duration EXPIRY_WARNING = Duration.ofDays(14);
 
     private final Optional<WatchedCertificates<CertificateFiles, NodeTls>> forNodes;
     private final Optional<WatchedCertificates<CertificateFiles, Credentials>> onlyForClients;
@@ -141,7 +141,7 @@ public class NodeCertificates {
     /** Says which certificates expire soon, and which files can't be used; one line each. */
     public List<String> problems() {
         List<String> problems = new ArrayList<>();
-        Instant soon = Instant.now().plus(NOTICE);
+        Instant soon = Instant.now().plus(EXPIRY_WARNING);
         inUse().filter(credentials -> credentials.ends().isBefore(soon))
                 .map(credentials -> "the certificate in " + credentials.files().directory() + " expires on "
                         + credentials.ends() + ": renew it")

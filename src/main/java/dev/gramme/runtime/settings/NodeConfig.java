@@ -8,7 +8,10 @@ import java.util.function.Function;
 import org.eclipse.microprofile.config.Config;
 import org.jspecify.annotations.Nullable;
 
-/** The settings of a node with their values. */
+/**
+ * The parsed values of a node's {@link Settings}, each with the place where it was given. Inject it, and read a value
+ * with {@code config.get(Settings.DATA)}. All values are checked when it is created.
+ */
 public final class NodeConfig {
     /**
      * A value that somebody gave a setting.

@@ -22,8 +22,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The traffic of one loop's keys. Thread-safe, so that a report needs no help from a loop that is stuck. The lock is
- * hardly ever contended: other threads take it only to collect the counts, and for requests that the loop refuses.
+ * Counts the operations on the keys of one data loop, in fixed memory: the hottest keys and buckets, the largest
+ * values, and the keys with the most siblings. {@link NodeTraffic} collects the counts once a second.
+ *
+ * <p>Thread-safe, so that a report needs no help from a loop that is stuck. The lock is hardly ever contended: other
+ * threads take it only to collect the counts, and for requests that the loop refuses.
  */
 public final class LoopTraffic {
     /** The operations since the last collection. */

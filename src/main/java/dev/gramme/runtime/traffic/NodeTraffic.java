@@ -17,7 +17,11 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The recent traffic of this node's clients, collected from all loops. Thread-safe. */
+/**
+ * This node's part of {@code gramme top}. Once a second it collects the counts of every {@link LoopTraffic} into a
+ * sliding window, from which {@link #report} derives the rates of the busiest keys and buckets. It also owns the {@link
+ * SlowLog}. Thread-safe.
+ */
 public final class NodeTraffic {
     /** More than the cluster shows, because a key may be hot in sum without being the hottest at any node. */
     private static final int REPORTED = 2 * ClusterTop.ROWS;

@@ -4,7 +4,10 @@ import dev.gramme.model.ring.Key;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The recently seen keys with the highest amount of something, such as bytes. Not thread-safe. */
+/**
+ * A small table of the keys with the highest amount of something, such as the size of the value or the number of
+ * siblings. When the table is full, a key with a higher amount replaces the lowest one. Not thread-safe.
+ */
 final class Ranking {
     static final int PLACES = 16;
 

@@ -38,23 +38,23 @@ public final class HintFile {
     private final Consumer<String> onDamage;
     private volatile @Nullable RecordFile open;
     /** The valid version of the file; null if there is none, because the log has everything that is in the file. */
-    private volatile RecordFile.@Nullable Extent least;
+    private volatile RecordFile.@Nullable Extent validExtent;
 
     private volatile long liveBytes;
     private volatile long records;
 
     /**
-     * @param least the version that counts, as the last checkpoint left it; null if there was none
+     * @param validExtent the version that counts, as the last checkpoint left it; null if there was none
      * @param onDamage receives a sentence if the file is missing, or after the damaged file was quarantined
      */
-    public HintFile(StorageContext context, RecordFile.@Nullable Extent least, Consumer<String> onDamage)
+    public HintFile(StorageContext context, RecordFile.@Nullable Extent validExtent, Consumer<String> onDamage)
             throws IOException {
         this.context = context;
         this.path = context.directory().hintsFile();
         this.onDamage = onDamage;
         Files.deleteIfExists(StoreCopy.of(path));
-        boolean isMissing = least != null && Files.notExists(path);
-        this.least = isMissing ? null : least;
+        boolean isMissing = validExtent != null && Files.notExists(path);
+        this.validExtent = isMissing ? null : validExtent;
         if (isMissing) {
             onDamage.accept("the file " + path + " is missing");
         }
@@ -163,7 +163,7 @@ public final class HintFile {
             return file;
         }
         synchronized (this) {
-            return least != null ? openNow() : null;
+            return validExtent != null ? openNow() : null;
         }
     }
 
@@ -191,7 +191,7 @@ public final class HintFile {
 
     /** @throws StoreBrokenException if the file can't be opened, or has lost its end */
     private RecordFile openWhole() {
-        RecordFile.Extent expected = least;
+        RecordFile.Extent expected = validExtent;
         if (expected == null) {
             return openNew();
         }
@@ -205,7 +205,7 @@ public final class HintFile {
         if (!found.equals(expected)) {
             // A copy has taken the file's place, or an older version has written it.
             file.force();
-            least = found;
+            validExtent = found;
         }
         return file;
     }
@@ -227,7 +227,7 @@ public final class HintFile {
 
     /** The valid version; null if there is none. */
     public RecordFile.@Nullable Extent extent() {
-        return least;
+        return validExtent;
     }
 
     /** Runs {@code action} while nothing else changes the file. */
@@ -239,7 +239,7 @@ public final class HintFile {
     public synchronized void quarantine(StoreBrokenException broken) {
         RecordFile file = open;
         open = null;
-        least = null;
+        validExtent = null;
         liveBytes = 0;
         records = 0;
         context.unavailableFiles().forget(path);
@@ -261,7 +261,7 @@ public final class HintFile {
         try {
             changes.forEach(change -> file.put(change.key(), new MemtableEntry(change.value())));
             context.marked().beforeCommit(context.partitions(), file);
-            least = file.commit();
+            validExtent = file.commit();
             measure(file);
             context.unavailableFiles().used(path);
             stored = true;
@@ -310,7 +310,7 @@ public final class HintFile {
         context.disk().replace(copy, path);
         // Before the mark names a version of the copy.
         context.disk().forceNames(context.directory().root());
-        least = copied;
+        validExtent = copied;
         return true;
     }
 

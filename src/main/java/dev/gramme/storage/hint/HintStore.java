@@ -29,11 +29,12 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hints: recent changes in memory, and the file below them. Counts by owner and partition are in memory, so that
- * nothing searches where there are no hints.
+ * The hints of this node: writes that it keeps for owners that missed them, until hinted handoff delivers them (Dynamo,
+ * section 4.6). Recent changes are in memory, and a checkpoint moves them to the {@link HintFile}.
  *
- * <p>So a count may be too high, but never too low. It is too high after hints were lost with a damaged file, until the
- * next search finds fewer.
+ * <p>The store counts the hints of each owner in each partition, so that nothing searches the file where there are
+ * none. A count may therefore be too high, but never too low. It is too high after hints were lost with a damaged file,
+ * until the next search finds fewer.
  */
 public final class HintStore implements Hints {
     private static final Bytes LEAST_NAME = Bytes.EMPTY;
@@ -54,19 +55,19 @@ public final class HintStore implements Hints {
      */
     private final Map<NodeId, AtomicReferenceArray<HintId>> starts = new ConcurrentHashMap<>();
 
-    private final ReappearingHints returning;
+    private final ReappearingHints reappearing;
 
     /** @param memory shared with the partitions */
     public HintStore(HintFile file, int partitions, Cells memory) {
         this.file = file;
         this.partitions = partitions;
         this.recent = new PackedMap(memory);
-        this.returning = new ReappearingHints(partitions);
+        this.reappearing = new ReappearingHints(partitions);
         countFile();
     }
 
-    public ReappearingHints returning() {
-        return returning;
+    public ReappearingHints reappearing() {
+        return reappearing;
     }
 
     /**
@@ -315,7 +316,7 @@ public final class HintStore implements Hints {
 
     @Override
     public boolean mayReappear(int partition) {
-        return returning.isPossible(partition);
+        return reappearing.isPossible(partition);
     }
 
     @Override

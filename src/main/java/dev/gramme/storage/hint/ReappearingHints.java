@@ -8,9 +8,11 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 
 /**
- * Knows in which partitions a crash could bring back a hint that readers see no more. A hint that is dropped or
- * replaced is gone for readers at once, even if the log refuses the change. But the disk has the old hint, until a
- * checkpoint that began later has ended.
+ * Tracks the partitions in which a crash could bring back a hint that has been dropped. Tombstones must not be purged
+ * there, because the old hint could resurrect a deleted value.
+ *
+ * <p>A hint that is dropped or replaced is gone for readers at once, even if the log refuses the change. But the disk
+ * then still has the old hint, until a checkpoint that began later has ended.
  *
  * <p>The partition's loop adds changes. The log's thread, or that loop, reports their outcomes.
  */

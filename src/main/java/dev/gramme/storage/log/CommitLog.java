@@ -57,7 +57,7 @@ public final class CommitLog implements AutoCloseable {
 
     private final boolean sync;
     private final int intervalMillis;
-    private final BooleanSupplier crowded;
+    private final BooleanSupplier mustSlowDown;
     private final Runnable onStatusChange;
 
     private List<Entry> queue = new ArrayList<>();
@@ -69,16 +69,17 @@ public final class CommitLog implements AutoCloseable {
     private boolean wasWritable = true;
 
     /**
-     * @param crowded whether memtables take too much memory, so that the log must pause
+     * @param mustSlowDown whether memtables take too much memory, so that the log must pause
      * @param onStatusChange called when the log becomes writable, full or broken
      */
-    public CommitLog(LogWriter writer, StorageSettings settings, BooleanSupplier crowded, Runnable onStatusChange) {
+    public CommitLog(
+            LogWriter writer, StorageSettings settings, BooleanSupplier mustSlowDown, Runnable onStatusChange) {
         this.writer = writer;
         this.maxQueuedMutations = settings.maxQueuedMutations();
         this.maxQueuedBytes = settings.memory().queuedBytes();
         this.sync = settings.durability() == Durability.SYNC;
         this.intervalMillis = settings.intervalMillis();
-        this.crowded = crowded;
+        this.mustSlowDown = mustSlowDown;
         this.onStatusChange = onStatusChange;
         this.thread = new Thread(this::run, "gramme-log-" + settings.node());
         thread.setDaemon(true);
@@ -131,9 +132,12 @@ public final class CommitLog implements AutoCloseable {
         }
     }
 
-    /** Whether the log pauses with a full queue. Further writes would only fill the memtables, and keep it paused. */
+    /**
+     * Whether the log is paused and its queue has overflowed. Further writes would only fill the memtables, and keep it
+     * paused.
+     */
     public boolean isJammed() {
-        return hasOverflowed && crowded.getAsBoolean();
+        return hasOverflowed && mustSlowDown.getAsBoolean();
     }
 
     public int queuedMutations() {
@@ -225,7 +229,7 @@ public final class CommitLog implements AutoCloseable {
     }
 
     private boolean mustPause() {
-        return !closing && writer.isWritable() && crowded.getAsBoolean();
+        return !closing && writer.isWritable() && mustSlowDown.getAsBoolean();
     }
 
     /**

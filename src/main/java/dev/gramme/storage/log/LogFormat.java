@@ -46,6 +46,12 @@ public final class LogFormat {
 
     private static final long MAGIC = 0x4772616D6D654C67L; // "GrammeLg"
 
+    // Offsets within a frame's header, which begins with the length. The checksum covers everything from the number on.
+    private static final int FRAME_CRC_AT = 4;
+    static final int FRAME_NUMBER_AT = 8;
+    static final int FORCED_FRAME_AT = 16;
+    private static final int FRAME_SALT_AT = 24;
+
     private LogFormat() {}
 
     static Path file(Path directory, long segment) {
@@ -100,10 +106,10 @@ public final class LogFormat {
      */
     static void sealFrame(ByteBuffer out, int start, long salt, long frame, long forced) {
         out.putInt(start, out.position() - start - FRAME_HEADER_BYTES);
-        out.putLong(start + 8, frame);
-        out.putLong(start + 16, forced);
-        out.putLong(start + 24, salt);
-        out.putInt(start + 4, crc(out, start + 8, out.position() - start - 8));
+        out.putLong(start + FRAME_NUMBER_AT, frame);
+        out.putLong(start + FORCED_FRAME_AT, forced);
+        out.putLong(start + FRAME_SALT_AT, salt);
+        out.putInt(start + FRAME_CRC_AT, crc(out, start + FRAME_NUMBER_AT, out.position() - start - FRAME_NUMBER_AT));
     }
 
     /** Writes an fsync mark at {@code position}, if the disk allows it. Frame {@code forced} must be durable. */
@@ -149,7 +155,8 @@ public final class LogFormat {
         boolean isBegun(ByteBuffer in, int offset, long number) {
             return in.limit() - offset >= headerBytes
                     && !isMark(in, offset)
-                    && (in.getLong(offset + 8) == number || (hasSalt() && in.getLong(offset + 24) == salt));
+                    && (in.getLong(offset + FRAME_NUMBER_AT) == number
+                            || (hasSalt() && in.getLong(offset + FRAME_SALT_AT) == salt));
         }
 
         boolean hasSalt() {
@@ -160,25 +167,27 @@ public final class LogFormat {
         boolean isMark(ByteBuffer in, int offset) {
             return hasSalt()
                     && in.limit() - offset >= MARK_BYTES
-                    && in.getLong(offset + 24) == salt
+                    && in.getLong(offset + FRAME_SALT_AT) == salt
                     && in.getInt(offset) == 0
-                    && in.getInt(offset + 4) == crc(in, offset + 8, MARK_BYTES - 8);
+                    && in.getInt(offset + FRAME_CRC_AT)
+                            == crc(in, offset + FRAME_NUMBER_AT, MARK_BYTES - FRAME_NUMBER_AT);
         }
 
         /** Whether a whole frame starts at {@code offset} whose number lies between {@code least} and {@code most}. */
         public boolean isFrame(ByteBuffer in, int offset, long least, long most) {
             int rest = in.limit() - offset;
-            if (rest <= headerBytes || (hasSalt() && in.getLong(offset + 24) != salt)) {
+            if (rest <= headerBytes || (hasSalt() && in.getLong(offset + FRAME_SALT_AT) != salt)) {
                 return false;
             }
             int length = in.getInt(offset);
             if (length <= 0 || length > rest - headerBytes) {
                 return false;
             }
-            long number = in.getLong(offset + 8);
+            long number = in.getLong(offset + FRAME_NUMBER_AT);
             return number >= least
                     && number <= most
-                    && in.getInt(offset + 4) == crc(in, offset + 8, length + headerBytes - 8);
+                    && in.getInt(offset + FRAME_CRC_AT)
+                            == crc(in, offset + FRAME_NUMBER_AT, length + headerBytes - FRAME_NUMBER_AT);
         }
     }
 

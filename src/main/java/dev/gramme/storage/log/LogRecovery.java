@@ -218,7 +218,7 @@ public final class LogRecovery {
                 }
                 return offset;
             }
-            nextFrame = next < 0 ? remainder.forcedFrame() + 1 : in.getLong(next + 8);
+            nextFrame = next < 0 ? remainder.forcedFrame() + 1 : in.getLong(next + LogFormat.FRAME_NUMBER_AT);
             reportDamage(
                     file,
                     "log segment " + file + " is damaged from byte " + offset + " to "
@@ -249,10 +249,12 @@ public final class LogRecovery {
                     "log segment " + file + " has a malformed mutation in the frame at byte " + offset + ": "
                             + malformed.getMessage());
         }
-        if (offset > LogFormat.HEADER_BYTES && in.getLong(offset + 16) == in.getLong(offset + 8) - 1) {
+        if (offset > LogFormat.HEADER_BYTES
+                && in.getLong(offset + LogFormat.FORCED_FRAME_AT)
+                        == in.getLong(offset + LogFormat.FRAME_NUMBER_AT) - 1) {
             forcedEnd = offset;
         }
-        nextFrame = in.getLong(offset + 8) + 1;
+        nextFrame = in.getLong(offset + LogFormat.FRAME_NUMBER_AT) + 1;
         return offset + frames.headerBytes() + length;
     }
 
@@ -269,7 +271,7 @@ public final class LogRecovery {
                 frameOffset = offset;
             }
             if (isFrame || frames.isMark(in, offset)) {
-                forced = Math.max(forced, in.getLong(offset + 16));
+                forced = Math.max(forced, in.getLong(offset + LogFormat.FORCED_FRAME_AT));
                 offset += frames.headerBytes() + in.getInt(offset);
             } else {
                 offset++;

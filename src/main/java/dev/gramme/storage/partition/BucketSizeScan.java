@@ -16,8 +16,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Estimates what one partition holds of each bucket. The file has sums. Of the memtable, the scan counts the entries
- * and looks at a few: which have a value, how large it is, and which keys are new.
+ * Estimates how many keys and bytes of each bucket one partition holds. The file stores these sums, so only the
+ * memtable has to be estimated: the scan counts its entries, and samples a few of each bucket to learn how many have a
+ * value, how large they are, and how many replace a key of the file.
  */
 final class BucketSizeScan implements LayeredRead<BucketPage> {
     private static final int MAX_BUCKETS = 32;

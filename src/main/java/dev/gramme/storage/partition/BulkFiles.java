@@ -7,11 +7,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
-/** Sends and receives partitions as files. */
+/**
+ * Transfers a large partition to a new owner as the pages of its file, which is much cheaper than key by key. The
+ * sender reads an {@link OutgoingFile}, and the receiver writes and installs an {@link IncomingFile}. This class
+ * creates both, and tracks the installations in progress.
+ */
 public final class BulkFiles implements BulkStore {
     private static final System.Logger LOG = System.getLogger(BulkFiles.class.getName());
 
-    /** A copy costs about eight fsyncs, which take as long as merging so much key by key. */
+    /** Smaller partitions move key by key, which is faster than the roughly eight fsyncs of a transfer by file. */
     private static final int LARGE_BYTES = 128 << 10;
 
     /** A checkpoint does not finish if another partition is dropped meanwhile. */

@@ -17,13 +17,14 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the keys whose {@link Deadlines} have come, from a file and then from its memtable. Each source may end the
- * page earlier, when it has found or looked at enough.
+ * Finds one page of keys whose {@linkplain Deadlines deadline} has passed, for {@link PurgeSearch} and {@link
+ * ExpirySearch}. Call {@link #searchFile} first and {@link #searchMemtable} second, so that the memtable's newer
+ * entries override those of the file. Either may end the page early, when it has found or read enough.
  */
 final class DueKeys {
-    /** The most that one source looks at. */
+    /** The most bytes that one page examines in the file, and again in the memtable. */
     private static final int MAX_BYTES = 512 << 10;
-    /** Looking at a key costs as much as so many bytes, besides its own. */
+    /** The fixed cost of examining a key, expressed in bytes read. */
     private static final int KEY_BYTES = 16;
 
     private final byte[] first;

@@ -10,7 +10,10 @@ import dev.gramme.storage.run.Snapshot;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Lists a page of a table's items whose attribute has a time up to {@code wallMillis}. It reads no stored item. */
+/**
+ * Lists a page of the items of a DynamoDB table whose time-to-live attribute has passed by {@code wallMillis}. In the
+ * file it reads only the {@link Deadlines}, not the items.
+ */
 final class ExpirySearch implements LayeredRead<KeyPage> {
     private final RecentStates memtable;
     private final KeyRange range;

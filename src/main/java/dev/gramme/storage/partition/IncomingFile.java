@@ -18,8 +18,9 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Another node's file of a partition. It grows beside the partition's own file, gets that file's states on top, and
- * then replaces it.  After a crash, the start deletes an unfinished one.
+ * The receiving side of a {@linkplain BulkFiles transfer by file}. It writes the pieces that another node sends into a
+ * temporary file. To install that, it first adds the states that this node has for the partition, and then renames it
+ * over the partition's own file. After a crash, the next start deletes an unfinished one.
  */
 final class IncomingFile implements BulkStore.Incoming {
     private static final System.Logger LOG = System.getLogger(IncomingFile.class.getName());

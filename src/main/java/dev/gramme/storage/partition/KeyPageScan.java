@@ -23,8 +23,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one page of a range of names. It walks side by side over the memtable's names, the index of the partition's
- * file, and its sorted records. The page ends where the copy of the memtable does.
+ * Reads one page of a listing, in the order of names. It merges three sorted sources: a copy of the memtable's names
+ * ({@link RecentNames}), the file's key index, and the file's sorted records. If several have the same name, the
+ * memtable wins. The page ends no later than the copy does, because the memtable may have changes beyond it.
  */
 final class KeyPageScan implements LayeredRead<KeyPage> {
     /** A page ends when it has looked at this much. */

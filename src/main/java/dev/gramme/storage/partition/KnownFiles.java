@@ -169,7 +169,10 @@ public final class KnownFiles {
         markIncomplete(partition);
     }
 
-    /** The file's states have changed without the partition's loop. */
+    /**
+     * Notes that the file's states have changed without the partition's loop knowing, so that the loop drops its cache
+     * and its Merkle tree.
+     */
     void changedUnseen(int partition) {
         // In this order: a loop that sees the new revision must also drop its cache.
         losses.incrementAndGet(partition);

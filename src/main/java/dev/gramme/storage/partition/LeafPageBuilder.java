@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** A page with the keys of one leaf and the digests of their states. It reads no state. */
+/**
+ * Collects the keys of one leaf of a Merkle tree with the digests of their states, which anti-entropy compares when two
+ * replicas disagree on that leaf. It decodes no state.
+ */
 final class LeafPageBuilder implements PartitionScan.PageBuilder<Message.Leaf> {
     private final List<KeyDigest> entries = new ArrayList<>();
     private final int leaf;

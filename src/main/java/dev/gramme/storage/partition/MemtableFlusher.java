@@ -14,11 +14,14 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.BiPredicate;
 
 /**
- * Writes the memtables to the partition files, for a checkpoint, and carries out drops.
+ * Writes memtables to the partition files on behalf of a checkpoint, and deletes or quarantines the files of partitions
+ * that were dropped.
  *
- * <p>No file may forget a purged key before the checkpoint's mark on the disk has the partition's purged fence.
- * Otherwise a power failure could leave a file without the tombstone, and nothing that says so, as the log may not have
- * been fsynced as far. A fence without its purge does no harm.
+ * <p>One rule of order matters here. A partition's <em>purged fence</em> records its last purge of tombstones, and
+ * makes the node refuse older data. No file may forget a purged key before the {@link
+ * dev.gramme.storage.CheckpointMark} on the disk has that fence. Otherwise a power failure could leave a file without
+ * the tombstone and no trace of the purge, because the log may not have been fsynced that far. A fence without its
+ * purge does no harm.
  */
 public final class MemtableFlusher {
     private final PartitionFiles files;

@@ -9,7 +9,10 @@ import dev.gramme.storage.run.Snapshot;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** A snapshot of a partition's file, which another node is copying. It becomes unreadable if the file is closed. */
+/**
+ * The sending side of a {@linkplain BulkFiles transfer by file}. The first read flushes the partition's memtable and
+ * takes a snapshot of its file, which is then read piece by piece. Reads fail if the file is closed meanwhile.
+ */
 final class OutgoingFile implements BulkStore.Outgoing {
     private final int partition;
     private final MemtableFlusher flusher;

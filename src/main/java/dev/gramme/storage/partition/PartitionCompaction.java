@@ -32,17 +32,19 @@ import org.h2.mvstore.MVStoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses and runs the merges and copies of partition files, for one thread. Readers and flushes use a file meanwhile.
+ * Chooses and runs the compactions of partition files, on the merge thread. A <em>merge</em> combines sorted runs
+ * within a file. A <em>copy</em> writes a new file to replace the old one, which gives space back to the file system,
+ * converts an old format, or rebuilds the key index. Readers and flushes go on using the file meanwhile.
  *
- * <p>A copy catches up with the flushes, and is fsynced before it takes the old file's name. So after a crash there is
- * the one or the other, and both hold what the last checkpoint wrote. The log has everything since.
+ * <p>A copy catches up with those flushes, and is fsynced before it takes the old file's name. So a crash leaves one
+ * file or the other, and both hold what the last checkpoint wrote. The log has everything since.
  */
 public final class PartitionCompaction {
     /** A merge of all runs would double a file. From this size on, it writes a new file instead. */
     private static final int COPIED_MERGE_BYTES = 1 << 20;
-    /** But it does not if large values, which the new file needs too, would add more than this fraction. */
+    /** A merge stays within the file if large values, which a new file would need too, take more than 1/8 of it. */
     private static final int COPIED_VALUES_SHARE = 8;
-    /** A copy catches up so often beside the flushes, and then once while they wait. */
+    /** How many times a copy catches up while flushes go on. It then catches up once more while they wait. */
     private static final int CATCH_UPS = 2;
 
     /** @param isCopy whether it replaces the file, instead of merging runs within it */

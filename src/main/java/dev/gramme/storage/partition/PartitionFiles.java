@@ -20,10 +20,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the partition files. Opens each when it is first needed, at its valid version, and has damaged ones replaced.
+ * The way to the files of all partitions. {@link #query} opens a file when it is first needed, at the version that the
+ * last checkpoint recorded, and has it replaced if it proves damaged.
+ *
+ * <p>The other work on the files is divided among its parts: {@link PartitionWriter} commits changes, {@link
+ * PartitionCompaction} merges and copies, {@link PartitionQuarantine} deals with damage, and {@link KnownFiles} answers
+ * questions that need no open file.
  */
 public final class PartitionFiles {
-    /** A query begins again so often when other threads close its file. */
+    /** How many times a query starts again because another thread has closed its file. */
     private static final int MAX_REOPENINGS = 64;
 
     private final StorageContext context;
@@ -188,21 +193,21 @@ public final class PartitionFiles {
         }
         Path path = context.partitionFile(partition);
         reportMissing(partition);
-        RecordFile.Extent least = known.extent(partition);
-        if (least == null) {
+        RecordFile.Extent validExtent = known.extent(partition);
+        if (validExtent == null) {
             // A file without a valid version may be left from a crash. The log has all of it, and it may never have
             // been fsynced.
             writer.deleteFile(path);
         }
         try {
-            file = tryOpen(partition, path, least == null ? RecordFile.Extent.UNKNOWN : least);
+            file = tryOpen(partition, path, validExtent == null ? RecordFile.Extent.UNKNOWN : validExtent);
         } finally {
-            if (least == null) {
+            if (validExtent == null) {
                 known.nameAdded();
             }
         }
-        if (least != null && !file.extent().equals(least)) {
-            useOtherVersion(partition, file, least);
+        if (validExtent != null && !file.extent().equals(validExtent)) {
+            useOtherVersion(partition, file, validExtent);
         }
         open.opened(partition, file);
         return file;
@@ -226,12 +231,12 @@ public final class PartitionFiles {
         }
     }
 
-    /** Continues with the version that the file has in place of {@code least}: a copy's, or an older one. */
-    private void useOtherVersion(int partition, RunFile file, RecordFile.Extent least) {
+    /** Continues with the version that the file has in place of {@code validExtent}: a copy's, or an older one. */
+    private void useOtherVersion(int partition, RunFile file, RecordFile.Extent validExtent) {
         Path path = context.partitionFile(partition);
         RecordFile.Extent found = file.extent();
-        if (found.isShorterThan(least)) {
-            lostEnd(partition, path, file, least);
+        if (found.isShorterThan(validExtent)) {
+            lostEnd(partition, path, file, validExtent);
         }
         writer.force(partition, file);
         known.committed(partition, found);
@@ -241,9 +246,9 @@ public final class PartitionFiles {
      * The file is at an older state. The rest of it is used, unless that may have values whose tombstones were purged
      * since: other owners would take these back. If there are none, the rest is all that is left.
      */
-    private void lostEnd(int partition, Path path, RunFile file, RecordFile.Extent least) {
+    private void lostEnd(int partition, Path path, RunFile file, RecordFile.Extent validExtent) {
         String what = "the file " + path + " has lost its end: it has " + file.extent() + ", and should have at least "
-                + least;
+                + validExtent;
         if (hasPurged.test(partition)
                 && SavedRing.hasOtherOwners(
                         context.directory(), partition, context.settings().replicas())) {

@@ -13,8 +13,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of one partition that its file does not hold yet: states and removals in the order of keys, the purged
- * fence, and drops of the whole partition.
+ * The changes of one partition that its file does not hold yet: new states, removals of purged keys, the fence that
+ * records the last purge, and <em>drops</em>. A drop discards the whole partition, for example because the node no
+ * longer owns it.
  *
  * <p>A drop puts a new, empty {@link Layer} on top. Readers see only the top layer, and through it the file, unless the
  * layer hides the file. Once the drop is durable, the layers below are forgotten, and the first checkpoint that begins

@@ -62,9 +62,9 @@ public final class PartitionQuarantine {
             if (open.get(partition) != file) {
                 return false;
             }
-            RecordFile.Extent least = known.extent(partition);
+            RecordFile.Extent validExtent = known.extent(partition);
             known.recordLoss(partition, () -> close(partition));
-            replaceClosed(partition, least, broken);
+            replaceClosed(partition, validExtent, broken);
             return true;
         }
     }
@@ -74,15 +74,15 @@ public final class PartitionQuarantine {
         context.unavailableFiles().forget(context.partitionFile(partition));
     }
 
-    /** @param least how far the file went; null if that is not known */
-    private void replaceClosed(int partition, RecordFile.@Nullable Extent least, StoreBrokenException broken) {
+    /** @param validExtent how far the file went; null if that is not known */
+    private void replaceClosed(int partition, RecordFile.@Nullable Extent validExtent, StoreBrokenException broken) {
         Path path = context.partitionFile(partition);
         Path copy = StoreCopy.of(path.resolveSibling(path.getFileName() + ".whole"));
         RecordFile.Extent whole = null;
-        if (least != null) {
+        if (validExtent != null) {
             // The damaged file keeps its name meanwhile, and checkpoints note it as before. So a start after a crash
             // finds the damage again, and starts over.
-            whole = salvage.newFile(partition, path, known.bytes(partition), least, copy);
+            whole = salvage.newFile(partition, path, known.bytes(partition), validExtent, copy);
         }
         try {
             Quarantine quarantine = context.directory().quarantine();

@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a page of the keys that were deleted, or had expired, by {@code wallMillis}. It reads no other states. */
+/**
+ * Finds a page of candidates for a tombstone purge: the keys that were deleted, or had expired, by {@code wallMillis}.
+ * The file's {@link Deadlines} name them, so no other state is read from the disk.
+ */
 final class PurgeSearch implements LayeredRead<ReplicaStore.Candidates> {
     private final RecentStates memtable;
     private final @Nullable Key after;

@@ -11,7 +11,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A copy of the first names of a range that a partition's memtable holds, in the order of the range. */
+/**
+ * The memtable's share of one page of a listing: a copy of its first entries in the wanted range of names. {@link
+ * KeyPageScan} takes this copy before it reads the file, so a checkpoint that moves entries from the memtable to the
+ * file meanwhile can't hide them.
+ */
 final class RecentNames {
     /** About as many as a page can look at. */
     private static final int MAX_NAMES = 4_096;

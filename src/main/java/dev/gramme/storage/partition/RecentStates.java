@@ -18,11 +18,12 @@ import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The states and removals in one layer of a memtable, in the two orders of a partition's file. The memtable's lock
- * guards changes; any thread may read.
+ * The contents of one layer of a {@link PartitionMemtable}: states and removals, sorted both by token and by name, as
+ * in a partition's file. The memtable's lock guards changes; any thread may read.
  *
- * <p>Beside each name it notes which state the file had when the key entered the layer, and at which {@linkplain
- * KnownFiles#revision revision}. While the file stays at that revision, a flush need not read the replaced state.
+ * <p>A flush must know the state that each change replaces, to update the Merkle leaves and the sizes of buckets. To
+ * save it that read, the entry by name notes which state the file had when the key entered the layer. The note is valid
+ * as long as the file stays at the same {@linkplain KnownFiles#revision revision}.
  */
 final class RecentStates {
     /** The revision, and the digest, visibility and size of the replaced state. */

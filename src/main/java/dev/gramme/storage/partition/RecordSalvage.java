@@ -38,14 +38,15 @@ final class RecordSalvage {
      * Makes a new file at {@code copy} from the damaged one.
      *
      * @param bytes that the copy will take, estimated
-     * @param least how far the damaged file went
+     * @param validExtent how far the damaged file went
      * @return the new file's version; null if nothing could be salvaged
      * @throws StoreBrokenException if there is no room for the copy
      */
-    RecordFile.@Nullable Extent newFile(int partition, Path damaged, long bytes, RecordFile.Extent least, Path copy) {
-        try (ReadOnlyStoreFile source = ReadOnlyStoreFile.open(damaged, least)) {
+    RecordFile.@Nullable Extent newFile(
+            int partition, Path damaged, long bytes, RecordFile.Extent validExtent, Path copy) {
+        try (ReadOnlyStoreFile source = ReadOnlyStoreFile.open(damaged, validExtent)) {
             RunFile file = RunFile.openReadOnly(damaged, source, context.partitions());
-            if (file == null || file.extent().isShorterThan(least)) {
+            if (file == null || file.extent().isShorterThan(validExtent)) {
                 throw new StoreBrokenException(
                         "it is at an older state, which may have values that were deleted since");
             }

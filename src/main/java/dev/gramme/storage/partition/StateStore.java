@@ -110,7 +110,7 @@ public final class StateStore implements ReplicaStore {
         if (cached != null) {
             return cached.digest() == 0 ? absent(partition) : cached.state();
         }
-        if (trees.showAbsent(partition, key)) {
+        if (trees.provesAbsent(partition, key)) {
             return absent(partition);
         }
         byte[] record = RecordKeys.of(key);
@@ -141,7 +141,7 @@ public final class StateStore implements ReplicaStore {
     @Override
     public boolean isInMemory(int partition, Key key) {
         StateCache cache = caches.of(partition);
-        if (cache.contains(partition, key) || trees.showAbsent(partition, key)) {
+        if (cache.contains(partition, key) || trees.provesAbsent(partition, key)) {
             return true;
         }
         Layer top = memtables[partition].top();
@@ -219,7 +219,7 @@ public final class StateStore implements ReplicaStore {
         if (cached != null) {
             return cached.digest();
         }
-        if (trees.showAbsent(partition, key)) {
+        if (trees.provesAbsent(partition, key)) {
             return 0;
         }
         byte[] record = RecordKeys.of(key);

@@ -177,7 +177,7 @@ public final class StoredMerkleTrees implements MerkleTrees {
      * Whether the tree is loaded and shows that readers see no state of this key: its leaf is 0. New keys of a small
      * partition mostly have such a leaf. Only the partition's loop may call this.
      */
-    boolean showAbsent(int partition, Key key) {
+    boolean provesAbsent(int partition, Key key) {
         Loaded held = loaded[partition];
         return held != null
                 && held.tree.leaf(MerkleTree.leafOf(key.token(), memtables.length)) == 0

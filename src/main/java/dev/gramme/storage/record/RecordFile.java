@@ -16,8 +16,12 @@ import org.h2.mvstore.MVStore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One MVStore file. One thread writes, many may read meanwhile. It has a B-tree that maps keys to states, for the hints
- * and for partitions from before directory format 15, and any number of other maps.
+ * One H2 MVStore file, which is opened at a known version and written only by explicit commits. One thread writes, and
+ * many may read meanwhile.
+ *
+ * <p>It has two uses. The hints, and partitions from before directory format 15, are records in its own B-tree ({@link
+ * #read}, {@link #put}). Newer partitions leave that B-tree empty, and keep their sorted runs in further maps of the
+ * same file ({@link #pagedMap}).
  */
 public final class RecordFile {
     /** States of this size and above are stored apart. */

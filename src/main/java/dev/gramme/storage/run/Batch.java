@@ -9,7 +9,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Changes that reach a file without a memtable. Not thread-safe. */
+/**
+ * An in-memory set of changes that a {@link FileCopy} collects and then flushes as one run. It plays the part that the
+ * memtable has in an ordinary flush. Not thread-safe.
+ */
 public final class Batch implements Changes {
     /** About the memory of an entry's objects. */
     private static final int ENTRY_BYTES = 160;

@@ -10,7 +10,11 @@ import org.h2.mvstore.Cursor;
 import org.h2.mvstore.RootReference;
 import org.jspecify.annotations.Nullable;
 
-/** A run in an MVStore map of its own: its blocks under their starts, then its filters, and then its summary. */
+/**
+ * A sorted run, the counterpart of an SSTable in other LSM trees. It is an MVStore map of its own, which holds the
+ * run's {@linkplain Block blocks}, each under its lowest key, then its Bloom filters, and last its {@link RunSummary}.
+ * {@link RunWriter} writes it once, and it never changes.
+ */
 final class BlockRun implements Run {
     static final String MAP_PREFIX = "run-";
     /** Above the keys of all sections. */

@@ -4,7 +4,7 @@ import dev.gramme.model.version.Hashes;
 
 /** A Bloom filter over tokens, with double hashing. About one absent token in 270 passes it. */
 final class BloomFilter {
-    /** A run has one filter for so many tokens, so that writing or reading a filter takes little memory. */
+    /** The most tokens in one filter. A larger run has several, so that each takes little memory to write or read. */
     static final int MAX_TOKENS = 2_048;
 
     private static final int BITS_PER_TOKEN = 12;

@@ -13,7 +13,7 @@ final class Compression {
     private static final CompressLZF EXPANDER = new CompressLZF();
 
     private static final int MIN_BYTES = 64;
-    /** After a failure, so many inputs at most are stored without an attempt. */
+    /** After inputs that did not compress, up to this many further ones are stored without an attempt. */
     private static final int MAX_SKIPPED = 8;
 
     private final CompressLZF compressor = new CompressLZF();

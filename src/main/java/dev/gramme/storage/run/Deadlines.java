@@ -24,7 +24,10 @@ public final class Deadlines {
     /** Due at any time, for any cause. */
     static final byte[] UNKNOWN = {};
 
-    /** A run remembers its earliest deadline for so many groups of causes. Purges have a group of their own. */
+    /**
+     * Causes are hashed into this many groups, and a run remembers the earliest deadline of each. Purges have a group
+     * of their own.
+     */
     private static final int GROUPS = 64;
 
     private Deadlines() {}

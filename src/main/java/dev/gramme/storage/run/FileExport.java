@@ -10,9 +10,11 @@ import org.h2.mvstore.Cursor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a snapshot into pieces for a {@link FileImport}, without unpacking any block. A piece has two parts for each
- * page: the number of its map with its key, and its contents. Runs are numbered from 1, the newest first, and the large
- * values are map 0. The last piece ends with one more part, for the manifest.
+ * Reads a partition's file in pieces, to be sent to a new owner whose {@link FileImport} puts them together. Pages
+ * travel as they are stored, without being decompressed.
+ *
+ * <p>A piece has two parts for each page: its {@link Place}, and its contents. The large values are map 0, and the runs
+ * are numbered from 1, the newest first. The last piece ends with one more part, for the manifest.
  */
 public final class FileExport {
     static final int VALUES = 0;

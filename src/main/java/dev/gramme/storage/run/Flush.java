@@ -22,10 +22,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes changes as a file's newest run, section by section. It holds one state at a time, and the pages of one piece.
+ * Writes the changes of a memtable to a file as its newest run. It goes through them once for each {@link Section}, so
+ * the key index, the deadlines and the Merkle leaves are committed together with the states. It holds only one state
+ * and a bounded number of pages in memory at a time.
  *
- * <p>The run's sums are differences from what the file has. So a change that is flushed again after a replay of the log
- * adds nothing to them.
+ * <p>A run stores the Merkle leaves and the sizes of buckets as differences from what the file already has ({@link
+ * Sums}). So a change that is flushed again after a replay of the log adds nothing to them.
  */
 final class Flush {
     private static final int WHOLE = Integer.MAX_VALUE;

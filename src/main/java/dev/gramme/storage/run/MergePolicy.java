@@ -3,9 +3,13 @@ package dev.gramme.storage.run;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** Decides which runs of a file to merge. They are always adjacent in age, because the newest entry must win. */
+/**
+ * Decides which runs of a file to merge, by size-tiered compaction: runs of similar size form a tier, and a tier with
+ * {@link #TIER_RUNS} runs is merged into one larger run. All runs are merged when much of them is obsolete. The chosen
+ * runs are always adjacent in age, because the newest entry of a key must win.
+ */
 public final class MergePolicy {
-    /** So many runs of one tier make a run of the next. More would save writes, and slow down scans. */
+    /** The number of runs of one tier that are merged. A higher number would save writes, but slow down scans. */
     public static final int TIER_RUNS = 8;
 
     /** A tier reaches down to this fraction of its largest run. */
@@ -16,7 +20,7 @@ public final class MergePolicy {
     private static final int MAX_INPUTS = 64;
     /** A smaller gain is not worth a merge. */
     private static final int MIN_GAIN_BYTES = 256 << 10;
-    /** Passing a removal marker and the entry beneath it takes about as long as merging so many bytes. */
+    /** The cost for a scan to skip a removal marker and the entry that it hides, expressed in bytes merged. */
     private static final int REMOVAL_COST_BYTES = 128;
 
     private MergePolicy() {}

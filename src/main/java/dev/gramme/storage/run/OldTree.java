@@ -21,8 +21,9 @@ import org.h2.mvstore.MVMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows the B-trees of a file from before directory format 15 as its oldest run, until a copy converts the file.
- * Nothing writes to them. They have no filter and no deadlines, and files from before format 11 have no names.
+ * Reads a partition file from before directory format 15, which has B-trees instead of sorted runs. It presents them as
+ * the file's oldest {@link Run}, so new runs can be flushed on top until a {@link FileCopy} converts the file. Nothing
+ * writes to the B-trees. They have no Bloom filter and no deadlines, and before format 11 no key index.
  */
 final class OldTree implements Run {
     static final String STATES = "states";

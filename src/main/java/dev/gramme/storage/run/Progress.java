@@ -3,7 +3,10 @@ package dev.gramme.storage.run;
 import dev.gramme.storage.record.StoreCopy;
 import java.util.concurrent.CancellationException;
 
-/** Lets a merge or a copy pause or end after each megabyte. Not thread-safe. */
+/**
+ * Counts the bytes that a merge or a copy has processed. After each megabyte it calls the {@link StoreCopy.Pace}, which
+ * may pause the work in favour of clients, or cancel it. Not thread-safe.
+ */
 public final class Progress {
     private static final int STEP_BYTES = 1 << 20;
 

@@ -9,7 +9,11 @@ import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.stream.LongStream;
 
-/** Writes a new run. It counts only once a manifest names it. Not thread-safe. */
+/**
+ * Writes one new run for a {@link Flush} or a {@link Merge}. It takes entries in the order of their keys, packs them
+ * into compressed blocks, and builds the Bloom filters on the way. Readers see the run only when {@link #finish} has
+ * committed a manifest that names it. Not thread-safe.
+ */
 final class RunWriter {
     /** A block ends when it has this size before compression. A larger entry gets a block of its own. */
     private static final int BLOCK_BYTES = 8 << 10;

@@ -35,7 +35,7 @@ public final class Snapshot implements AutoCloseable {
     private final LargeValues values;
     private final LongAdder passedRemovals;
     private final Runnable unpin;
-    /** The file is one of them, until its next commit. */
+    /** The reference count. The {@link RunFile} holds one reference until its next commit. */
     private final AtomicInteger users = new AtomicInteger(1);
 
     Snapshot(RecordFile store, Manifest manifest, @Nullable OldTree oldTree, LongAdder passedRemovals) {
@@ -118,7 +118,7 @@ public final class Snapshot implements AutoCloseable {
 
     /** Decodes the state of a key's newest entry in the states or the records. That of a removal is empty. */
     public VersionSet state(RunEntry entry) {
-        RunEntry whole = behind(entry);
+        RunEntry whole = withState(entry);
         return store.checked(() -> switch (whole.kind()) {
             case REMOVAL -> VersionSet.EMPTY;
             case PLAIN -> new MemtableEntry(whole.value()).state();
@@ -129,7 +129,7 @@ public final class Snapshot implements AutoCloseable {
 
     /** As {@link #state}. The stored digest stays, so that the scrub still finds a state that does not match it. */
     MemtableEntry encoded(RunEntry entry) {
-        RunEntry whole = behind(entry);
+        RunEntry whole = withState(entry);
         return switch (whole.kind()) {
             case REMOVAL -> MemtableEntry.of(null);
             case PLAIN -> new MemtableEntry(whole.value());
@@ -142,7 +142,8 @@ public final class Snapshot implements AutoCloseable {
         };
     }
 
-    private RunEntry behind(RunEntry entry) {
+    /** Returns the entry that holds the state. For a sorted record, the entry by token is only a header. */
+    private RunEntry withState(RunEntry entry) {
         if (!entry.isHeader()) {
             return entry;
         }

@@ -6,8 +6,11 @@ import dev.gramme.model.version.Bytes;
 import dev.gramme.protocol.antientropy.MerkleTree;
 
 /**
- * Encodes the amounts that a run adds to an array of numbers: the array's length, and the index and amount of each
- * number that changes. A run that changes nothing has no bytes.
+ * Encodes what one run adds to an array of numbers, such as the leaves of the Merkle tree. The file's value of each
+ * number is the sum over all runs, so a flush stores only differences, and a merge adds them up.
+ *
+ * <p>The encoding is the array's length, and then the index and the amount of each number that changes. If none does,
+ * it is empty.
  */
 final class Sums {
     private Sums() {}

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PartitionCheck implements ScrubTask {
     static final int SLICE_BYTES = 2 << 20;
-    /** So many keys of each slice are also looked up in the other order, which takes a read for each. */
+    /** The number of keys of each slice that are also looked up in the other order, at the cost of one read each. */
     static final int SAMPLES = 16;
 
     private final PartitionFiles files;
@@ -69,13 +69,13 @@ final class PartitionCheck implements ScrubTask {
 
     private ScrubSlice readSlice() {
         DamageConfirmation confirmation = new DamageConfirmation();
-        RecordFile.Extent least = files.known().extent(partition);
+        RecordFile.Extent validExtent = files.known().extent(partition);
         try {
             for (int attempt = 1; ; attempt++) {
                 ReadOnlyStoreFile bytes =
-                        ReadOnlyStoreFile.open(path, least == null ? RecordFile.Extent.UNKNOWN : least);
+                        ReadOnlyStoreFile.open(path, validExtent == null ? RecordFile.Extent.UNKNOWN : validExtent);
                 try (bytes) {
-                    return read(bytes, least);
+                    return read(bytes, validExtent);
                 } catch (RuntimeException broken) {
                     if (confirmation.isConfirmedBy(broken)) {
                         String what = broken instanceof StoreBrokenException
@@ -101,11 +101,11 @@ final class PartitionCheck implements ScrubTask {
         return ScrubSlice.damaged(bytesRead, ScrubFinding.now(path, offset, what));
     }
 
-    private ScrubSlice read(ReadOnlyStoreFile bytes, RecordFile.@Nullable Extent least) {
+    private ScrubSlice read(ReadOnlyStoreFile bytes, RecordFile.@Nullable Extent validExtent) {
         RunFile file = RunFile.openReadOnly(path, bytes, partitions);
-        if (least != null && (file == null || file.extent().isShorterThan(least))) {
+        if (validExtent != null && (file == null || file.extent().isShorterThan(validExtent))) {
             throw broken("has lost its end: it has " + (file == null ? "nothing" : file.extent())
-                    + ", and should have at least " + least);
+                    + ", and should have at least " + validExtent);
         }
         if (file == null) {
             return ScrubSlice.sound(0, bytes.bytesRead(), false);
