@@ -7,16 +7,13 @@ import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Register;
 import dev.gramme.model.version.VersionSet;
-import dev.gramme.protocol.codec.StateCodec;
 import dev.gramme.protocol.codec.StateDeltas;
 import dev.gramme.protocol.codec.StateDigest;
 import dev.gramme.protocol.coordinator.CoordinatorContext;
 import dev.gramme.protocol.coordinator.Operation;
 import dev.gramme.protocol.coordinator.Wait;
-import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
-import dev.gramme.protocol.core.Patience;
 import dev.gramme.protocol.core.WriteWaiter;
 import dev.gramme.protocol.message.Message;
 import dev.gramme.protocol.message.ReplicaStatus;
@@ -29,8 +26,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The proposer's part for one key of a strong bucket: it brings the owners to agree on the result of the commands that
- * wait here. The package's essay explains the protocol.
+ * One round of consensus on a key of a strong bucket: it brings the key's owners to agree on the result of the commands
+ * that wait at this node. {@link LocalProposer} starts it. Each request to the owners, with their votes, is a {@link
+ * Poll}. The package documentation explains the protocol.
  *
  * <ol>
  *   <li>Prepare: ask the owners for promises. This is left out if the last accepted ballot is this node's own.
@@ -38,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Answer the clients. Commands that have come in the meantime get the next round.
  * </ol>
  *
- * <p>If another proposer has a higher ballot, or too few owners can vote, the round pauses and begins again.
+ * <p>If another proposer has a higher ballot, or too few owners can vote, the round pauses and begins again. {@link
+ * RoundTimers} decides for how long.
  *
  * <p>A poll is <em>outdated</em> if its {@linkplain Majority#isOutdated majority is}, because the ring has changed.
  * Votes that are on their way may still decide it. Whenever it would take any other step, the round begins again
@@ -46,19 +45,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Round extends Operation {
     private static final int MAX_COMMANDS = 256;
-    /** Silent owners are asked again after this time, and then after twice as long each time. */
-    private static final long FIRST_REPEAT_MILLIS = 100;
-    /** Owners learn of a new ring at slightly different times, so a round tries again for about 0.3 s. */
-    private static final int MAX_LOST_POLLS = 4;
-
-    private static final long LOST_PAUSE_MILLIS = 25;
-    private static final long FIRST_OUTBID_PAUSE_MILLIS = 5;
-    private static final long MAX_OUTBID_PAUSE_MILLIS = 160;
 
     private enum Phase {
         /** Before the first poll, or between two. */
         PAUSED,
+        /** Waits for a majority of promises. */
         PREPARING,
+        /** Waits until a majority has accepted the proposal. */
         ACCEPTING,
         /** The clients have their answers, but some owners may yet report that they could not apply the delta. */
         LINGERING,
@@ -73,11 +66,9 @@ final class Round extends Operation {
     private final List<StrongWrite> writes;
 
     private final List<PutOutcome> outcomes = new ArrayList<>();
-    private final Backoff repeats;
-    private final Backoff lostPauses = new Backoff(LOST_PAUSE_MILLIS, LOST_PAUSE_MILLIS << MAX_LOST_POLLS);
-    private final Backoff outbidPauses = new Backoff(FIRST_OUTBID_PAUSE_MILLIS, MAX_OUTBID_PAUSE_MILLIS);
+    private final RoundTimers timers;
 
-    /** The owners for which the round lingers. */
+    /** The owners that were sent a delta, and had not voted when the round was decided. */
     private final List<NodeId> lateOwners = new ArrayList<>();
 
     private Phase phase = Phase.PAUSED;
@@ -85,25 +76,11 @@ final class Round extends Operation {
     /** Null unless the round is preparing or accepting. */
     private @Nullable Poll poll;
 
+    /** The highest ballot by which this round was outbid. */
     private Ballot highest = Ballot.NONE;
-
-    private int lostPolls;
-    /** Lengthens the waits. Otherwise proposers of a large value, or in two sites, would keep outbidding each other. */
-    private long slowMillis;
 
     /** The ballot of the latest poll. */
     private Ballot lastBallot = Ballot.NONE;
-
-    /** {@link #NEVER} until this node's own vote is durable: no repeat could decide the poll before that. */
-    private long repeatNanos = NEVER;
-
-    /** Until then the other owners are not much slower than this node's own vote; {@link #NEVER} before that vote. */
-    private long votesDueNanos = NEVER;
-
-    private long reportNanos = NEVER;
-
-    /** The end of a pause, or of lingering. */
-    private long againNanos = NEVER;
 
     Round(List<StrongWrite> writes, LocalProposer proposer, EventContext event, CoordinatorContext context) {
         super(writes.getFirst().partition, event);
@@ -112,7 +89,7 @@ final class Round extends Operation {
         this.proposer = proposer;
         this.acceptor = proposer.acceptor();
         this.context = context;
-        this.repeats = new Backoff(FIRST_REPEAT_MILLIS, context.limits().replicaTimeoutMillis());
+        this.timers = new RoundTimers(context.limits().replicaTimeoutMillis(), proposer.voteLatency());
     }
 
     /** Lets a command wait for the next proposal. */
@@ -125,32 +102,37 @@ final class Round extends Operation {
         return writes.stream().anyMatch(StrongWrite::mayLeadToOtherKeys) ? null : key;
     }
 
+    /** Makes a new attempt, starting from the state that this node holds. */
     void begin(EventContext event) {
         closePoll(Phase.PAUSED);
         outcomes.clear();
-        againNanos = NEVER;
-        repeatNanos = NEVER;
+        timers.cancel();
         PutOutcome.Failed refusal = proposer.refusal(partition, event, context.self());
         if (refusal != null) {
             fail(refusal, event);
             return;
         }
         Majority majority = Majority.of(event.cluster().view(), partition);
-        Vote looked = acceptor.vote(context.self(), new VoteRequest.Look(id, key, majority.ring(), 0), event)
+        Vote ownVote = acceptor.vote(context.self(), new VoteRequest.Look(id, key, majority.ring(), 0), event)
                 .vote();
-        if (!looked.isGranted()) {
-            fail(LocalProposer.abstention(looked.status(), context.self()), event);
+        if (!ownVote.isGranted()) {
+            fail(LocalProposer.abstention(ownVote.status(), context.self()), event);
             return;
         }
-        VersionSet own = looked.state();
+        VersionSet own = ownVote.state();
         Register register = Register.of(own);
         if (acceptor.leads(own) && !highest.isAbove(register.accepted())) {
             propose(majority, register.accepted().next(), own, event);
-            return;
+        } else {
+            prepare(majority, own, event);
         }
+    }
+
+    /** Phase 1a: asks the owners to promise a ballot that is higher than any that this node has seen. */
+    private void prepare(Majority majority, VersionSet own, EventContext event) {
         long time = Math.max(
                 HybridLogicalClock.firstOf(event.now().wallMillis()),
-                highest.max(register.promised()).time() + 1);
+                highest.max(Register.of(own).promised()).time() + 1);
         Ballot ballot = new Ballot(time, acceptor.actor(), 0);
         VersionSet promised = Register.promising(own, ballot);
         event.out().count(MetricEvent.STRONG_PREPARED);
@@ -161,6 +143,7 @@ final class Round extends Operation {
         }
     }
 
+    /** Phase 2a: carries out the waiting commands on the latest state, and asks the owners to accept the result. */
     private void propose(Majority majority, Ballot ballot, VersionSet latest, EventContext event) {
         // After a pause of the process, some deadlines have passed.
         List.copyOf(writes).forEach(write -> write.wake(event));
@@ -200,8 +183,7 @@ final class Round extends Operation {
 
     /** Begins a poll with this node's vote. Returns null if that is a refusal; then no other owner may be asked. */
     private Acceptor.@Nullable Cast open(Phase next, Poll asked, EventContext event) {
-        slowMillis =
-                Patience.millis(2L * event.cluster().sites().roundTripMillis(), StateCodec.sizeHint(asked.latest()));
+        timers.allowTimeFor(asked.latest(), event);
         Acceptor.Cast cast = acceptor.vote(context.self(), asked.request(), event);
         Vote vote = cast.vote();
         if (vote.isOutbid()) {
@@ -216,11 +198,7 @@ final class Round extends Operation {
         phase = next;
         poll = asked;
         lastBallot = asked.ballot();
-        againNanos = NEVER;
-        repeatNanos = NEVER;
-        votesDueNanos = NEVER;
-        reportNanos = event.nanosIn(reportMillis());
-        repeats.reset();
+        timers.pollOpened(event);
         // A new ballot always changes the state, so there is a write to wait for.
         event.out().await(Objects.requireNonNull(cast.token()), new OwnVote(lastBallot, vote, event.nanos()));
         return cast;
@@ -251,8 +229,7 @@ final class Round extends Operation {
         public void writeEnded(long token, ReplicaStatus status, EventContext event) {
             long latencyNanos = proposer.voteLatency().ended(beganNanos, event.nanos());
             if (isAwaited()) {
-                votesDueNanos = event.nanos() + 2 * latencyNanos;
-                repeatNanos = event.nanosIn(slowMillis + repeats.nextMillis()) + latencyNanos;
+                timers.ownVoteEnded(latencyNanos, event);
                 replied(context.self(), status == ReplicaStatus.OK ? vote : Vote.abstention(id, status), event);
                 context.operations().stepped(Round.this);
             }
@@ -294,28 +271,16 @@ final class Round extends Operation {
     @Override
     public void progressed(NodeId node, EventContext event) {
         if (phase == Phase.LINGERING) {
-            againNanos = patienceEndNanos(event);
+            timers.linger(event);
         } else if (poll != null) {
-            repeatNanos = Math.max(repeatNanos, patienceEndNanos(event));
+            timers.postponeRepeat(event);
             reportProgress(event);
         }
     }
 
-    private long patienceEndNanos(EventContext event) {
-        return event.nanosIn(slowMillis + context.limits().replicaTimeoutMillis());
-    }
-
-    private long reportMillis() {
-        return context.limits().replicaTimeoutMillis() / 4;
-    }
-
-    /** Keeps the nodes that have forwarded commands from turning to a rival. */
+    /** Tells the nodes that have forwarded commands to keep waiting, so that they do not turn to a rival. */
     private void reportProgress(EventContext event) {
         writes.forEach(write -> write.reportProgress(event));
-    }
-
-    private boolean isSlowButAdvancing(long nowNanos) {
-        return votesDueNanos == NEVER ? proposer.voteLatency().isAdvancing(nowNanos) : nowNanos < votesDueNanos;
     }
 
     private long lastDeadlineNanos() {
@@ -343,7 +308,7 @@ final class Round extends Operation {
         Poll asked = Objects.requireNonNull(poll);
         // With another actor, this node may have lost its own vote with a damaged file.
         boolean hasOwnVote = asked.ballot().actor() == acceptor.actor();
-        boolean isDue = asked.isWon() || asked.isLost() || event.nanos() >= repeatNanos;
+        boolean isDue = asked.isWon() || asked.isLost() || timers.isRepeatDue(event);
         if (hasOwnVote && asked.isWon() && phase == Phase.ACCEPTING) {
             asked.checkDecided();
             lateOwners.addAll(asked.silentOnDelta());
@@ -351,37 +316,30 @@ final class Round extends Operation {
             end(outcomes, event);
         } else if (!hasOwnVote
                 || (isDue && asked.majority().isOutdated(event.cluster().view()))) {
-            pause(0, event);
+            closePoll(Phase.PAUSED);
+            timers.skipPause(event);
         } else if (asked.isWon()) {
             reportProgress(event);
             propose(asked.majority(), asked.ballot().next(), asked.latest(), event);
-        } else if (asked.isLost() && lostPolls == MAX_LOST_POLLS) {
+        } else if (asked.isLost() && !timers.mayRetryLostPoll()) {
             event.out().count(MetricEvent.PUT_QUORUM_FAILED);
             fail(asked.whyLost(), event);
         } else if (asked.isLost()) {
-            lostPolls++;
-            pause(lostPauses.nextMillis(), event);
-        } else if (againNanos == NEVER && asked.outbidBy().isAbove(Ballot.NONE)) {
+            closePoll(Phase.PAUSED);
+            timers.pauseAfterLostPoll(event);
+        } else if (!timers.isPausing() && asked.outbidBy().isAbove(Ballot.NONE)) {
             // The other owners may still be enough, so the poll stays open during the pause.
             outbid(asked.outbidBy(), event);
         } else if (isDue) {
-            repeatNanos = event.nanosIn(slowMillis + repeats.nextMillis());
+            timers.scheduleRepeat(event);
             asked.repeat(lastDeadlineNanos(), event);
         }
     }
 
-    private void pause(long millis, EventContext event) {
-        closePoll(Phase.PAUSED);
-        againNanos = event.nanosIn(millis);
-    }
-
-    /** Pauses for a time that differs among proposers, and grows while they keep getting in each other's way. */
     private void outbid(Ballot higher, EventContext event) {
         event.out().count(MetricEvent.STRONG_OUTBID);
         highest = highest.max(higher);
-        // The rival needs two votes for its round.
-        long rivalNanos = 2 * proposer.voteLatency().recentNanos(event.nanos());
-        againNanos = event.nanosIn(slowMillis + outbidPauses.nextJitteredMillis(id + event.nanos())) + rivalNanos;
+        timers.pauseForRival(id, event);
     }
 
     private void fail(PutOutcome.Failed why, EventContext event) {
@@ -391,7 +349,7 @@ final class Round extends Operation {
     /** Answers the first writes, and leaves the others to the next round. */
     private void end(List<PutOutcome> answers, EventContext event) {
         closePoll(lateOwners.isEmpty() ? Phase.ENDED : Phase.LINGERING);
-        againNanos = patienceEndNanos(event);
+        timers.linger(event);
         proposer.roundEnded(key, new ArrayList<>(writes.subList(answers.size(), writes.size())), event, context);
         for (int i = 0; i < answers.size(); i++) {
             writes.get(i).answer(answers.get(i), event);
@@ -414,19 +372,19 @@ final class Round extends Operation {
 
     @Override
     public void wake(EventContext event) {
-        if (phase == Phase.LINGERING && event.nanos() >= againNanos) {
+        if (phase == Phase.LINGERING && timers.isPauseOver(event)) {
             phase = Phase.ENDED;
         }
         if (isAnswered() || endIfUnwanted(event)) {
             return;
         }
-        if (poll != null && event.nanos() >= reportNanos) {
-            reportNanos = event.nanosIn(reportMillis());
-            if (isSlowButAdvancing(event.nanos())) {
+        if (poll != null && timers.isReportDue(event)) {
+            timers.scheduleReport(event);
+            if (timers.isSlowButAdvancing(event.nanos())) {
                 reportProgress(event);
             }
         }
-        if (event.nanos() >= againNanos) {
+        if (timers.isPauseOver(event)) {
             begin(event);
         } else if (poll != null) {
             advance(event);
@@ -440,7 +398,7 @@ final class Round extends Operation {
 
     @Override
     public long wakeNanos() {
-        return poll == null ? againNanos : Math.min(againNanos, Math.min(repeatNanos, reportNanos));
+        return timers.nextNanos(poll != null);
     }
 
     @Override

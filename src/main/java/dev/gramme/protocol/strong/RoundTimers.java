@@ -1,0 +1,154 @@
+package dev.gramme.protocol.strong;
+
+import dev.gramme.model.version.VersionSet;
+import dev.gramme.protocol.codec.StateCodec;
+import dev.gramme.protocol.coordinator.Operation;
+import dev.gramme.protocol.core.Backoff;
+import dev.gramme.protocol.core.EventContext;
+import dev.gramme.protocol.core.Patience;
+
+/**
+ * Decides when a {@link Round} takes a step that no vote triggers. Timing affects only progress, never safety. There
+ * are three timers:
+ *
+ * <ul>
+ *   <li><b>Repeat:</b> the owners that have not voted are asked again.
+ *   <li><b>Report:</b> the nodes that have forwarded commands are told that the round is slow but advancing.
+ *   <li><b>Pause:</b> the round begins again after it was outbid or found no majority. The same timer limits how long
+ *       a decided round lingers for late votes.
+ * </ul>
+ */
+final class RoundTimers {
+    private static final long NEVER = Operation.NEVER;
+
+    /** Silent owners are asked again after this time, and then after twice as long each time. */
+    private static final long FIRST_REPEAT_MILLIS = 100;
+    /** Owners learn of a new ring at slightly different times, so a round tries again for about 0.3 s. */
+    private static final int MAX_LOST_POLLS = 4;
+
+    private static final long LOST_PAUSE_MILLIS = 25;
+    private static final long FIRST_OUTBID_PAUSE_MILLIS = 5;
+    private static final long MAX_OUTBID_PAUSE_MILLIS = 160;
+
+    private final long replicaTimeoutMillis;
+    private final VoteLatency voteLatency;
+    private final Backoff repeats;
+    private final Backoff lostPauses = new Backoff(LOST_PAUSE_MILLIS, LOST_PAUSE_MILLIS << MAX_LOST_POLLS);
+    private final Backoff outbidPauses = new Backoff(FIRST_OUTBID_PAUSE_MILLIS, MAX_OUTBID_PAUSE_MILLIS);
+
+    private int lostPolls;
+
+    /** Lengthens the waits. Otherwise proposers of a large value, or in two sites, would keep outbidding each other. */
+    private long slowMillis;
+
+    /** {@link #NEVER} until this node's own vote is durable: no repeat could decide the poll before that. */
+    private long repeatNanos = NEVER;
+
+    /** Until then the other owners are not much slower than this node's own vote; {@link #NEVER} before that vote. */
+    private long votesDueNanos = NEVER;
+
+    private long reportNanos = NEVER;
+
+    /** The end of a pause, or of lingering. */
+    private long pauseEndNanos = NEVER;
+
+    RoundTimers(long replicaTimeoutMillis, VoteLatency voteLatency) {
+        this.replicaTimeoutMillis = replicaTimeoutMillis;
+        this.voteLatency = voteLatency;
+        this.repeats = new Backoff(FIRST_REPEAT_MILLIS, replicaTimeoutMillis);
+    }
+
+    /** Stops the pause and the repeats. */
+    void cancel() {
+        pauseEndNanos = NEVER;
+        repeatNanos = NEVER;
+    }
+
+    /** Lengthens all further waits by the time that it may take to exchange this state with the other owners. */
+    void allowTimeFor(VersionSet state, EventContext event) {
+        slowMillis = Patience.millis(2L * event.cluster().sites().roundTripMillis(), StateCodec.sizeHint(state));
+    }
+
+    void pollOpened(EventContext event) {
+        cancel();
+        votesDueNanos = NEVER;
+        scheduleReport(event);
+        repeats.reset();
+    }
+
+    /** @param latencyNanos how long this node's own vote took to become durable. The others may need as long */
+    void ownVoteEnded(long latencyNanos, EventContext event) {
+        votesDueNanos = event.nanos() + 2 * latencyNanos;
+        repeatNanos = event.nanosIn(slowMillis + repeats.nextMillis()) + latencyNanos;
+    }
+
+    boolean isRepeatDue(EventContext event) {
+        return event.nanos() >= repeatNanos;
+    }
+
+    void scheduleRepeat(EventContext event) {
+        repeatNanos = event.nanosIn(slowMillis + repeats.nextMillis());
+    }
+
+    /** Gives more time to an owner that has reported progress. */
+    void postponeRepeat(EventContext event) {
+        repeatNanos = Math.max(repeatNanos, timeoutNanos(event));
+    }
+
+    boolean isReportDue(EventContext event) {
+        return event.nanos() >= reportNanos;
+    }
+
+    void scheduleReport(EventContext event) {
+        reportNanos = event.nanosIn(replicaTimeoutMillis / 4);
+    }
+
+    /** Whether the recent speed of this node's disk explains why the poll is still open. */
+    boolean isSlowButAdvancing(long nowNanos) {
+        return votesDueNanos == NEVER ? voteLatency.isAdvancing(nowNanos) : nowNanos < votesDueNanos;
+    }
+
+    /** Lets the round begin again as soon as it is woken. */
+    void skipPause(EventContext event) {
+        pauseEndNanos = event.nanosIn(0);
+    }
+
+    boolean mayRetryLostPoll() {
+        return lostPolls < MAX_LOST_POLLS;
+    }
+
+    void pauseAfterLostPoll(EventContext event) {
+        lostPolls++;
+        pauseEndNanos = event.nanosIn(lostPauses.nextMillis());
+    }
+
+    /** Pauses for a time that differs among proposers, and grows while they keep getting in each other's way. */
+    void pauseForRival(long roundId, EventContext event) {
+        // The rival needs two votes for its round.
+        long rivalNanos = 2 * voteLatency.recentNanos(event.nanos());
+        long jitteredMillis = outbidPauses.nextJitteredMillis(roundId + event.nanos());
+        pauseEndNanos = event.nanosIn(slowMillis + jitteredMillis) + rivalNanos;
+    }
+
+    /** Starts or prolongs the wait for votes that come after the decision. */
+    void linger(EventContext event) {
+        pauseEndNanos = timeoutNanos(event);
+    }
+
+    boolean isPausing() {
+        return pauseEndNanos != NEVER;
+    }
+
+    boolean isPauseOver(EventContext event) {
+        return event.nanos() >= pauseEndNanos;
+    }
+
+    /** Returns when the next timer is due. Repeats and reports count only while a poll is open. */
+    long nextNanos(boolean hasOpenPoll) {
+        return hasOpenPoll ? Math.min(pauseEndNanos, Math.min(repeatNanos, reportNanos)) : pauseEndNanos;
+    }
+
+    private long timeoutNanos(EventContext event) {
+        return event.nanosIn(slowMillis + replicaTimeoutMillis);
+    }
+}
