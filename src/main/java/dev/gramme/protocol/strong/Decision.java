@@ -5,7 +5,6 @@ import dev.gramme.model.bucket.Catalogue;
 import dev.gramme.model.document.DocumentState;
 import dev.gramme.model.document.PlainDocument;
 import dev.gramme.model.document.RefusedChangeException;
-import dev.gramme.model.encoding.ByteReader;
 import dev.gramme.model.encoding.ByteWriter;
 import dev.gramme.model.item.ItemExpiry;
 import dev.gramme.model.item.ProposedItemWrite;
@@ -17,7 +16,6 @@ import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.NodeId;
 import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Bytes;
-import dev.gramme.model.version.CausalContext;
 import dev.gramme.model.version.ConflictPolicy;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
@@ -34,20 +32,30 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the commands of one round on the latest state of a strong key, one after the other. The outcomes are true
- * once the owners have accepted {@link #proposal}, and must not be told before.
+ * The state machine of a strong key: it computes what commands do to the key, and knows nothing of messages or votes. A
+ * {@link Round} creates one from the latest state, {@linkplain #carryOut carries out} the waiting commands one after
+ * the other, and asks the owners to accept the resulting {@link #proposal}. The outcomes are true only once a majority
+ * has accepted it, and must not reach clients before.
+ *
+ * <p>The state of a strong key has four parts:
+ *
+ * <ul>
+ *   <li>its one current version, which may be a tombstone;
+ *   <li>its {@link RecentRequests}, by which a {@link RepeatedWrite} is recognized;
+ *   <li>the lock of a transaction, if there is one;
+ *   <li>its {@link UnsentChanges}, if the bucket has a change stream with old and new values (a <em>history</em>).
+ * </ul>
  */
 public final class Decision {
     /** Stands for a version that was replaced, and whose own dot nobody remembers. */
     public static final Dot OUTDATED = new Dot(1, 1);
 
-    /** Bounds the time of a round, and the size of its answers. */
+    /** Bounds the CPU time of a round, and the size of its answers. */
     private static final int MAX_ITEM_BYTES = 1 << 20;
 
     private static final PutOutcome LOCKED = new PutOutcome.Failed(Failure.LOCKED, "a transaction holds the key");
 
-    private final NodeId proposer;
-    private final int votes;
+    private final Outcomes outcomes;
     private final Supplier<Dot> dots;
     private final long wallMillis;
     private final UnsentChanges unsent;
@@ -57,6 +65,8 @@ public final class Decision {
 
     private Version current;
     private @Nullable KeyLock lock;
+
+    /** The bytes of DynamoDB items and locked values that the commands so far have processed. */
     private long itemBytes;
 
     /**
@@ -71,8 +81,7 @@ public final class Decision {
             int votes,
             Supplier<Dot> dots,
             long wallMillis) {
-        this.proposer = proposer;
-        this.votes = votes;
+        this.outcomes = new Outcomes(proposer, votes);
         this.dots = dots;
         this.wallMillis = wallMillis;
         this.requests = new RecentRequests(Register.of(latest).requests(), wallMillis);
@@ -81,6 +90,19 @@ public final class Decision {
         this.lock = Register.of(latest).lock();
         this.unsent = new UnsentChanges(latest, bucket);
         deleteIfExpired();
+    }
+
+    /**
+     * Returns a decision by which a transaction computes what a command does to a key that it has locked. Nothing is
+     * proposed, so no votes are counted. Nor does the value expire: the key's proposer has decided that when it granted
+     * the lock.
+     *
+     * @param lock the dot of the lock, which becomes that of the new version
+     */
+    public static Decision onLockedValue(Version value, BucketProperties bucket, NodeId coordinator, Dot lock) {
+        int noVotes = 0;
+        long beforeAnyExpiry = 0;
+        return new Decision(Register.alone(value), bucket, coordinator, noVotes, () -> lock, beforeAnyExpiry);
     }
 
     /** From now on an expired value is gone for all nodes, whatever their clocks say. A locked value stays. */
@@ -112,15 +134,14 @@ public final class Decision {
             accepted = null;
         }
         return switch (command.action()) {
-            case Action.Read read -> written(current, true);
+            case Action.Read read -> outcomes.written(current, true);
             case Action.Put put -> writeOnce(command, () -> put(put, command));
             case Action.Patch patch -> writeOnce(command, () -> patch(patch, command));
             case Action.ItemChange change -> writeOnce(command, () -> changeItem(change, command));
             case Action.Restore restore
             when command.key().bucket().equals(Catalogue.TRANSACTIONS) ->
                 restoreTransaction(versionOf(restore.state()));
-            case Action.Restore restore ->
-                lock != null ? LOCKED : unsent.isFull(current) ? UnsentChanges.FULL : restore(restore);
+            case Action.Restore restore -> restore(restore);
             case Action.Lock asked -> lock(asked, ((Terms) command.mode()).isShown());
             case Action.Release release -> release(release, command.requestTime());
             case Action.Trim trim -> trim(trim);
@@ -137,7 +158,9 @@ public final class Decision {
                         || requests.find(command) != null
                 ? carryOut(command)
                 : new PutOutcome.Indeterminate(
-                        0, votes, "the write has waited for so long that its key can't tell whether it was applied");
+                        0,
+                        outcomes.votes(),
+                        "the write has waited for so long that its key can't tell whether it was applied");
     }
 
     /** Whether further commands should wait for the next round. */
@@ -155,9 +178,10 @@ public final class Decision {
         }
         Content shown = LockedValue.encode(current, showsValue);
         itemBytes += shown.value().size();
-        return written(new Version(lock.dot(), current.time(), shown), true);
+        return outcomes.written(new Version(lock.dot(), current.time(), shown), true);
     }
 
+    /** Drops the lock, and writes the new value if there is one. A release of any other lock does nothing. */
     private PutOutcome release(Action.Release release, long time) {
         if (lock != null && lock.dot().equals(release.lock())) {
             lock = null;
@@ -167,7 +191,7 @@ public final class Decision {
             }
             deleteIfExpired();
         }
-        return written(current, false);
+        return outcomes.written(current, false);
     }
 
     /** See {@link UnsentChanges#isCrowded}. */
@@ -175,15 +199,22 @@ public final class Decision {
         return unsent.isCrowded(current, wallMillis);
     }
 
+    /** Drops the unsent changes that a publisher has published, or shows it the oldest ones. */
     private PutOutcome trim(Action.Trim trim) {
         if (trim.last() instanceof Dot last) {
             unsent.trim(last);
-            return written(current, false);
+            return outcomes.written(current, false);
         }
-        return withResult(unsent.oldest(current, trim.maxBytes()).encode());
+        return outcomes.withResult(unsent.oldest(current, trim.maxBytes()).encode(), current.time());
     }
 
     private PutOutcome restore(Action.Restore restore) {
+        if (lock != null) {
+            return LOCKED;
+        }
+        if (unsent.isFull(current)) {
+            return UnsentChanges.FULL;
+        }
         try {
             unsent.checkSize(versionOf(restore.state()).content());
         } catch (RefusedChangeException e) {
@@ -204,7 +235,7 @@ public final class Decision {
             }
             deleteIfExpired();
         }
-        return written(current, false);
+        return outcomes.written(current, false);
     }
 
     /**
@@ -215,7 +246,7 @@ public final class Decision {
         if (!hasValue()) {
             change(RestoredVersions.restored(ended, current), false);
         }
-        return hasValue() && current.content().expiresMillis() == 0 ? LOCKED : written(current, false);
+        return hasValue() && current.content().expiresMillis() == 0 ? LOCKED : outcomes.written(current, false);
     }
 
     /** Runs {@code write} if the command's conditions hold, unless an earlier attempt has decided its outcome. */
@@ -223,7 +254,9 @@ public final class Decision {
         Terms terms = (Terms) command.mode();
         RecentRequests.Earlier earlier = requests.find(command);
         if (earlier != null) {
-            return repeated(command, terms, earlier);
+            RepeatedWrite repeated = new RepeatedWrite(command, earlier, current, outcomes);
+            itemBytes += repeated.itemBytes();
+            return repeated.outcome();
         }
         if (lock != null) {
             return LOCKED;
@@ -254,14 +287,17 @@ public final class Decision {
         return done(command);
     }
 
-    /** Remembers the expiry for a retry, so that a client that has lost a lease does not think that it has time. */
+    /**
+     * Remembers a successful write with its expiry. A retry must get the same expiry, or a client that has lost a lease
+     * would think that it still has time.
+     */
     private PutOutcome done(PutCommand command) {
         long expires = current.content().expiresMillis();
         Bytes answer = command.action().expiresMillis() == 0
                 ? Bytes.EMPTY
                 : new ByteWriter(Long.BYTES).int64(expires).toBytes();
         requests.add(command, RecentRequests.Result.DONE, answer);
-        return written(current, ((Terms) command.mode()).isShown());
+        return outcomes.written(current, ((Terms) command.mode()).isShown());
     }
 
     private PutOutcome changeItem(Action.ItemChange change, PutCommand command) {
@@ -270,13 +306,7 @@ public final class Decision {
         replace(applied.content(), command.requestTime());
         requests.add(
                 command, RecentRequests.Result.DONE, applied.isWorthRemembering() ? applied.result() : Bytes.EMPTY);
-        return withResult(applied.result());
-    }
-
-    /** @param result of the write of an item; null if it is not known */
-    private PutOutcome withResult(@Nullable Bytes result) {
-        Content shown = Content.value(Objects.requireNonNullElse(result, Bytes.EMPTY), "");
-        return written(new Version(OUTDATED, current.time(), shown), result != null);
+        return outcomes.withResult(applied.result(), current.time());
     }
 
     private boolean hasValue() {
@@ -287,6 +317,7 @@ public final class Decision {
         if (!PlainDocument.isRenewal(asked)) {
             replace(PlainDocument.patched(hasValue() ? current.content() : null, asked), command.requestTime());
         } else if (hasValue() && current.content().expiresMillis() != 0) {
+            Invariants.check(lock == null, "no write renews a locked value");
             unsent.checkSize(current.content());
             long expires = Math.max(current.content().expiresMillis(), asked.expiresMillis());
             change(new Version(current.dot(), current.time(), current.content().withExpiry(expires)), false);
@@ -332,86 +363,13 @@ public final class Decision {
         return new PutOutcome.Failed(why.failure(), detail);
     }
 
-    private PutOutcome repeated(PutCommand command, Terms terms, RecentRequests.Earlier earlier) {
-        if (command.action() instanceof Action.ItemChange change) {
-            return repeated(change, earlier);
-        }
-        if (!earlier.isSame()) {
-            return new PutOutcome.Failed(
-                    Failure.IDEMPOTENCY_KEY_REUSED,
-                    "the idempotency key was already used for a different request to " + command.key());
-        }
-        String before = "an earlier attempt with this idempotency key was refused, because ";
-        return switch (earlier.result()) {
-            case CONDITION_FAILED ->
-                new PutOutcome.Failed(Failure.CONDITION_FAILED, before + "its condition did not hold");
-            case CHANGE_REFUSED ->
-                new PutOutcome.Failed(Failure.CHANGE_REFUSED, before + "the value did not allow the change");
-            case DONE -> {
-                if (isWrittenBy(command.action())) {
-                    yield written(current, terms.isShown());
-                }
-                // A renewal keeps the version that it names. Any other was replaced, and no condition holds for it.
-                Terms.Tags match = terms.match();
-                Dot dot = match != null && match.dots().contains(current.dot()) ? current.dot() : OUTDATED;
-                long expires =
-                        earlier.answer().size() == Long.BYTES ? new ByteReader(earlier.answer()).int64("expiry") : 0;
-                yield written(
-                        new Version(
-                                dot,
-                                current.time(),
-                                Content.value(Bytes.EMPTY, "").withExpiry(Math.max(0, expires))),
-                        false);
-            }
-        };
-    }
-
-    /** An earlier attempt of another kind counts too: while owners are older, the write of an item is a put. */
-    private PutOutcome repeated(Action.ItemChange change, RecentRequests.Earlier earlier) {
-        Bytes answer = earlier.isSame() ? earlier.answer() : Bytes.EMPTY;
-        return switch (earlier.result()) {
-            case CONDITION_FAILED -> new PutOutcome.Failed(Failure.CONDITION_FAILED, answer.text());
-            case CHANGE_REFUSED -> new PutOutcome.Failed(Failure.CHANGE_REFUSED, answer.text());
-            case DONE -> {
-                if (answer.isEmpty() && isWrittenBy(change)) {
-                    itemBytes +=
-                            change.write().size() + current.content().value().size();
-                    yield withResult(ProposedItemWrite.repeated(change, current.content()));
-                }
-                yield withResult(answer.isEmpty() ? null : answer);
-            }
-        };
-    }
-
-    private boolean isWrittenBy(Action action) {
-        return current.content().idempotencyKey().equals(action.idempotencyKey());
-    }
-
     /** Returns the outcome of a read that has found more than half of the owners with this state. */
     public static PutOutcome found(VersionSet settled, NodeId reader, int votes) {
-        return written(versionOf(settled), true, reader, votes);
+        return new Outcomes(reader, votes).written(versionOf(settled), true);
     }
 
     /** Returns the outcome of such a read of the unsent changes. */
     static PutOutcome found(UnsentChanges.Oldest oldest, NodeId reader, int votes) {
-        return written(new Version(OUTDATED, 0, Content.value(oldest.encode(), "")), true, reader, votes);
-    }
-
-    private PutOutcome written(Version version, boolean isShown) {
-        return written(version, isShown, proposer, votes);
-    }
-
-    private static PutOutcome written(Version version, boolean isShown, NodeId proposer, int votes) {
-        Content content = version.content();
-        return new PutOutcome.Written(
-                version.dot(),
-                version.time(),
-                CausalContext.of(version.dot()),
-                proposer,
-                votes,
-                0,
-                1,
-                content.expiresMillis(),
-                isShown ? content : null);
+        return new Outcomes(reader, votes).withResult(oldest.encode(), 0);
     }
 }

@@ -10,7 +10,6 @@ import dev.gramme.model.version.Ballot;
 import dev.gramme.model.version.Content;
 import dev.gramme.model.version.Dot;
 import dev.gramme.model.version.Invariants;
-import dev.gramme.model.version.Register;
 import dev.gramme.model.version.Version;
 import dev.gramme.protocol.core.InternalClient;
 import dev.gramme.protocol.strong.Decision;
@@ -129,8 +128,7 @@ final class LockedKeys {
         for (Transaction.Operation operation : transaction.operations()) {
             Held key = heldAt(operation.key());
             BucketProperties bucket = bucketOf(operation.key(), buckets);
-            // The proposer has decided that the value has not expired, so no time is given.
-            Decision decision = new Decision(Register.alone(key.value.version()), bucket, self, 0, key::lock, 0);
+            Decision decision = Decision.onLockedValue(key.value.version(), bucket, self, key.lock);
             outcomes.add(decision.carryOut(operation.command()));
             Content after = Decision.versionOf(decision.proposal(Ballot.NONE)).content();
             writes.add(new TransactionRecord.Release(

@@ -1,0 +1,47 @@
+package dev.gramme.protocol.strong;
+
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.ring.NodeId;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.CausalContext;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Version;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the outcomes of commands on a strong key. Every command that succeeds is answered with a {@link
+ * PutOutcome.Written}, even a read or a lock. The data that it returns travels as the content that the outcome shows.
+ *
+ * @param proposer the node that answers
+ * @param votes the number of owners that the outcome reports as having acknowledged
+ */
+record Outcomes(NodeId proposer, int votes) {
+    /** @param isShown whether the outcome includes the content of the version */
+    PutOutcome written(Version version, boolean isShown) {
+        Content content = version.content();
+        int hints = 0;
+        int siblings = 1;
+        return new PutOutcome.Written(
+                version.dot(),
+                version.time(),
+                CausalContext.of(version.dot()),
+                proposer,
+                votes,
+                hints,
+                siblings,
+                content.expiresMillis(),
+                isShown ? content : null);
+    }
+
+    /**
+     * Returns an outcome that shows the result of a command in place of a version.
+     *
+     * @param result null if it is not known
+     * @param time hybrid logical time of the key's version
+     */
+    PutOutcome withResult(@Nullable Bytes result, long time) {
+        Content shown = Content.value(Objects.requireNonNullElse(result, Bytes.EMPTY), "");
+        return written(new Version(Decision.OUTDATED, time, shown), result != null);
+    }
+}

@@ -1,0 +1,99 @@
+package dev.gramme.protocol.strong;
+
+import dev.gramme.model.encoding.ByteReader;
+import dev.gramme.model.item.ProposedItemWrite;
+import dev.gramme.model.request.Action;
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.PutCommand;
+import dev.gramme.model.request.PutOutcome;
+import dev.gramme.model.request.Terms;
+import dev.gramme.model.version.Bytes;
+import dev.gramme.model.version.Content;
+import dev.gramme.model.version.Dot;
+import dev.gramme.model.version.Version;
+
+/**
+ * Answers a write whose idempotency key a strong key remembers, without applying it again. The key remembers little
+ * more than whether the earlier attempt succeeded ({@link RecentRequests}), so the rest of the outcome is reconstructed
+ * from the key's current version, as far as that is possible.
+ */
+final class RepeatedWrite {
+    private final PutCommand command;
+    private final RecentRequests.Earlier earlier;
+    private final Version current;
+    private final Outcomes outcomes;
+
+    RepeatedWrite(PutCommand command, RecentRequests.Earlier earlier, Version current, Outcomes outcomes) {
+        this.command = command;
+        this.earlier = earlier;
+        this.current = current;
+        this.outcomes = outcomes;
+    }
+
+    PutOutcome outcome() {
+        if (command.action() instanceof Action.ItemChange change) {
+            return outcomeOfItemChange(change);
+        }
+        if (!earlier.isSame()) {
+            return new PutOutcome.Failed(
+                    Failure.IDEMPOTENCY_KEY_REUSED,
+                    "the idempotency key was already used for a different request to " + command.key());
+        }
+        String before = "an earlier attempt with this idempotency key was refused, because ";
+        return switch (earlier.result()) {
+            case CONDITION_FAILED ->
+                new PutOutcome.Failed(Failure.CONDITION_FAILED, before + "its condition did not hold");
+            case CHANGE_REFUSED ->
+                new PutOutcome.Failed(Failure.CHANGE_REFUSED, before + "the value did not allow the change");
+            case DONE -> outcomeOfSuccess((Terms) command.mode());
+        };
+    }
+
+    private PutOutcome outcomeOfSuccess(Terms terms) {
+        if (hasWrittenCurrentVersion()) {
+            return outcomes.written(current, terms.isShown());
+        }
+        // A renewal keeps the version that it names. Any other was replaced, and no condition holds for it.
+        Terms.Tags match = terms.match();
+        Dot dot = match != null && match.dots().contains(current.dot()) ? current.dot() : Decision.OUTDATED;
+        long expires = earlier.answer().size() == Long.BYTES ? new ByteReader(earlier.answer()).int64("expiry") : 0;
+        Content onlyExpiry = Content.value(Bytes.EMPTY, "").withExpiry(Math.max(0, expires));
+        return outcomes.written(new Version(dot, current.time(), onlyExpiry), false);
+    }
+
+    /** An earlier attempt of another kind counts too: while owners are older, the write of an item is a put. */
+    private PutOutcome outcomeOfItemChange(Action.ItemChange change) {
+        Bytes answer = rememberedAnswer();
+        return switch (earlier.result()) {
+            case CONDITION_FAILED -> new PutOutcome.Failed(Failure.CONDITION_FAILED, answer.text());
+            case CHANGE_REFUSED -> new PutOutcome.Failed(Failure.CHANGE_REFUSED, answer.text());
+            case DONE -> {
+                if (isAnsweredFromCurrentItem()) {
+                    yield outcomes.withResult(ProposedItemWrite.repeated(change, current.content()), current.time());
+                }
+                yield outcomes.withResult(answer.isEmpty() ? null : answer, current.time());
+            }
+        };
+    }
+
+    /** Returns how many bytes of DynamoDB items {@link #outcome} has to process. */
+    long itemBytes() {
+        return command.action() instanceof Action.ItemChange change && isAnsweredFromCurrentItem()
+                ? change.write().size() + current.content().value().size()
+                : 0;
+    }
+
+    private boolean isAnsweredFromCurrentItem() {
+        return earlier.result() == RecentRequests.Result.DONE
+                && rememberedAnswer().isEmpty()
+                && hasWrittenCurrentVersion();
+    }
+
+    private Bytes rememberedAnswer() {
+        return earlier.isSame() ? earlier.answer() : Bytes.EMPTY;
+    }
+
+    private boolean hasWrittenCurrentVersion() {
+        return current.content().idempotencyKey().equals(command.action().idempotencyKey());
+    }
+}
