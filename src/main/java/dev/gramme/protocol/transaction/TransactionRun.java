@@ -1,46 +1,43 @@
 package dev.gramme.protocol.transaction;
 
-import dev.gramme.model.request.Action;
 import dev.gramme.model.request.Failure;
 import dev.gramme.model.request.PutOutcome;
 import dev.gramme.model.request.RequestOptions;
-import dev.gramme.model.request.Terms;
 import dev.gramme.model.ring.Key;
 import dev.gramme.model.version.Dot;
-import dev.gramme.model.version.HybridLogicalClock;
 import dev.gramme.model.version.Register;
-import dev.gramme.protocol.codec.Formats;
 import dev.gramme.protocol.core.Backoff;
 import dev.gramme.protocol.core.EventContext;
-import dev.gramme.protocol.core.FanOut;
 import dev.gramme.protocol.strong.Decision;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coordinates one request for a transaction, by the steps in the package's essay. The client's deadline limits the
- * steps before the decision. After that it only limits the answer, and the work goes on.
+ * Coordinates one transaction at the node that the client asked. It opens the {@link TransactionRecord}, has {@link
+ * Locking} lock and read the keys, commits by writing the decision to the record, and releases the locks together with
+ * the new values. {@link RunState} lists the states and their transitions, and the package documentation explains the
+ * protocol.
  *
- * <p>{@link RunState} lists the states and the transitions between them.
+ * <p>If the record exists already, the request is a retry. The run then waits for the earlier request and returns its
+ * outcome, finishes it if it was decided and left, or starts afresh if it was aborted.
+ *
+ * <p>The client's deadline limits the steps before the decision. After that it only limits the answer, and the work
+ * goes on.
  */
-final class TransactionRun implements TransactionQueue.Entry {
+final class TransactionRun implements TransactionQueue.Entry, Locking.Listener {
     /**
      * A step that has begun may end this long after the deadline. Cutting it off would leave its lock to the sweep, and
      * the transactions that wait for that key would then miss their deadlines too.
      */
     private static final int GRACE_MILLIS = 350;
 
-    /** Between two looks at an earlier request that is still running, or at the free memory. */
-    private static final int LOOK_MILLIS = 50;
+    /** How often a run checks whether an earlier request with the same name is still running. */
+    private static final int POLL_MILLIS = 50;
 
-    /** Then the owners take over. They may reach keys that this node can't. */
+    /** After so many tries, the owners of the record take over. They may reach keys that this node can't. */
     private static final int MAX_RELEASE_TRIES = 3;
 
     /** Is told of a run's progress. */
@@ -62,10 +59,9 @@ final class TransactionRun implements TransactionQueue.Entry {
     private final Consumer<Transaction.Outcome> client;
     private final long deadlineNanos;
 
-    /** Locks wait for their turn by this time, in all attempts. */
-    private final long beganTime;
+    private final Locking locking;
 
-    /** Used only for lookups. */
+    /** The locks whose releases have succeeded, so that a further try skips them. Used only for lookups. */
     private final Set<Dot> released = new HashSet<>();
 
     private final Backoff releasePauses = new Backoff(250, 1_000);
@@ -92,9 +88,9 @@ final class TransactionRun implements TransactionQueue.Entry {
         this.listener = listener;
         this.client = client;
         this.deadlineNanos = node.nanosIn(transaction.timeoutMillis());
-        this.beganTime = HybridLogicalClock.firstOf(node.now().wallMillis());
         this.untilDeadline = steps.withTimeout(() -> leftMillis() + GRACE_MILLIS);
         this.beyondDeadline = steps.withTimeout(() -> Math.max(leftMillis(), RequestOptions.DEFAULT_TIMEOUT_MILLIS));
+        this.locking = new Locking(keys, node, untilDeadline, beyondDeadline, memory, deadlineNanos, this);
     }
 
     private void enter(RunState next) {
@@ -124,7 +120,7 @@ final class TransactionRun implements TransactionQueue.Entry {
         enter(RunState.OPENING);
         if (heartbeats.coverRecord(transaction.name())) {
             enter(RunState.AWAITING_EARLIER);
-            untilDeadline.after(LOOK_MILLIS, this::look);
+            untilDeadline.after(POLL_MILLIS, this::pollEarlier);
         } else {
             untilDeadline.write(record, null, TransactionRecord.open(transaction.digest()), 0, this::opened);
         }
@@ -133,7 +129,7 @@ final class TransactionRun implements TransactionQueue.Entry {
     private void startAgain() {
         stopHeartbeat();
         if (isLate()) {
-            endWith(late("the transaction was aborted because it took too long", false));
+            endWith(Failures.late("the transaction was aborted because it took too long", false));
         } else {
             start();
         }
@@ -144,29 +140,29 @@ final class TransactionRun implements TransactionQueue.Entry {
             enter(RunState.LOCKING);
             attempt = written.dot();
             heartbeat = heartbeats.forCoordinator(transaction.name(), attempt);
-            lock(keys.next());
+            locking.lockAll(attempt);
         } else if (outcome instanceof PutOutcome.Written || Steps.isRefused(outcome, Failure.CONDITION_FAILED)) {
             enter(RunState.AWAITING_EARLIER);
-            look();
+            pollEarlier();
         } else {
-            endWith(failure(outcome, false));
+            endWith(Failures.causedBy(outcome, false));
         }
     }
 
-    /** Goes on from the record of another request with the same name, once nobody is at work on it. */
-    private void look() {
+    /** Reads the record of an earlier request with the same name, once no node is working on it. */
+    private void pollEarlier() {
         if (heartbeats.coverRecord(transaction.name())) {
-            lookLater();
+            pollEarlierLater();
         } else {
             untilDeadline.read(record, this::foundEarlier, this::leaveToOwners);
         }
     }
 
-    private void lookLater() {
+    private void pollEarlierLater() {
         if (isLate()) {
-            endWith(late("an earlier request with this idempotency key is still running", true));
+            endWith(Failures.late("an earlier request with this idempotency key is still running", true));
         } else {
-            untilDeadline.after(LOOK_MILLIS, this::look);
+            untilDeadline.after(POLL_MILLIS, this::pollEarlier);
         }
     }
 
@@ -182,7 +178,7 @@ final class TransactionRun implements TransactionQueue.Entry {
             endWith(new Transaction.Decided(stored.record().outcomes(), true));
         } else if (stored.record().state() == TransactionRecord.State.OPEN
                 || heartbeats.coverRecord(transaction.name())) {
-            lookLater();
+            pollEarlierLater();
         } else {
             heartbeat = heartbeats.forCoordinator(
                     transaction.name(), stored.record().attempt());
@@ -190,96 +186,23 @@ final class TransactionRun implements TransactionQueue.Entry {
         }
     }
 
-    /** Locks the next keys. It may wait only for a single one, because then it holds no later key. */
-    private void lock(List<Transaction.Operation> next) {
-        // An older proposer does not tell the size of a value that it leaves out.
-        boolean asksForValues =
-                !node.view().nodesNotUnderstanding(Formats.LOCKED_SIZES).isEmpty();
-        if (keys.readBytes() > Transaction.MAX_BYTES) {
-            abandon(tooLarge("reads"));
-        } else if (asksForValues && !tryReserve()) {
-            abandon(noMemory());
-        } else if (next.isEmpty()) {
-            enter(RunState.READING);
-            awaitMemory(node.nanosIn(Math.min(leftMillis() / 2, Sweep.PATIENCE_MILLIS)));
-        } else if (isLate()) {
-            abandon(late(next.getFirst().key() + " could not be locked before the deadline", false));
-        } else {
-            sendLocks(next, asksForValues);
-        }
+    @Override
+    public void allLocked() {
+        enter(RunState.READING);
+        locking.readLargeValues(node.nanosIn(Math.min(leftMillis() / 2, Sweep.PATIENCE_MILLIS)));
     }
 
-    private void sendLocks(List<Transaction.Operation> next, boolean asksForValues) {
-        Action lock = new Action.Lock(transaction.name(), attempt, next.size() == 1);
-        SortedMap<Key, PutOutcome> outcomes = new TreeMap<>();
-        for (Transaction.Operation operation : next) {
-            Terms terms = new Terms(asksForValues && LockedKeys.needsValue(operation), null, null);
-            untilDeadline.send(operation.key(), lock, terms, beganTime, outcome -> {
-                outcomes.put(operation.key(), outcome);
-                if (outcomes.size() == next.size()) {
-                    locked(outcomes);
-                }
-            });
-        }
+    @Override
+    public void lockingFailed(Transaction.Outcome why) {
+        abandon(why);
     }
 
-    private void locked(SortedMap<Key, PutOutcome> outcomes) {
-        PutOutcome obstacle = null;
-        List<TransactionRecord.Release> tooEarly = new ArrayList<>();
-        for (Map.Entry<Key, PutOutcome> each : outcomes.entrySet()) {
-            if (!(each.getValue() instanceof PutOutcome.Written lock)) {
-                obstacle = obstacle == null || Steps.isRefused(obstacle, Failure.LOCKED) ? each.getValue() : obstacle;
-            } else if (obstacle == null) {
-                keys.locked(each.getKey(), lock);
-            } else {
-                tooEarly.add(TransactionRecord.Release.withoutWrite(each.getKey(), lock.dot()));
-            }
-        }
-        if (obstacle == null) {
-            lock(keys.next());
-        } else if (Steps.isRefused(obstacle, Failure.LOCKED)) {
-            // These releases must be certain: otherwise one could drop a lock that this attempt has taken again.
-            untilDeadline.drop(tooEarly, keys::oldBytes, () -> lock(keys.next().subList(0, 1)), this::abandonAfter);
-        } else {
-            drop(tooEarly, () -> {});
-            abandonAfter(obstacle);
-        }
-    }
-
-    /** The wait is short, because those that hold the memory may be waiting for these locks. */
-    private void awaitMemory(long untilNanos) {
-        if (keys.unread().isEmpty() || tryReserve()) {
-            readLargeValues();
-        } else if (node.hasPassed(untilNanos)) {
-            abandon(noMemory());
-        } else {
-            untilDeadline.after(LOOK_MILLIS, () -> awaitMemory(untilNanos));
-        }
-    }
-
-    /** A value can only have changed since its lock if the attempt was aborted, and then its decision fails. */
-    private void readLargeValues() {
-        List<PutOutcome> failures = new ArrayList<>();
-        FanOut.all(
-                keys.unread(),
-                keys::oldBytes,
-                (key, ended) -> untilDeadline.readVersion(
-                        key,
-                        version -> {
-                            keys.read(key, version);
-                            ended.run();
-                        },
-                        failed -> {
-                            failures.add(failed);
-                            ended.run();
-                        }),
-                () -> failures.stream().findFirst().ifPresentOrElse(this::abandonAfter, this::decide));
-    }
-
-    private void decide() {
+    /** Computes the outcome and writes it to the record. That write is the commit. */
+    @Override
+    public void allValuesKnown() {
         LockedKeys.Result result = keys.decide(attempt);
         if (result.record().valueBytes() > Transaction.MAX_BYTES) {
-            abandon(tooLarge("writes"));
+            abandon(Failures.tooLarge("writes"));
         } else {
             enter(RunState.COMMITTING);
             beyondDeadline.write(
@@ -335,7 +258,7 @@ final class TransactionRun implements TransactionQueue.Entry {
         }
     }
 
-    /** An earlier answer would let a read or a backup that begins after it miss a part of the transaction. */
+    /** Answers only now: otherwise a read or a backup that begins after the answer could miss some of the writes. */
     private void allReleased(TransactionRecord.Stored stored, List<PutOutcome> outcomes) {
         beyondDeadline.end(stored, this::end, this::leaveToOwners);
         answer(new Transaction.Decided(outcomes));
@@ -349,15 +272,15 @@ final class TransactionRun implements TransactionQueue.Entry {
         }
     }
 
-    private void abandonAfter(PutOutcome cause) {
-        abandon(failure(cause, false));
-    }
-
     /** Gives up an attempt that has sent no decision. No other node can decide it. */
     private void abandon(Transaction.Outcome why) {
         enter(RunState.ABANDONING);
         answer(why);
-        drop(keys.drops(), () -> beyondDeadline.abort(record, attempt, aborted -> end()));
+        drop(keys.drops(), this::deleteRecord);
+    }
+
+    private void deleteRecord() {
+        beyondDeadline.abort(record, attempt, aborted -> end());
     }
 
     /** The sweep finds the locks that this misses. */
@@ -365,13 +288,14 @@ final class TransactionRun implements TransactionQueue.Entry {
         beyondDeadline.drop(releases, keys::oldBytes, then, failed -> then.run());
     }
 
+    /** Gives up without knowing the outcome. The {@link Recovery} at the owners of the record settles it. */
     private void leaveToOwners(PutOutcome cause) {
-        endWith(failure(cause, true));
+        endWith(Failures.causedBy(cause, true));
     }
 
     void answerIfLate() {
         if (state.isDecided() && leftMillis() + GRACE_MILLIS <= 0) {
-            answer(late("the transaction was still committing at the deadline", true));
+            answer(Failures.late("the transaction was still committing at the deadline", true));
         }
     }
 
@@ -399,26 +323,5 @@ final class TransactionRun implements TransactionQueue.Entry {
         if (heartbeat != null) {
             heartbeat.stop();
         }
-    }
-
-    private static Transaction.Failed noMemory() {
-        return new Transaction.Failed(
-                Failure.OVERLOADED, "other transactions leave no memory for its values: try again later", false);
-    }
-
-    private static Transaction.Failed failure(PutOutcome cause, boolean mayHaveActed) {
-        return cause instanceof PutOutcome.Failed failed
-                ? new Transaction.Failed(failed.failure(), failed.detail(), mayHaveActed)
-                : new Transaction.Failed(
-                        Failure.UNAVAILABLE, ((PutOutcome.Indeterminate) cause).detail(), mayHaveActed);
-    }
-
-    private static Transaction.Failed late(String detail, boolean mayHaveActed) {
-        return new Transaction.Failed(Failure.UNAVAILABLE, detail, mayHaveActed);
-    }
-
-    private static Transaction.TooLarge tooLarge(String verb) {
-        return new Transaction.TooLarge(
-                "the transaction " + verb + " more than " + Transaction.MAX_BYTES + " bytes of values");
     }
 }

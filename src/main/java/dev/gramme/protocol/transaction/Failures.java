@@ -1,0 +1,32 @@
+package dev.gramme.protocol.transaction;
+
+import dev.gramme.model.request.Failure;
+import dev.gramme.model.request.PutOutcome;
+
+/** The outcomes of a transaction whose coordinator has given up. */
+final class Failures {
+    private Failures() {}
+
+    static Transaction.Failed noMemory() {
+        return new Transaction.Failed(
+                Failure.OVERLOADED, "other transactions leave no memory for its values: try again later", false);
+    }
+
+    /** Passes on why the command of one step has failed, or is indeterminate. */
+    static Transaction.Failed causedBy(PutOutcome cause, boolean mayHaveActed) {
+        return cause instanceof PutOutcome.Failed failed
+                ? new Transaction.Failed(failed.failure(), failed.detail(), mayHaveActed)
+                : new Transaction.Failed(
+                        Failure.UNAVAILABLE, ((PutOutcome.Indeterminate) cause).detail(), mayHaveActed);
+    }
+
+    static Transaction.Failed late(String detail, boolean mayHaveActed) {
+        return new Transaction.Failed(Failure.UNAVAILABLE, detail, mayHaveActed);
+    }
+
+    /** The verb is "reads" or "writes". */
+    static Transaction.TooLarge tooLarge(String verb) {
+        return new Transaction.TooLarge(
+                "the transaction " + verb + " more than " + Transaction.MAX_BYTES + " bytes of values");
+    }
+}
