@@ -1,0 +1,134 @@
+package dev.gramme.protocol.restore;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.ChangeStream;
+import dev.gramme.model.bucket.Index;
+import dev.gramme.model.bucket.Indexes;
+import dev.gramme.model.version.ConflictPolicy;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Plans the restore of a plain bucket, by comparing its properties in the backup with those in the cluster.
+ *
+ * <p>A bucket that the cluster has not configured gets the backup's properties. A configured one gets them only in
+ * place of defaults, and only while it has no values. The indexes of both are kept. If the conflict policies still
+ * differ after that, the bucket can't be restored.
+ */
+final class BucketComparison {
+    private final BackupContents backup;
+    private final RestorePlan.Target target;
+    private final Findings findings;
+
+    BucketComparison(BackupContents backup, RestorePlan.Target target, Findings findings) {
+        this.backup = backup;
+        this.target = target;
+        this.findings = findings;
+    }
+
+    /** @param bucket its name in the backup */
+    void compare(String bucket) {
+        compareProperties(backup.needs(bucket, target.replicas()));
+        noteStream(bucket);
+    }
+
+    private void compareProperties(BucketProperties wanted) {
+        String name = wanted.bucket();
+        BucketProperties defaults = BucketProperties.defaults(name, target.replicas());
+        BucketProperties present = target.buckets().getOrDefault(name, defaults);
+        boolean isSet = target.buckets().containsKey(name);
+        BucketProperties next = isSet ? filled(present, wanted) : wanted;
+        boolean becomesStrong = next.policy() == ConflictPolicy.STRONG && present.policy() != next.policy();
+        // Another conflict policy or time to live may delete the values that are there. The nodes themselves refuse
+        // to make a bucket with values strong.
+        if ((isSet || becomesStrong) && !rules(next).equals(rules(present)) && target.hasValues(name, !becomesStrong)) {
+            next = present;
+        }
+        if (next.policy() != wanted.policy()) {
+            refuse(wanted, present);
+            return;
+        }
+        if (wanted.policy() == ConflictPolicy.STRONG) {
+            findings.strong.add(name);
+        }
+        if (!rules(next).equals(rules(wanted)) && backup.declares(name)) {
+            findings.notes.add("bucket " + name + " keeps " + rules(next) + "; in the backup it has " + rules(wanted));
+        }
+        Indexes indexes = indexesOfBoth(wanted, present);
+        boolean hasRecords = wanted.hasRecords() || present.hasRecords();
+        if ((!isSet && backup.declares(name))
+                || !rules(next).equals(rules(present))
+                || hasRecords != present.hasRecords()
+                || indexes.all().size() > present.indexes().all().size()) {
+            findings.changes.add((hasRecords ? next.withRecords() : next).with(indexes));
+        }
+    }
+
+    /** Returns the cluster's properties, with those of the backup in place of the defaults. */
+    private static BucketProperties filled(BucketProperties present, BucketProperties wanted) {
+        return BucketProperties.builder(present.bucket())
+                .policy(present.policy() == ConflictPolicy.SIBLINGS ? wanted.policy() : present.policy())
+                .quorums(present.r(), present.w())
+                .ttlSeconds(present.ttlSeconds() == 0 ? wanted.ttlSeconds() : present.ttlSeconds())
+                .resolvesToLatest(present.resolvesToLatest() || wanted.resolvesToLatest())
+                .build();
+    }
+
+    /** Describes the properties that decide which values readers see. */
+    private static String rules(BucketProperties bucket) {
+        return "conflictPolicy " + bucket.policy().text() + ", ttlSeconds " + bucket.ttlSeconds() + " and resolve "
+                + (bucket.resolvesToLatest() ? "latest" : "siblings");
+    }
+
+    private void refuse(BucketProperties wanted, BucketProperties present) {
+        String name = wanted.bucket();
+        if (!backup.hasValues(name)) {
+            findings.leaveOut(name);
+            return;
+        }
+        String skip = "--skip " + name + ", and copy the values with 'gramme export --from' and 'gramme import'";
+        findings.differences.add(
+                "bucket " + name + " has the conflict policy " + wanted.policy().text() + " in the backup, and "
+                        + present.policy().text() + " in the cluster. "
+                        + remedy(wanted, present) + skip);
+    }
+
+    private static String remedy(BucketProperties wanted, BucketProperties present) {
+        if (present.policy() == ConflictPolicy.STRONG) {
+            return "A strong bucket stays strong, so add ";
+        }
+        return wanted.policy() == ConflictPolicy.STRONG
+                ? "Make it strong, which is possible once it is empty. Or add "
+                : "Give it the backup's conflict policy. Or add ";
+    }
+
+    private Indexes indexesOfBoth(BucketProperties wanted, BucketProperties present) {
+        List<Index> all = new ArrayList<>(present.indexes().all());
+        for (Index index : wanted.indexes().all()) {
+            Index same = present.indexes().named(index.name());
+            if (same == null) {
+                all.add(Index.of(index.name(), index.fields()));
+            } else if (!same.fields().equals(index.fields())) {
+                findings.differences.add("the index " + index.name() + " of bucket " + wanted.bucket()
+                        + " has the fields "
+                        + index.fields() + " in the backup, and " + same.fields()
+                        + " in the cluster. Drop or rename it in the cluster, or add --skip " + wanted.bucket());
+            }
+        }
+        return Indexes.of(all);
+    }
+
+    private void noteStream(String name) {
+        BucketProperties backedUp = backup.declared().get(name);
+        BucketProperties present = target.buckets().get(name);
+        if (backedUp != null
+                && backedUp.stream() instanceof ChangeStream stream
+                && (present == null || present.stream() == null)) {
+            findings.notes.add("the change stream of bucket " + name
+                    + " is off, and its events are not restored. After the restore,"
+                    + " run 'gramme bucket set " + name + " --changes " + stream.kind()
+                    + (stream.shards() > 1 ? " --shards " + stream.shards() : "")
+                    + "', and let its readers copy the bucket again");
+        }
+    }
+}

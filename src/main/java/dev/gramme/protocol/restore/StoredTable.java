@@ -1,0 +1,25 @@
+package dev.gramme.protocol.restore;
+
+import dev.gramme.model.bucket.BucketProperties;
+import dev.gramme.model.bucket.TableDefinition;
+import dev.gramme.model.table.Table;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** A DynamoDB table, in a backup or in a cluster, together with the bucket that holds its items. */
+record StoredTable(BucketProperties bucket, Table table) {
+    /**
+     * Returns the tables among these buckets. Of several with the same name, clients see the one in the last bucket.
+     */
+    static SortedMap<String, StoredTable> byName(SortedMap<String, BucketProperties> buckets) {
+        SortedMap<String, StoredTable> tables = new TreeMap<>();
+        for (BucketProperties bucket : buckets.values()) {
+            TableDefinition definition = bucket.table();
+            Table table = definition == null ? null : Table.parse(bucket.bucket(), definition.text());
+            if (table != null) {
+                tables.put(table.name(), new StoredTable(bucket, table));
+            }
+        }
+        return tables;
+    }
+}
