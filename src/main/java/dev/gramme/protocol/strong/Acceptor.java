@@ -31,8 +31,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Votes on the keys of strong buckets that this node owns. It is the acceptor of CASPaxos (Rystsov 2018), whose rules
- * are those of "Paxos Made Simple" (Lamport 2001). The package's essay explains Gramme's additions.
+ * Votes on the keys of strong buckets that this node owns, for other proposers and for its own. It is the acceptor of
+ * CASPaxos (Rystsov 2018), whose rules are those of "Paxos Made Simple" (Lamport 2001). It keeps nothing in memory: the
+ * promised and the accepted ballot are part of the key's stored state ({@link Register}).
+ *
+ * <p>Besides Paxos's Prepare and Accept, it answers a {@link VoteRequest.Look}, which only reads the state. It abstains
+ * if its vote can't be trusted, as after the loss of a disk. The package documentation explains these additions.
  */
 public final class Acceptor {
     /**
@@ -162,7 +166,7 @@ public final class Acceptor {
                 && cluster.purgeFences().minimumMergeFence(partition) != PurgeFences.HIGHEST;
     }
 
-    /** Whether the proposer has yet to hear of the bucket's history, so that its changes would be missing there. */
+    /** Whether the proposer has yet to hear of the bucket's change stream, which would then miss its changes. */
     private static boolean lacksHistory(VoteRequest request, VersionSet after, ClusterState cluster) {
         return (request instanceof VoteRequest.Accept || request instanceof VoteRequest.AcceptDelta)
                 && cluster.buckets().hasAny(Catalogue.Kind.STREAMED)
@@ -170,6 +174,7 @@ public final class Acceptor {
                         < UnsentChanges.historyOf(cluster.bucket(request.key().bucket()));
     }
 
+    /** Returns the lowest ballot that is not older than the last purge, which may have dropped the key's promise. */
     private static Ballot floor(int partition, ClusterState cluster) {
         long purgedMillis = FenceTimestamps.millisOf(cluster.purgeFences().minimumMergeFence(partition));
         return new Ballot(HybridLogicalClock.firstOf(purgedMillis), 0, 0);
@@ -184,6 +189,7 @@ public final class Acceptor {
         };
     }
 
+    /** Stores the state after the vote, unless it is stored already, and returns the vote. */
     private Cast grant(
             VoteRequest request, ReplicaStatus status, int partition, VersionSet held, VersionSet after, Effects out) {
         Key key = request.key();
@@ -209,6 +215,7 @@ public final class Acceptor {
             case VoteRequest.Accept accept -> true;
             case VoteRequest.AcceptDelta accept -> true;
         };
+        // The vote carries the state only if the asker lacks it. A read that names a digest needs only a yes or no.
         boolean isWanted = !isKnown && !(request instanceof VoteRequest.Look look && look.knownDigest() != 0);
         return new Cast(
                 new Vote(request.id(), status, true, ballotOf(request), isKnown, isWanted ? after : VersionSet.EMPTY),

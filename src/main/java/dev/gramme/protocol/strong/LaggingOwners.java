@@ -16,11 +16,15 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Sends whole states to the owners that report a missing base only after a majority has decided. Otherwise an owner
- * that has missed one Accept would miss all later deltas too. One state at a time is in flight for a key and an owner.
+ * Helps owners catch up that could not apply an Accept. The Accept of a large state carries only a delta, and an owner
+ * that does not hold the state before it (the <em>base</em>) says so. While the poll is open, the {@link Round} sends
+ * it the whole state. If a majority has decided by then, this class does. Otherwise an owner that has missed one Accept
+ * would miss all later deltas too.
+ *
+ * <p>One state at a time is in flight for a key and an owner.
  */
 final class LaggingOwners {
-    /** Of states in flight. Anti-entropy repairs the other keys. */
+    /** Bounds the states in flight. Anti-entropy repairs the keys that find no room. */
     private static final long MAX_BYTES = 8 << 20;
 
     private record Copy(Key key, NodeId owner) {}

@@ -28,8 +28,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits the requests on strong keys of one loop, and keeps at most one {@link Round} in progress for each key.
- * Commands that have met the lock of a transaction wait here, and follow its release in the order of their age.
+ * The entry point for requests on the strong keys of one loop. The coordinator hands it the commands for which this
+ * node is the proposer, and it runs at most one {@link Round} of consensus for each key at a time. Commands that arrive
+ * during a round share the next one. Reads first try to do without a round ({@link StrongRead}).
+ *
+ * <p>A command that can't proceed is <em>parked</em> here. That happens when:
+ *
+ * <ul>
+ *   <li>a transaction has locked its key, so that it must wait for the <em>release</em> of the lock;
+ *   <li>its key holds too many changes that the bucket's change stream has not published yet, so that it must wait
+ *       until the publisher drops (<em>trims</em>) them;
+ *   <li>the rounds of other keys use up the {@link RoundMemory}.
+ * </ul>
+ *
+ * <p>The parked commands of a key join the round of the release or the trim, the oldest first. They also try again on a
+ * timer, because that command may go to another proposer.
+ *
+ * <p>Apart from that, {@link PacedWrites} throttles all writes to a change stream whose publisher has fallen behind.
  */
 public final class LocalProposer implements Proposer {
     private final RoundMemory memory = new RoundMemory();
@@ -38,10 +53,10 @@ public final class LocalProposer implements Proposer {
     private final PacedWrites pacedWrites;
     private final VoteLatency voteLatency = new VoteLatency();
 
-    /** Used only for lookups. */
+    /** The round in progress for each key. Used only for lookups. */
     private final Map<Key, Round> rounds = new HashMap<>();
 
-    /** The commands that wait for a release or a trim. They count as operations, which bounds them. */
+    /** The parked commands of each key. They count as operations of the loop, which bounds their number. */
     private final Map<Key, List<StrongWrite>> parked = new HashMap<>();
 
     /** @param acceptor of the same loop: a proposer always votes itself before it asks others */
@@ -69,15 +84,17 @@ public final class LocalProposer implements Proposer {
         StrongRead.start(requester, command, this, event, context);
     }
 
+    /** Tries to answer a read by comparing the owners' states, which writes nothing. Returns whether it has begun. */
     @Override
     public boolean look(PutRequest read, EventContext event, CoordinatorContext context) {
-        // The read shares the next round, if there is one.
+        // While a round is changing the key, the read shares the next round instead.
         return !rounds.containsKey(read.key()) && StrongRead.look(read, this, event, context);
     }
 
     @Override
     public PutOutcome.@Nullable Failed propose(
             PutRequest request, boolean mayHaveActed, EventContext event, CoordinatorContext context) {
+        // A trim that names no change only reads the unsent changes, so it may not need a round either.
         boolean readsChanges =
                 ((PutCommand) request.write()).action() instanceof Action.Trim trim && trim.last() == null;
         return readsChanges && look(request, event, context)
@@ -85,6 +102,7 @@ public final class LocalProposer implements Proposer {
                 : proposeInRound(request, mayHaveActed, event, context);
     }
 
+    /** Takes a publisher's request to throttle the writes to its shard of a change stream. */
     @Override
     public void pace(ShardMessage.Pace pace, EventContext event, CoordinatorContext context) {
         pacedWrites.pace(pace, event, context);
@@ -113,6 +131,7 @@ public final class LocalProposer implements Proposer {
         return null;
     }
 
+    /** Adds commands to the key's round, or starts one. Parks them if there is no memory for a new round. */
     void enqueue(Key key, List<StrongWrite> writes, EventContext event, CoordinatorContext context) {
         Round running = rounds.get(key);
         if (running == null && !writes.isEmpty() && !hasRoom(key, event, context)) {
@@ -127,6 +146,7 @@ public final class LocalProposer implements Proposer {
         }
     }
 
+    /** Reserves memory for the key's state. A round that would be the only one may always begin. */
     private boolean hasRoom(Key key, EventContext event, CoordinatorContext context) {
         return rounds.isEmpty()
                 || memory.tryReserve(key, () -> {
@@ -139,6 +159,7 @@ public final class LocalProposer implements Proposer {
         parked.computeIfAbsent(write.command().key(), key -> new ArrayList<>()).add(write);
     }
 
+    /** Removes the parked commands of a key, and returns those that are still unanswered, the oldest first. */
     List<StrongWrite> unpark(Key key) {
         List<StrongWrite> writes = Objects.requireNonNullElseGet(parked.remove(key), ArrayList::new);
         writes.removeIf(StrongWrite::isAnswered);
@@ -147,10 +168,14 @@ public final class LocalProposer implements Proposer {
         return writes;
     }
 
-    /** Commands that began to wait while a release or a trim was in flight go on with the next tick. */
-    void released(Key key, EventContext event) {
+    /**
+     * Lets the parked commands of a key try again with the next tick. It is called when memory has become free, and
+     * when a release or a trim ends, because commands may have been parked while that was in flight.
+     */
+    void retryParked(Key key, EventContext event) {
         List<StrongWrite> writes = parked.get(key);
         if (writes != null) {
+            // The first one that wakes unparks them all.
             writes.getFirst().retryAt(event.nanos());
         }
     }
@@ -161,7 +186,7 @@ public final class LocalProposer implements Proposer {
         if (!waiting.isEmpty()) {
             startRound(waiting, event, context);
         } else if (memory.release(key) instanceof Key next) {
-            released(next, event);
+            retryParked(next, event);
         }
     }
 

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A key's value as its lock shows it. A large value is left out unless it was asked for, so that a transaction can
- * check its limits and reserve memory before any such value travels.
+ * The value of a key, as a transaction receives it in the answer to its lock request. A large value is left out unless
+ * it was asked for, so that the transaction can check its limits and reserve memory before any such value travels.
  *
  * @param version with an empty value if that is left out
  * @param sizeBytes of the stored value; 0 if an older node has left it out, as those do with small values too

@@ -55,7 +55,10 @@ record Majority(Topology topology, int partition, List<List<NodeId>> quorums) {
         return true;
     }
 
-    /** An incomplete owner counts only while it gains the partition, and no node can have ended the change. */
+    /**
+     * Whether a vote counts towards the majority. That of an owner with an incomplete partition counts only if it is a
+     * new owner, and no node can have ended the ring change yet.
+     */
     boolean counts(NodeId owner, Vote vote) {
         return vote.isGranted()
                 && (vote.status() == ReplicaStatus.OK
@@ -63,7 +66,11 @@ record Majority(Topology topology, int partition, List<List<NodeId>> quorums) {
                                 && !topology.settled().owns(owner, partition)));
     }
 
-    /** Says for a client why there is no majority. */
+    /**
+     * Explains to a client why there is no majority.
+     *
+     * @param trouble says why an owner does not count; null if it does
+     */
     String lacking(Function<NodeId, @Nullable String> trouble) {
         StringJoiner reasons = new StringJoiner(", ");
         for (NodeId owner : owners()) {

@@ -20,14 +20,18 @@ import java.util.Map;
 import java.util.Queue;
 
 /**
- * Slows down the writes of one loop to histories whose publishers are behind. For every two changes that a shard
- * publishes, one write may begin. So the backlog shrinks however much clients send, and writes never stop altogether.
- * A stalled publisher says nothing, and slows down nobody.
+ * Throttles the writes of one loop to buckets whose change streams have fallen behind. It applies to
+ * <em>histories</em>, the streams that must publish every single change.
+ *
+ * <p>The publisher of a shard that is behind sends a {@link ShardMessage.Pace} after each page, with the number of
+ * changes that it has published. That fills a token bucket ({@code Gate}) with one permit for every two changes, and
+ * each write needs a permit. So the backlog shrinks however much clients send, and writes never stop altogether. A gate
+ * lapses unless it is renewed, so a stalled publisher slows down nobody.
  */
 final class PacedWrites {
     private static final double WRITES_PER_CHANGE = 0.5;
 
-    /** Of all shards together, so that other buckets keep their share of the loop's requests and memory. */
+    /** The most writes that wait at all gates together, so that other buckets keep their share of the loop. */
     private static final int MAX_WAITING = 512;
 
     private static final long MAX_WAITING_BYTES = 16 << 20;
@@ -120,6 +124,8 @@ final class PacedWrites {
         private double permits = 1;
         private long endNanos;
         private long checkNanos;
+
+        /** Whether the gate has lapsed, so that it lets all writes through. */
         private boolean isOpen;
 
         Gate(Shard shard, EventContext event, CoordinatorContext context) {

@@ -24,7 +24,14 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One request of a proposer to the owners of a strong key, and their votes on it. */
+/**
+ * One request of a proposer to the owners of a strong key, a Prepare or an Accept, and the tally of their votes. It is
+ * <em>won</em> when a {@link Majority} has granted it, and <em>lost</em> when too few owners are left that could. The
+ * {@link Round} decides what follows.
+ *
+ * <p>An Accept may travel as a delta from an earlier state, its <em>base</em>. An owner that does not hold the base
+ * gets the whole state afterwards.
+ */
 final class Poll {
     private final Majority majority;
     private final VoteRequest request;
@@ -39,6 +46,8 @@ final class Poll {
 
     private VersionSet latest;
     private Ballot outbidBy = Ballot.NONE;
+
+    /** Whether full disks are the only reason for the refusals so far. */
     private boolean isOnlyFull = true;
 
     /** @param own the proposer's state after its own vote */
@@ -85,7 +94,10 @@ final class Poll {
         }
     }
 
-    /** Asks the silent owners again. A large state is only named, because they mostly have it and are just slow. */
+    /**
+     * Asks the silent owners again. Of a large state it sends only the digest, as they mostly have it and are just
+     * slow.
+     */
     void repeat(long deadlineNanos, EventContext event) {
         send(
                 request instanceof VoteRequest.Accept accept && StateDeltas.isLarge(accept.state())

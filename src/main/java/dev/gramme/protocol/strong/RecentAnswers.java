@@ -8,12 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The parts of recent answers that a strong key can't tell from its present value, such as the item that a delete has
- * returned. It keeps the latest {@value #MAX_BYTES} bytes. Each request drops those that are older than {@value
- * RecentRequests#ALL_SECONDS} seconds.
+ * The results that a strong key keeps for retries, where it can't derive them from its current value. An example is the
+ * old item that a DynamoDB delete has returned. It keeps the latest {@value #MAX_BYTES} bytes. Each request drops those
+ * that are older than {@value RecentRequests#ALL_SECONDS} seconds.
  *
- * <p>They are stored in front of the {@link RecentRequests}, in rows of 12 bytes that look like requests from 1970. So
- * a proposer with an older version drops them, and keeps all requests.
+ * <p>They are stored in front of the {@link RecentRequests}, disguised as such: each row of 16 bytes has 12 bytes of
+ * content, and zeros where a request has its time. So a proposer with an older version takes them for requests from
+ * 1970 and drops them, but keeps all real requests.
  */
 final class RecentAnswers {
     static final int MAX_BYTES = 4_096;

@@ -17,7 +17,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests that a strong key has carried out or refused lately, by their idempotency keys.
+ * The requests that a strong key has carried out or refused lately, by their idempotency keys. They are part of the
+ * state on which the owners agree, so a retry has no second effect, whichever proposer it reaches.
  *
  * <p>A key remembers every request for {@value #ALL_SECONDS} seconds, and its last {@value #LASTING} for a day. It
  * takes no further requests rather than forget one early.

@@ -9,8 +9,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the large states that the rounds of one loop hold. A lock or a delete is small, but its round holds the key's
- * whole state.
+ * Bounds the large states that the {@linkplain Round rounds} of one loop hold in memory. The size of the requests is no
+ * bound: a lock or a delete is small, but its round holds the key's whole state. {@link LocalProposer} reserves memory
+ * here before it starts a round.
  */
 final class RoundMemory {
     private static final long MAX_BYTES = 8 << 20;

@@ -34,9 +34,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One read of a key in a strong bucket, at one of its owners. It looks at this node's state, and then at so many others
- * that they are more than half. If they hold the same state and have promised nothing higher, that is the answer.
- * Otherwise the read becomes a command that changes nothing.
+ * A linearizable read of a strong key that writes nothing. It runs at one of the key's owners, which reads its own
+ * state, and sends its digest to enough other owners for a majority ({@link VoteRequest.Look}). If they hold the same
+ * state and have promised no higher ballot, that state is decided, and is the answer.
+ *
+ * <p>Otherwise a write may be in flight, and the read falls back to a {@link Round}, as a command that changes nothing.
+ *
+ * <p>The publisher of a change stream reads a key's unsent changes in the same way.
  */
 final class StrongRead extends Operation {
     private final PutRequest request;
@@ -102,7 +106,9 @@ final class StrongRead extends Operation {
         }
     }
 
-    /** Returns whether this node has begun to look. It does so only if it could propose, with a full disk too. */
+    /**
+     * Returns whether the read has begun here. That needs an owner that could propose, although its disk may be full.
+     */
     static boolean look(PutRequest request, LocalProposer proposer, EventContext event, CoordinatorContext context) {
         ClusterView view = event.cluster().view();
         if (context.operations().isFull()
@@ -111,20 +117,20 @@ final class StrongRead extends Operation {
             return false;
         }
         StrongRead read = new StrongRead(request, proposer, event, context);
-        if (!read.lookHere(event)) {
+        if (!read.readOwnState(event)) {
             return false;
         }
         context.operations().add(read);
-        read.goOn(event);
+        read.advance(event);
         read.candidates.forEach(context.latency()::skipped);
         context.operations().stepped(read);
         return true;
     }
 
     /** Returns whether this node's own state may be the answer. */
-    private boolean lookHere(EventContext event) {
+    private boolean readOwnState(EventContext event) {
         NodeId self = context.self();
-        Acceptor.Cast cast = acceptor.vote(self, look(), event);
+        Acceptor.Cast cast = acceptor.vote(self, lookRequest(), event);
         own = cast.vote().state();
         // Clocks differ, so an expired value must be deleted before a client hears that it is gone.
         if (!cast.vote().isGranted()
@@ -150,8 +156,10 @@ final class StrongRead extends Operation {
     }
 
     /**
-     * Returns false if the read needs a round. The answer ends the notices of all owners, so none of them may hold a
-     * later proposal. Only the leader knows that: a rival's would show as a promise, but its own next step would not.
+     * Picks the unsent changes for a publisher, and returns false if the read needs a round. After the answer, the
+     * owners stop telling the publisher about this key, so none of them may hold a later proposal. Only the last
+     * proposer can know that: a rival's proposal would show as a promise, but the next step of its own ballot would
+     * not.
      */
     private boolean findChanges(Action.Trim trim, EventContext event) {
         UnsentChanges unsent =
@@ -166,7 +174,7 @@ final class StrongRead extends Operation {
         return true;
     }
 
-    private VoteRequest look() {
+    private VoteRequest lookRequest() {
         return new VoteRequest.Look(id, request.key(), majority.ring(), ownDigest);
     }
 
@@ -176,13 +184,13 @@ final class StrongRead extends Operation {
     }
 
     /** Answers if it can. Otherwise asks so many owners that it may, or gives the read to the proposer. */
-    private void goOn(EventContext event) {
+    private void advance(EventContext event) {
         while (!candidates.isEmpty() && !mayAgree()) {
             askNext(event);
         }
         // With another actor, this node may have lost its own state since.
         if (!mayAgree() || actor != acceptor.actor()) {
-            settle(event);
+            fallBackToRound(event);
         } else if (agreeing.contains(context.self()) && majority.isReachedBy(agreeing::contains)) {
             over = true;
             request.answer(
@@ -201,10 +209,10 @@ final class StrongRead extends Operation {
     private void askNext(EventContext event) {
         NodeId owner = candidates.removeFirst();
         waiting.add(owner);
-        event.out().send(owner, look());
+        event.out().send(owner, lookRequest());
     }
 
-    private void settle(EventContext event) {
+    private void fallBackToRound(EventContext event) {
         over = true;
         event.out().count(MetricEvent.STRONG_READ_UNSETTLED);
         // The command takes the place of this operation.
@@ -232,7 +240,7 @@ final class StrongRead extends Operation {
             if (agrees) {
                 agreeing.add(owner);
             }
-            goOn(event);
+            advance(event);
         }
     }
 
@@ -257,7 +265,7 @@ final class StrongRead extends Operation {
             return;
         }
         if (event.nanos() >= giveUpNanos) {
-            settle(event);
+            fallBackToRound(event);
             return;
         }
         hedgeNanos = NEVER;

@@ -14,21 +14,28 @@ import dev.gramme.protocol.core.EventContext;
 import dev.gramme.protocol.core.MetricEvent;
 
 /**
- * A command for a key of a strong bucket, from its arrival at the proposer until a {@link Round} has decided it. The
- * round exchanges the messages with the owners.
+ * A command for a key of a strong bucket, from its arrival at the proposer until it is answered. It keeps the command's
+ * deadline and sends the answer, while a {@link Round} exchanges the messages with the owners. It may be a read, a lock
+ * or a release as well as a write.
+ *
+ * <p>A command that meets a lock, or a backlog of its bucket's change stream (its <em>history</em>), is {@linkplain
+ * LocalProposer parked} and takes part in a later round.
  */
 final class StrongWrite extends Operation {
-    /** A write that has waited for a history must still be fresh. */
+    /** The longest wait for a change stream to catch up. It ends before the write counts as late. */
     private static final long MAX_HISTORY_WAIT_MILLIS = Proposer.FRESH_MILLIS - 1_000;
 
     private final PutRequest request;
     private final PutCommand command;
     private final CoordinatorContext context;
     private final LocalProposer proposer;
+
+    /** From then on, the key may have forgotten an earlier copy of the command: see {@link Decision#carryOutLate}. */
     private final long lateNanos;
+
     private final long waitsForHistoryUntilNanos;
 
-    /** A lock waits for another one only until then, so that its sender does not turn to a second proposer. */
+    /** A lock request waits for another transaction only until then, so that its sender tries no second proposer. */
     private final long patientUntilNanos;
 
     /** When to try again, if the command is parked. The release or trim may go to another proposer. */
@@ -153,11 +160,13 @@ final class StrongWrite extends Operation {
     }
 
     /**
-     * Answers the client, unless its deadline has done so. Only the owners' own refusal is certain after a proposal.
+     * Answers the client, unless it was answered at its deadline, or parks a command that may wait for a lock. If the
+     * command may have been proposed, a failure is reported as indeterminate, unless every proposer would refuse it in
+     * the same way.
      */
     void answer(PutOutcome outcome, EventContext event) {
         if (freesKey()) {
-            proposer.released(command.key(), event);
+            proposer.retryParked(command.key(), event);
         }
         if (answered) {
             return;

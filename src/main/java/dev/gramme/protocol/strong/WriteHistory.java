@@ -8,8 +8,9 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * The writes that led to a state of a strong key, as far as its {@link RecentRequests} remember them. Rounds that write
- * nothing add nothing to it.
+ * The writes that led to a state of a strong key, as far as its {@link RecentRequests} remember them. {@link
+ * RestoredVersions} compares two of these to find out whether the version in a backup descends from the current one.
+ * Rounds that write nothing add nothing to it.
  *
  * @param writes those outside transactions, the oldest first
  * @param committedTime hybrid logical time of the last version that a transaction wrote; 0 if none is remembered

@@ -39,7 +39,7 @@
  *
  * <h2>Large states</h2>
  *
- * <p>A promise, a lock or a trim changes a few bytes of a state that may have megabytes. So an Accept and a log record
+ * <p>A promise or a lock changes only a few bytes of a state that may have megabytes. So an Accept and a log record
  * carry a {@linkplain dev.gramme.protocol.message.StateDelta delta}, and a repeated Accept only names its state. An
  * owner rebuilds the whole state and checks its digest before it votes, so the rules above are unchanged. An owner that
  * lacks the base gets the whole state: from the round, or from {@link LaggingOwners} if that is decided already.

@@ -18,8 +18,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Knows which transactions some node is working on, and announces those of this node. A heartbeat only saves others
- * the work: it grants no right, and lapses unless it is renewed.
+ * Tracks which transactions some node is working on, so that no other node starts a {@link Recovery} or reads their
+ * records meanwhile. Each node regularly sends all members the list of its long-running attempts. A lock or a record is
+ * <em>covered</em> while such a list names it, or this node works on it.
+ *
+ * <p>A heartbeat only saves others the work. It is no lease: it grants no right, and safety does not depend on it. It
+ * lapses unless it is renewed.
  */
 final class Heartbeats {
     /** A coordinator's first announcement also waits this long, so most transactions end without one. */
@@ -27,7 +31,7 @@ final class Heartbeats {
 
     private static final int LAPSE_MILLIS = 1_500;
 
-    /** Comes on top while the failure detector trusts the sender. Taking over from a busy node only adds load. */
+    /** Extra time for a sender that the failure detector trusts. Taking over from a busy node only adds load. */
     private static final int BUSY_MILLIS = 4_500;
 
     private record Heard(Map<Bytes, List<Attempt>> byTransaction, long lapseNanos, long runId) {}

@@ -21,14 +21,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** The keys of a transaction: those that its present attempt has locked, their values, and the outcome. */
+/**
+ * The keys of a transaction at its coordinator. It tracks which of them the current attempt has locked, and their
+ * values, as {@link Locking} gets them. Once all are locked, it {@linkplain #decide computes} the outcome. It sends no
+ * messages itself.
+ */
 final class LockedKeys {
     private static final int MAX_LOCKS_AT_ONCE = 25;
 
-    /** The same before any size is known. */
+    /** The size of the first batch of locks, when the size of no value is known yet. */
     private static final int FIRST_LOCKS = 4;
 
-    /** The owners read a value to lock its key, even if they do not send it. */
+    /**
+     * Limits a batch by the size of its values: the owners read a value to lock its key, even if they do not send it.
+     */
     private static final int MAX_BYTES_AT_ONCE = 4 << 20;
 
     /** The outcomes for the client, and the record that makes them true. */
@@ -41,7 +47,7 @@ final class LockedKeys {
     private final NodeId self;
     private final List<Transaction.Operation> inKeyOrder;
 
-    /** Always those of the first keys. */
+    /** The locks that are held. They are always those of a prefix of {@link #inKeyOrder}. */
     private final Map<Key, Held> held = new LinkedHashMap<>();
 
     LockedKeys(Transaction transaction, Catalogue buckets, NodeId self) {

@@ -11,12 +11,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Passes overdue locks to the owners of their transactions' records, who take turns at the {@link Recovery}. */
+/**
+ * Decides which node cleans up after a coordinator that has failed. The {@link Sweep} reports a lock that has stayed
+ * for too long. This class forwards the report to the owners of the transaction's record, and at those it keeps one
+ * {@link Recovery} for each transaction. The owners begin one after the other, in the order of the ring, so that mostly
+ * only the first does the work.
+ */
 final class Recoveries {
-    /** The {@link Sweep} reports further ones again. */
+    /** The most recoveries at a time. Further reports are dropped, and the {@link Sweep} repeats them. */
     static final int MAX_TRANSACTIONS = 1_024;
 
-    /** The same for the locks in one message. */
+    /** The most locks in one message. The sweep reports the others again. */
     private static final int MAX_LOCKS = 1_024;
 
     /** Each owner waits this much longer than the one before it, whose heartbeat arrives meanwhile. */
@@ -27,7 +32,7 @@ final class Recoveries {
     private final Heartbeats heartbeats;
     private final Steps steps;
 
-    /** Apart from that of coordinators, who may be waiting for the very locks that recovery drops. */
+    /** Separate from the budget of coordinators, which may be waiting for the very locks that recovery drops. */
     private final ValueMemory memory = new ValueMemory();
 
     private final Map<Bytes, Recovery> recoveries = new LinkedHashMap<>();

@@ -16,7 +16,19 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Settles the overdue locks and the record of one transaction. It keeps its progress from one try to the next. */
+/**
+ * Cleans up after one transaction whose coordinator seems to have failed. It reads the {@link TransactionRecord}, and
+ * acts on its state:
+ *
+ * <ul>
+ *   <li>A decided transaction is finished: its values are written, and the record is ended.
+ *   <li>An open one is aborted by deleting the record, if a report names that attempt.
+ *   <li>If the record has ended or is missing, only locks are left over.
+ * </ul>
+ *
+ * <p>In each case it then drops the reported locks. After a failure it backs off and tries again, and keeps its
+ * progress from one try to the next. {@link Recoveries} creates and drives it.
+ */
 final class Recovery {
     private static final int FIRST_PAUSE_MILLIS = 500;
     private static final int MAX_PAUSE_MILLIS = 8_000;
@@ -41,10 +53,10 @@ final class Recovery {
     private final Backoff pauses = new Backoff(FIRST_PAUSE_MILLIS, MAX_PAUSE_MILLIS);
     private final Set<LockedKey> reported = new LinkedHashSet<>();
 
-    /** Used only for lookups. */
+    /** The locks whose releases have succeeded, so that a further try skips them. Used only for lookups. */
     private final Set<Dot> released = new HashSet<>();
 
-    /** Those that were reported before the record was read. A later lock may belong to a later, live attempt. */
+    /** The locks that were reported before the record was read. A later one may belong to a later, live attempt. */
     private List<LockedKey> judged = List.of();
 
     private State state = State.WAITING;

@@ -27,7 +27,11 @@ import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the commands of transactions. All of them may be repeated, and are if they fail. */
+/**
+ * The commands that a {@link TransactionRun} and a {@link Recovery} send to strong keys: reading, writing and deleting
+ * the record, and locking, reading and releasing keys. It sends them as a client of this node would. All of them are
+ * idempotent, so it retries them a few times after transient failures.
+ */
 final class Steps {
     /** A node refuses writes for half a second after a pause. Trying for longer would only keep other keys locked. */
     private static final RetryPolicy RETRIES = new RetryPolicy(5, 20, 320, RetryPolicy::isTransient);
@@ -48,6 +52,7 @@ final class Steps {
         this.timeoutMillis = timeoutMillis;
     }
 
+    /** Returns a copy that sends its commands through another client. */
     Steps through(LocalClient other) {
         return new Steps(new InternalClient(other), node, idempotencyKeys, timeoutMillis);
     }

@@ -30,9 +30,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the locks and the unfinished records that one loop stores, and reports those that stay for too long. Each has
- * a note in the outbox, which is written and dropped in the same log record as the state. So a node that starts finds
- * them all without reading its keys. Not thread-safe.
+ * Detects abandoned transactions. It watches the locks and the unfinished {@linkplain TransactionRecord records} that
+ * one loop stores, and reports those that stay for too long, so that a {@link Recovery} settles them.
+ *
+ * <p>Each has a marker (a <em>note</em>) in the {@linkplain dev.gramme.protocol.outbox outbox}, which is written and
+ * dropped in the same log record as the state. So a node that starts finds them all without scanning its keys. Not
+ * thread-safe.
  */
 public final class Sweep implements OutboxConsumer, ScanTarget {
     /** Longer than a transaction takes on a busy cluster, and short enough for a waiting write to meet its deadline. */
@@ -47,8 +50,10 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
     /** Further keys are found in the outbox later. */
     static final int MAX_WATCHED = 65_536;
 
-    private static final int AGAIN_MILLIS = 1_000;
-    private static final int LOOK_MILLIS = 100;
+    private static final int REPORT_AGAIN_MILLIS = 1_000;
+    private static final int CHECK_MILLIS = 100;
+
+    /** The content of every note. Only its key matters. */
     private static final VersionSet NOTE = Register.alone(new Version(Register.NEVER_WRITTEN, 0, Content.delete()));
 
     /** A state is read again no faster than this. In between, the sweep reports the lock that it has last seen. */
@@ -73,7 +78,7 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
     private final BiFunction<Integer, Key, VersionSet> states;
     private final ScanSchedule scans = new ScanSchedule();
     private final Map<Key, Watched> watched = new LinkedHashMap<>();
-    private long lookNanos = Long.MIN_VALUE;
+    private long nextCheckNanos = Long.MIN_VALUE;
 
     /** @param states reads this node's state of a key in a partition, and may throw {@link UnreadableException} */
     public Sweep(BiFunction<Integer, Key, VersionSet> states) {
@@ -156,17 +161,17 @@ public final class Sweep implements OutboxConsumer, ScanTarget {
         return added;
     }
 
-    /** Must come before the event writes any state. */
+    /** Reports the locks that are overdue. Must come before the event writes any state. */
     public void tick(EventContext event, BiConsumer<Key, KeyLock> overdue) {
-        if (event.nanos() < lookNanos) {
+        if (event.nanos() < nextCheckNanos) {
             return;
         }
-        lookNanos = event.nanosIn(LOOK_MILLIS);
+        nextCheckNanos = event.nanosIn(CHECK_MILLIS);
         watched.entrySet().removeIf(entry -> {
             if (event.nanos() < entry.getValue().dueNanos) {
                 return false;
             }
-            entry.getValue().dueNanos = event.nanosIn(AGAIN_MILLIS);
+            entry.getValue().dueNanos = event.nanosIn(REPORT_AGAIN_MILLIS);
             return !isStillThere(entry.getKey(), entry.getValue(), event, overdue);
         });
     }

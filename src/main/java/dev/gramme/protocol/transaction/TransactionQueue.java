@@ -15,6 +15,9 @@ import java.util.Set;
 /**
  * Admission control for the transactions of one node. Few run at a time, so that those meet their deadlines under any
  * load. The others wait here, where they cost nothing, and are refused if too little time would be left for them.
+ *
+ * <p>A transaction starts when it is among the first {@value #MAX_RUNNING_PER_KEY} in line for each of its keys, when
+ * there are free <em>slots</em>, which measure the work in progress, and when it gets memory for its values.
  */
 final class TransactionQueue {
     /** A transaction takes a slot for each key, and two for its record. */

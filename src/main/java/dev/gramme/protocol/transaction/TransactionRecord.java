@@ -20,10 +20,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The value of a transaction's key in the hidden bucket.
+ * The durable state of a transaction, stored as the value of a strong key in a hidden bucket. It is <em>open</em> while
+ * the coordinator locks the keys. The write that makes it <em>decided</em> is the commit, and includes all new values,
+ * so that any node can finish the transaction. Once those are written it is <em>ended</em>, and stays only to answer
+ * retries.
  *
- * @param attempt that has decided; {@link Register#NEVER_WRITTEN} while the record is open
- * @param releases those that a decided transaction has to make
+ * @param digest of the request, which tells a retry from another request with the same name
+ * @param attempt the attempt that has decided; {@link Register#NEVER_WRITTEN} while the record is open
+ * @param outcomes of the operations, for retries
+ * @param releases the commands that drop the locks of a decided transaction and write its values
  */
 public record TransactionRecord(
         State state, Bytes digest, Dot attempt, List<PutOutcome> outcomes, List<Release> releases) {
@@ -50,6 +55,7 @@ public record TransactionRecord(
         return new Key(Catalogue.TRANSACTIONS, name);
     }
 
+    /** Whether this is the key of a transaction record. */
     static boolean isAt(Key key) {
         return key.bucket().equals(Catalogue.TRANSACTIONS);
     }

@@ -27,11 +27,12 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The transactions of a node: coordinates those of its clients, and settles those that other nodes left. Not
- * thread-safe.
+ * The entry point for transactions at one node. For each request of a client it creates a {@link TransactionRun}, which
+ * the {@link TransactionQueue} admits. It also passes overdue locks to the {@link Recoveries}, which settle the
+ * transactions that other nodes have left, and it drives the timers of all these. Not thread-safe.
  */
 public final class Transactions {
-    /** Those that wait, run, or finish their work after the answer. */
+    /** The most transactions at a node, whether they wait, run, or finish their work after the answer. */
     static final int MAX_RUNS = 1_024;
 
     private static final int TICK_MILLIS = 50;
@@ -163,7 +164,11 @@ public final class Transactions {
         };
     }
 
-    /** Lets new transactions that write wait for so long. Repeating a hold does not prolong it. */
+    /**
+     * Holds back new transactions that write, while a backup takes a snapshot. Repeating a hold does not prolong it.
+     *
+     * @param id of the snapshot
+     */
     public void hold(long id, long millis) {
         if (id != lastHold) {
             lastHold = id;
@@ -171,6 +176,7 @@ public final class Transactions {
         }
     }
 
+    /** Ends a {@link #hold} early. */
     public void lift(long id) {
         if (id == lastHold) {
             queue.holdUntil(Long.MIN_VALUE);

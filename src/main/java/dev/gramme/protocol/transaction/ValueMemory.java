@@ -1,10 +1,16 @@
 package dev.gramme.protocol.transaction;
 
-/** A budget for the values that transactions hold in memory. */
+/**
+ * A budget for the values that the transactions of one node hold in memory. Each has a {@link Reservation}, which it
+ * resizes as it learns the sizes of its values.
+ */
 final class ValueMemory {
     static final int MAX_BYTES = 32 << 20;
 
-    /** So much is always granted, so that large transactions can't keep small ones out. Their number bounds these. */
+    /**
+     * So much is always granted, so that large transactions can't keep small ones out. The limit on the number of
+     * transactions bounds the total.
+     */
     private static final int SMALL_BYTES = 64 << 10;
 
     private long reservedBytes;
